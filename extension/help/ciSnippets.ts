@@ -1,7 +1,9 @@
 /**
  * The texts that the command *Copy CI Snippet…* (`helpCommands.ts`) puts on the clipboard: a GitHub Actions workflow
- * and a pre-commit hook, each of which runs `lanekeeper lint` on a repository's agent configs. No VS Code here.
- * The texts stay English.
+ * and a pre-commit hook, each of which runs `lanekeeper lint` on a repository's agent configs.
+ *
+ * No VS Code here: this file doesn't import `vscode`, so plain unit tests can load it. The texts stay English (they aren't
+ * translated), because they are config files.
  */
 import { t } from "../../webview/l10n.ts";
 
@@ -16,7 +18,7 @@ export interface CiSnippet {
 
 /**
  * Runs the linter from a package file that the user commits to their repository, so the pipeline needs no npm
- * registry. Like all generated files, the snippets aren't translated.
+ * registry.
  */
 const LINT = "npx --yes --package ./tools/lanekeeper.tgz lanekeeper lint";
 const KEPT =

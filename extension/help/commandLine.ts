@@ -1,7 +1,8 @@
 /**
  * Runs the `lanekeeper` command line that ships with the extension as a child process, and returns its output. Editor
- * commands use it for work that the command line already does, such as `lanekeeper diagnose` on an archive. No VS
- * Code here.
+ * commands use it for work that the command line already does, such as `lanekeeper diagnose` on an archive.
+ *
+ * No VS Code here: this file doesn't import `vscode`, so plain unit tests can load it.
  */
 
 interface Options {

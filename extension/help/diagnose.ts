@@ -106,6 +106,7 @@ async function diagnoseText(
   const page = diagnosisMarkdown(diagnosis);
 
   const { findings, censuses } = diagnosis;
+  // Lanes are needed if a finding says to check them, or if nothing was found and a member list leaves a question open.
   const needsLanes =
     findings.some(({ checks }) => checks.includes("lanes")) ||
     (findings.length === 0 && censuses.some(({ question }) => question !== undefined));

@@ -1,10 +1,15 @@
 /**
  * Writes the text that the command *Copy Diagnostics* (`helpCommands.ts`) puts on the clipboard for a bug report:
- * versions, changed settings, and a line of counters for each observed pool. Nothing in it identifies a pool, and it
- * stays English. No VS Code here.
+ * versions, changed settings, and a line of counters for each observed pool. Nothing in it identifies a pool. It stays
+ * English (isn't translated), because the maintainers read it.
  *
  *     - setting trace: "messages"
  *     - pool 1: guest, no answer yet; stopped by timeout
+ *
+ * "guest" means that Lanekeeper reads the gossip pool without joining it. "vantages" (`reporters` in the code) are the
+ * agents that it asks for their member lists.
+ *
+ * No VS Code here: this file doesn't import `vscode`, so plain unit tests can load it.
  */
 import type { PoolView } from "../../engine/index.ts";
 

@@ -2,8 +2,10 @@
  * Decides which incidents are worth a pop-up notification; `notifications.ts` shows them. An incident is one trouble
  * of a cluster, tracked from its first symptom until it has recovered (`engine/incidents`).
  *
- * A merge of two pools, the risk of one, and an outage such as a lost quorum interrupt the user. A single failed
- * server, a pool that this machine can't reach, and the end of an incident don't. No VS Code here.
+ * An accidental merge of two gossip pools, the risk of one, and an outage such as a lost quorum interrupt the user. A single
+ * failed server, a pool that this machine can't reach, and the end of an incident don't.
+ *
+ * No VS Code here: this file doesn't import `vscode`, so plain unit tests can load it.
  */
 import { clockText } from "../../engine/view/text/formatting.ts";
 import type { IncidentEvent } from "../../engine/incidents/incident.ts";
@@ -33,8 +35,10 @@ export function interruptionFor(event: IncidentEvent): "merge" | "nearMerge" | "
 
 /**
  * Returns the merges that still need a notification. If fra and ams have merged and both are observed, each has an
- * incident for the same merge, but the user should be told once. Of two such findings, one that names members is
- * preferred to one that only comes from comparing the two pools, because its notification can offer firewall rules.
+ * incident for the same merge, but the user should be told once.
+ *
+ * Each merge comes as a finding: the diagnosis of one pool. A finding that names the foreign members is preferred, because
+ * its notification can offer firewall rules. One that only comes from comparing two pools (`isCompared`) can't.
  */
 export function unannounced<Merge extends PoolFinding>(
   merges: readonly Merge[],

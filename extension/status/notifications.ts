@@ -1,6 +1,6 @@
 /**
- * Shows a VS Code notification when an observed pool has merged with another, is about to, or has an outage, even if
- * that began before Lanekeeper started observing. An outage reads "Outage in ams. First signs at 10:36:02."
+ * Shows a VS Code notification when an observed gossip pool has accidentally merged with another, is about to, or has an
+ * outage, even if that began before Lanekeeper started observing. An outage reads "Outage in ams. First signs at 10:36:02."
  *
  * It listens to the events of incidents (troubles that are tracked from first symptom to recovery), and
  * `interruptions.ts` decides which of them deserve a notification. Test clusters and pools that the user has muted
@@ -44,7 +44,10 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
 
   const isWanted = (view: PoolView): boolean =>
     !isTest(view) && !memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id);
-  /** The incident with its finding and pool in the latest report, as a list of one; empty if the report has none. */
+  /**
+   * Looks the incident up in its cluster's latest health report. Returns a list of one, with the diagnosis (`finding`) and
+   * the pool's state (`view`), or an empty list if the report doesn't have it.
+   */
   const currentOf = (incident: Incident) => {
     const report = statuses.clusterOf(incident.watch)?.report;
     const live = report && problemOf(incident, report)?.live;
@@ -67,6 +70,7 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
 
   return statuses.onIncident(({ cluster: { main, whole }, event }) => {
     if (event.kind === "ended") announced.delete(event.incident.id);
+    // Skip events without a problem, and those of test clusters and muted pools. Skip all if notifications are off.
     if (!("problem" in event) || readSettings().mergeNotices !== "notify" || !whole || !isWanted(whole.own))
       return;
 

@@ -1,7 +1,7 @@
 /**
  * Lanekeeper's item in VS Code's status bar. It names the worst problem of all observed pools, such as "Quorum lost
- * in fra", and a click opens that pool's dashboard. The tooltip has a line for each cluster and each running
- * recording. `statusSummary.ts` chooses the text; this file adds the icon, the colour and the tooltip.
+ * in fra", and a click opens that pool's dashboard. The tooltip has a line for each cluster and each pool that is being
+ * recorded to a file. `statusSummary.ts` chooses the text; this file adds the icon, the colour and the tooltip.
  */
 import * as vscode from "vscode";
 import { compareNames, statusText, type PoolStatus } from "../../engine/index.ts";
@@ -13,7 +13,7 @@ import type { Services } from "../services.ts";
 import { onSettingsChange, readSettings } from "../workbench/settings.ts";
 import { barSummary } from "./statusSummary.ts";
 
-/** The icon and background for each tone (the report's class of severity). VS Code allows only these two backgrounds. */
+/** The icon and background for each tone, which is a class of severity. VS Code allows only these two backgrounds. */
 const LOOKS: Readonly<Record<Tone, { icon: string; background?: "error" | "warning" }>> = {
   merge: { icon: "warning", background: "warning" },
   outage: { icon: "error", background: "error" },

@@ -1,8 +1,10 @@
 /**
  * Condenses the statuses of all observed pools into the one short text that `statusBar.ts` shows, such as `merged:
  * dc1+dc2` or `web-3 failed`. Each status lists its pool's problems, the worst first. A problem has a label of a few
- * words and a tone: its class of severity, such as `outage`, `trouble` or `well`, which decides the colour. No VS
- * Code here.
+ * words and a tone: its class of severity, such as `outage`, `trouble` or `well`, which decides the colour. "merged" means
+ * that two gossip pools have become one by accident.
+ *
+ * No VS Code here: this file doesn't import `vscode`, so plain unit tests can load it.
  */
 import { compareNames, byTone, series, type BriefProblem, type PoolStatus } from "../../engine/index.ts";
 import { mergeLabel, NAMED_MAX } from "../../engine/view/text/formatting.ts";
@@ -79,6 +81,7 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   const text = textFor(worst.problem);
 
   const { problems, id: poolId } = worst.pool;
+  // If the settings hide one of the pool's problems, the colour must come from the others only.
   const shownTone = problems.every(isShown) ? worst.pool.tone : toneOf(problems.filter(isShown));
   return { text, tone: shownTone, poolId };
 }

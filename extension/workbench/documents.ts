@@ -136,7 +136,10 @@ export function exists(file: vscode.Uri): Thenable<boolean> {
   );
 }
 
-/** Shows the result of a health check or an isolation check, on the page of the pool's dashboard where it belongs. */
+/**
+ * Shows the result of a health check, or of a test of firewall rules (`isolation`), on the page of the pool's dashboard
+ * where it belongs.
+ */
 export async function showResult(poolId: string, result: ShownResult): Promise<void> {
   const page = result.of === "isolation" ? "separate" : "overview";
   await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page, result });

@@ -5,7 +5,9 @@
  * kept in memory until the window closes.
  *
  * The versions are stored under a key of their own, not inside the values, so release 0.1.0, which knows no versions
- * and writes format 1, can still read the values. No VS Code here.
+ * and writes format 1, can still read the values.
+ *
+ * No VS Code here: this file imports only types from `vscode`, so plain unit tests can load it.
  */
 import type { Memento } from "vscode";
 import { t } from "../../webview/l10n.ts";

@@ -1,7 +1,8 @@
 /**
  * Works out how to reach an agent's API: its address, token, login and TLS files. The input is Lanekeeper's flags, and
  * the environment variables that the `consul`, `nomad` and `serf` commands read. A flag takes precedence over its
- * variable. `clusterAccess.ts` puts the result into an attach request.
+ * variable. `clusterAccess.ts` puts the result into an `AttachRequest`, the options with which Lanekeeper starts observing a
+ * gossip pool.
  *
  * For example, a bare `--http` with CONSUL_HTTP_ADDR=https://consul.example:8501 gives that URL, the token in
  * CONSUL_HTTP_TOKEN, and the CA in CONSUL_CACERT.
@@ -44,7 +45,8 @@ export interface ApiFlags {
   readonly tlsServerName?: string;
   /**
    * Set if the user hasn't said that `tokenFile` is for this very URL, because `http` is one of several URLs or our own
-   * guess. A URL that answers 404 without a token then isn't taken for a gateway, and doesn't get the token.
+   * guess. A gateway in front of an agent may answer 404 until it sees the token. With this flag set, a URL that answers 404
+   * doesn't get the token.
    */
   readonly isUnpaired?: boolean;
 }
@@ -110,8 +112,8 @@ export async function resolveApiTarget(
 }
 
 /**
- * The target for an HTTP API of Consul or Nomad. Its kind is "consul" for both, because the product is detected when
- * attaching. Source of the variables' names and meaning: consul api/api.go; nomad api/api.go.
+ * The target for an HTTP API of Consul or Nomad. Its kind is "consul" for both, because the product is detected on
+ * connecting. Source of the variables' names and meaning: consul api/api.go; nomad api/api.go.
  */
 async function consulTarget(
   flags: ApiFlags,
@@ -202,6 +204,7 @@ interface HttpTarget {
 function httpTarget(text: string, environment: Environment): Result<HttpTarget, string> {
   const { CONSUL_HTTP_ADDR: consul = "", NOMAD_ADDR: nomad = "", CONSUL_HTTP_SSL: ssl = "" } = environment;
   const isSsl = isTlsForced(environment);
+  // CONSUL_HTTP_SSL doesn't apply to an address that only NOMAD_ADDR names.
   const isNomadText = text === nomad && text !== consul;
   if (!isNomadText && !isSsl && !/^(0|f|false|)$/i.test(ssl))
     return fail(`CONSUL_HTTP_SSL is "${ssl}"; write true or false`);

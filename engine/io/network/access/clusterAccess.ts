@@ -1,10 +1,12 @@
 /**
  * Parses a command's addresses, flags and environment variables into a `ClusterAccess`, which says how to reach one
- * cluster. `requestsOf` turns that into the requests for `attach.ts`. The commands share this one parser.
+ * cluster. `requestsOf` turns that into the requests with which `attach.ts` starts observing the cluster's gossip pools. The
+ * commands share this one parser.
  *
  * A "way" is one address of the cluster with its secrets. For example, `10.1.0.4:8301 http://10.1.0.4:8500` has two
  * ways: a gossip address and an API. If the user gave only gossip addresses, the API in CONSUL_HTTP_ADDR or NOMAD_ADDR
- * is a "spare API": nobody asked for it, but it may tell us the Raft leader.
+ * is a "spare API": nobody asked for it, but it may tell us the Raft leader. `--via` names an SSH host or SOCKS proxy
+ * through which all connections go.
  */
 import { parseHostPort } from "../../../base/address.ts";
 import { msg } from "../../../base/message.ts";
@@ -30,7 +32,7 @@ import {
 import { testClusterAt } from "../../clusterControl.ts";
 import { accessTo } from "../../../view/pool/testClusterInfo.ts";
 
-/** The value of `--via` that clears the tunnel saved in a runbook. */
+/** The value of `--via` that means no tunnel. It overrides a tunnel that an earlier run has saved. */
 export const NO_VIA = "none";
 
 export const NAME_A_POOL =
@@ -139,7 +141,7 @@ export function requestsOf(access: ClusterAccess): AttachRequest[] {
   return access.ways.map((way) => requestOf(access, way));
 }
 
-/** The request for a spare API. If it `needsProof`, its token is restricted to agents of `pool`, the view from gossip. */
+/** The request for a spare API. If it `needsProof`, its token may go only to the members of `pool`, as read over gossip. */
 export async function spareRequest(
   access: ClusterAccess,
   spare: SpareApi,
@@ -250,8 +252,8 @@ function spareApisOf(options: PoolAccess, variables: Environment): SpareApi[] {
 
 function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachRequest {
   const { poolType, environment, asksServers, ranges, via } = access;
-  // A guest normally asks the servers' RPC ports who leads. Skip that if one of the cluster's APIs uses HTTPS: such
-  // servers refuse a call without TLS, and log it.
+  // With a gossip address, Lanekeeper normally also asks the servers' RPC ports who leads. Skip that if one of the cluster's
+  // APIs uses HTTPS: such servers refuse a call without TLS, and log it.
   const isInVain = way.api === undefined && access.ways.some((each) => each.address.startsWith("https:"));
   return {
     poolId: address,

@@ -1,6 +1,6 @@
 /**
- * Observes a live pool by polling one agent's API, without any gossip. `attach.ts` creates it with an `ApiAgent`, which
- * knows the product's requests. This file decides when to poll, and passes each result to an `Observer`, which builds
+ * Observes a live gossip pool by polling one agent's API, without any gossip. `attach.ts` creates it with an `ApiAgent`,
+ * which knows the product's requests. This file decides when to poll, and passes each result to an `Observer`, which builds
  * the view (the pool as plain data).
  *
  * A "round" is one poll, and a "reading" is its result. For example, with an interval of 5 s, a pool of 50 members has
@@ -55,8 +55,8 @@ export interface ApiPoolOptions {
   readonly intervalMs: number;
   readonly membersMax?: number | undefined;
   /**
-   * Set if the caller judges the cluster's health as soon as `start` resolves. `start` then polls again while a reading
-   * `isUndecided`, to tell a brief failure from a lasting one.
+   * Set if the caller evaluates the cluster's health as soon as `start` resolves. If the first poll can't tell a brief
+   * failure from a lasting one (`isUndecided`), `start` then polls again until it can.
    */
   readonly isJudged?: boolean;
 }
@@ -187,6 +187,7 @@ export class ApiPool extends FedPool implements PoolSource {
   private askLater(spentMs = 0): void {
     if (this.isStopped) return;
     const intervalMs = Math.max(INTERVAL_MS_MIN, this.options.intervalMs);
+    // `readScale` is the number of rounds from one member list to the next. It grows with the size of the pool.
     const listMs = intervalMs * readScale(this.size);
     const backoffMs = Math.min(listMs * 2 ** Math.min(8, this.failures), Math.max(BACKOFF_MS_MAX, listMs));
 

@@ -97,7 +97,10 @@ export class RingAgent implements ApiAgent {
     return { ...reading, problems: problemsInMetrics(reading, await this.readMetrics()) };
   }
 
-  /** Adds the hash rings to a reading. Some components serve no ring page; the report then says that no ring was read. */
+  /**
+   * Adds the hash rings to the result of a poll. Some components serve no ring page; the report then says that no ring was
+   * read.
+   */
   private async readRings(reading: AgentReading): Promise<AgentReading> {
     const { stores = [], members = [], problems } = reading;
     const keys = stores.flatMap((store) => store.keys);

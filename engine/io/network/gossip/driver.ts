@@ -1,15 +1,15 @@
 /**
- * Runs a protocol state machine on real sockets and one timer. The machines (the guest, a Serf member, the health
- * check) do no I/O themselves; `base/machine.ts` has their contract. The driver turns datagrams, TCP events and
- * timeouts into their inputs, and carries out their `send`, `dial`, `write` and `close` calls. It knows nothing of the
- * protocol.
+ * Runs a protocol state machine on real sockets and one timer. The machines (a Serf member, the health check, and `Guest`,
+ * which reads a gossip pool without joining it) do no I/O themselves; `base/machine.ts` has their contract. The driver turns
+ * datagrams, TCP events and timeouts into their inputs, and carries out their `send`, `dial`, `write` and `close` calls. It
+ * knows nothing of the protocol.
  *
  * For example, a machine calls `dial` for 10.1.0.4:8301, and gets a stream id (a stream is a TCP connection). Later it
  * is stepped with `streamOpened`, or with `streamClosed` and the reason "refused". Socket errors on streams are never
  * thrown.
  *
  * A machine has one UDP socket per address family, and if it listens, a TCP server at the same address and port.
- * Through a tunnel it has no UDP, only the streams that it dials.
+ * Through an SSH or SOCKS tunnel it has no UDP, only the streams that it dials.
  */
 import { createSocket, type RemoteInfo, type Socket, type SocketType } from "node:dgram";
 import { createConnection, createServer, isIP, type Server, type Socket as TcpSocket } from "node:net";

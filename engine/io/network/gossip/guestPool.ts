@@ -3,8 +3,9 @@
  * with push/pulls (memberlist's exchange of full state over TCP) and pings members. `attach.ts` creates it.
  *
  * This file only connects the parts. The `Guest` state machine decides what to send, within a budget (a limit on its
- * traffic). A `Driver` runs it on sockets. Its events go to an `Observer`, which builds the view. For example, srv-1's
- * answer to a push/pull becomes a `stateRead` event, from which the observer updates the states of the members.
+ * traffic). A `Driver` runs it on sockets. Its events go to an `Observer`, which builds the view, the pool's state as plain
+ * data. For example, srv-1's answer to a push/pull becomes a `stateRead` event, from which the observer updates the states
+ * of the members.
  *
  * The seed is the member address that the user gave.
  */
@@ -191,7 +192,7 @@ export class GuestPool extends FedPool implements PoolSource {
     return this.tap.answer(request);
   }
 
-  /** Takes what the APIs of the same cluster have reported about Raft and rings. */
+  /** Takes what the same cluster's HTTP APIs have reported about Raft, or about the hash rings of Loki and its like. */
   setRaft(raft: SharedRaft): void {
     this.observer.findings.handleSharedRings(wallMs(), raft.rings);
     this.observer.raft.handleShared(wallMs(), raft);

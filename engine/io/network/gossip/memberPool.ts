@@ -2,8 +2,9 @@
  * Observes a live pool from inside: Lanekeeper joins as a real Serf member, tagged `role=observer`. `attachMember`
  * creates this pool after the user has agreed.
  *
- * It extends `GuestPool`, so the guest, which reads other members' lists from outside, keeps running. Our member adds the
- * gossip that it hears (`memberEvents.ts`). It accuses nobody (`onlyObserves` of `SwimConfig`), and has no row in the view.
+ * It extends `GuestPool`. The guest is the part of Lanekeeper that reads other members' lists from outside, without joining,
+ * and it keeps running. Our member adds the gossip that it hears (`memberEvents.ts`). It never declares another member
+ * suspect (`onlyObserves` of `SwimConfig`), and isn't in the member table that users see.
  *
  * Our member must never help two pools to merge. If, say, members of ams appear in the pool of fra, it withdraws (stops
  * forwarding gossip, and leaves), and only the guest goes on.
@@ -29,7 +30,9 @@ import { LiveMember } from "./liveMember.ts";
 
 export interface MemberPoolOptions extends GuestPoolOptions {
   readonly identity: JoinIdentity;
-  /** What a guest saw before joining. Together with the confirmed ranges, it defines who belongs to the pool. */
+  /**
+   * What a guest saw before joining. Together with the IP ranges that the user allowed, it defines who belongs to the pool.
+   */
   readonly seen: PoolView;
   /** Called at the end of `detach`, with whether a member's list has shown that ours has left. */
   readonly onLeft?: ((isConfirmed: boolean) => void) | undefined;
@@ -42,7 +45,10 @@ const FIRST_LIST_MS_MAX = 10_000;
 
 export class MemberPool extends GuestPool {
   readonly member: LiveMember;
-  /** The `ip:port` of the seed and of each known member. Replies to Serf queries may go only to these. */
+  /**
+   * The `ip:port` of the seed (the member that the user named) and of each known member. Replies to Serf queries may go only
+   * to these.
+   */
   private readonly addresses: Set<string>;
   private readonly identity: JoinIdentity;
   private readonly seed: Address;
@@ -66,6 +72,7 @@ export class MemberPool extends GuestPool {
     this.addresses = new Set([formatAddress(seed)]);
 
     const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
+    // The merge guard refuses members that don't belong to the pool, as `seen` and the allowed ranges define it.
     const guard = laneGuard(laneOf(seen, confirmed, identity.name, isMember));
     this.member = new LiveMember({
       ...identity,
@@ -180,7 +187,7 @@ export class MemberPool extends GuestPool {
     this.notify();
   }
 
-  /** A member has no budget: it must answer every probe. */
+  /** Unlike the guest, a member has no limit on its traffic: it must answer every probe. */
   protected override traffic(): OwnTraffic {
     const sum = { ...super.traffic(), budgetPacketsPerSecond: 0, budgetBytesPerSecond: 0 };
     for (const key of ["packetsIn", "packetsOut", "bytesIn", "bytesOut", "streamsOut"] as const)

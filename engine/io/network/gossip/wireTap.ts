@@ -1,10 +1,13 @@
 /**
- * Captures the gossip messages that Lanekeeper, or a test cluster's members, send and receive, for the dashboard's list
- * of messages. The reader polls `answer`: for example, `{ after: 40, only: "10.1.0.4:8301" }` returns the messages to
- * or from that member, from number 41 on, decoded and shortened.
+ * A packet capture for the dashboard's list of gossip messages. It records what Lanekeeper itself sends and receives, or
+ * what the members of a local test cluster do.
  *
- * To stay cheap, it captures only while a reader keeps asking, and decodes only the messages that it returns. Once a
- * reader has been silent for a few seconds, its messages are dropped.
+ * The networking code calls `handle` with a `WireNote` for each UDP packet or TCP message: its direction, peer, time and raw
+ * bytes. The dashboard polls `answer`. Messages are numbered, so `{ after: 40, only: "10.1.0.4:8301" }` returns those to or
+ * from that member, from number 41 on, decoded and shortened.
+ *
+ * To stay cheap, it captures only while the dashboard keeps polling, and decodes only the messages that it returns. Each
+ * value of `only` has its own buffer (a `Subscription`), which is dropped after a few seconds without a poll.
  */
 import { formatAddress, parseHostPort, type Address } from "../../../base/address.ts";
 import type { Json, JsonObject } from "../../../base/json.ts";
@@ -33,10 +36,11 @@ const READ_BYTES_MAX = 1_048_576;
 const SUBSCRIPTIONS_MAX = 8;
 
 export interface WireTapOptions {
+  /** The gossip keys and label, to decrypt the messages. */
   readonly security: PacketSecurity;
-  /** The pool belongs to a ring (Loki, Tempo, Mimir): streams to it begin with an extra byte. */
+  /** Set for a pool of Loki, Tempo or Mimir. TCP streams to their members begin with an extra byte. */
   readonly isRing?: boolean;
-  /** ms since 1970 at instant 0 of the notes' clock. */
+  /** The offset that turns a `WireNote`'s time (`at`, from a monotonic clock) into ms since 1970. */
   readonly epochMs: () => number;
   /** A clock in ms, to measure the time since the last request. */
   readonly clock: () => number;
@@ -45,8 +49,8 @@ export interface WireTapOptions {
 }
 
 /**
- * A captured packet or stream message, not yet decoded. `from` or `to` is undefined if that end is Lanekeeper as a
- * guest.
+ * A captured message, not yet decoded. `from` or `to` is undefined if that end is Lanekeeper and it hasn't joined the pool,
+ * so that it has no member address.
  */
 interface Kept {
   readonly at: Instant;
@@ -61,7 +65,7 @@ export class WireTap {
 
   constructor(private readonly options: WireTapOptions) {}
 
-  /** `self` is the member that sent or received the message; undefined for a guest. */
+  /** `self` is the member that sent or received the message; undefined for Lanekeeper if it hasn't joined the pool. */
   handle(note: WireNote, self: Address | undefined): void {
     const nowMs = this.options.clock();
     const [from, to] = note.way === "out" ? [self, note.peer] : [note.peer, self];
@@ -142,7 +146,7 @@ export class WireTap {
 
 const NOTHING = { framing: [], parts: [] } as const;
 
-/** A ring buffer of the last messages, for one reader. */
+/** A ring buffer of the last messages to or from one member, or of all messages if `only` is "". */
 class Subscription {
   /** How many messages were ever added, which is also the number of the latest one. */
   count = 0;
@@ -166,6 +170,7 @@ class Subscription {
     const slot = this.count % KEPT_MAX;
     this.heldBytes -= this.kept[slot]?.note.bytes?.length ?? 0;
     const { bytes } = kept.note;
+    // Above the byte limit, keep the entry but not its bytes.
     const isHeld = this.heldBytes + (bytes?.length ?? 0) <= KEPT_BYTES_MAX;
     this.kept[slot] = isHeld ? kept : { ...kept, note: { ...kept.note, bytes: undefined } };
     if (isHeld) this.heldBytes += bytes?.length ?? 0;
@@ -212,8 +217,8 @@ function shortObject(object: JsonObject, depth = 0): JsonObject {
 }
 
 /**
- * Shows bytes by their meaning if it is known, or else by their length. The hex is never shown, since it may
- * hold secrets.
+ * Shortens a binary field, which the decoder gives as `{ hex }`, plus `text` or other fields if it could read the bytes.
+ * Those are shown, or else only the length. The hex is never shown, since it may hold secrets.
  */
 function shortBytes(object: JsonObject, hex: string, depth: number): Json {
   const { text } = object;

@@ -1,5 +1,6 @@
 /**
- * Writes a log line for each packet and TCP stream that Lanekeeper sends to a pool or receives from it as a guest.
+ * Writes a log line for each packet and TCP stream that Lanekeeper exchanges with a gossip pool that it observes without
+ * joining.
  * `GuestPool` uses it if the user has turned tracing on. For example:
  *
  *     -> 10.1.0.4:8301 udp 95 B: ping

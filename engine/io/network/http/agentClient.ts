@@ -74,7 +74,7 @@ export interface AgentClient extends Pick<HttpClient, "traffic" | "explainFailur
 }
 
 export class HttpClient {
-  /** For the view's traffic line. `bytesOut` counts paths, `bytesIn` bodies; headers are not counted. */
+  /** The traffic counters that users see. `bytesOut` counts paths, `bytesIn` bodies; headers are not counted. */
   readonly traffic = { requests: 0, bytesOut: 0, bytesIn: 0 };
   /** Node's pool of connections, or an error message if HTTP_PROXY or HTTPS_PROXY is malformed. */
   private readonly agent: Result<Promise<Agent>, string>;

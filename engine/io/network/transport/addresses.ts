@@ -37,7 +37,10 @@ export async function resolveHost(
   return ordered.length > 0 ? ok([...new Set(ordered)]) : fail(unresolved(host));
 }
 
-/** Like `resolveHost`, but with a tunnel a host name is returned as it is, for the tunnel's far end to resolve. */
+/**
+ * Like `resolveHost`, but with an SSH or SOCKS tunnel (`via`) a host name is returned as it is, for the tunnel's far end to
+ * resolve.
+ */
 export function addressesToDial(host: string, via: Via | undefined): ReturnType<typeof resolveHost> {
   return via === undefined || parseIp(host).ok ? resolveHost(host) : Promise.resolve(ok([host]));
 }

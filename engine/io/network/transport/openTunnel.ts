@@ -1,6 +1,7 @@
 /**
- * Opens the tunnel that a request's `--via` names, such as `ssh://bastion.example` or `socks5://127.0.0.1:1080`, before
- * a pool is attached or checked. A thread's requests share one ssh login per host, until the thread ends.
+ * Opens the tunnel through which Lanekeeper reaches a gossip pool that this machine can't reach directly. The user names it
+ * with the option `--via`, as in `--via ssh://bastion.example` or `--via socks5://127.0.0.1:1080`. Within a thread, all
+ * connections through one SSH host share one login, until the thread ends.
  */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";

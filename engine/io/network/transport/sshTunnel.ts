@@ -1,6 +1,7 @@
 /**
- * The `Tunnel` for `--via ssh://HOST`, which runs the user's own `ssh`. Each connection is one process, such as
- * `ssh -W 10.1.0.4:8301 bastion.example`, whose standard input and output act as the socket. No local port is opened.
+ * Opens TCP connections through an SSH host, such as a bastion, by running the user's own `ssh`. The user asks for this with
+ * the option `--via ssh://HOST`. Each connection is one process, such as `ssh -W 10.1.0.4:8301 bastion.example`, whose
+ * standard input and output act as the socket. No local port is opened.
  *
  * The processes share one login (`sshLogin.ts`). OpenSSH for Windows can't share a login, so there each logs in by
  * itself.

@@ -34,6 +34,7 @@ export class CatalogReader {
     // Don't ask while there is no leader: a server may have no catalog yet, or take seconds to say so.
     const answer = this.leader && (await this.failed.ask("catalog", now, () => this.http.failedNodes()));
     if (answer?.ok) this.names = answer.value.names;
+    // `hasLeaderRun`: this leader has been in office long enough to have cleaned up the catalog.
     return { failed: this.names, hasLeaderRun: now - (this.leader?.since ?? now) >= RECONCILED_MS };
   }
 }

@@ -1,9 +1,11 @@
 /**
  * Reads the cluster's ID from the agent that the user named, and from each running server that may be asked.
- * `RaftReader` adds the result to each poll of a watch.
+ * The ID is the trust domain of Consul's service mesh, or the IDs of Nomad's signing keys. Servers with different IDs hold
+ * different clusters' data. `RaftReader` adds the result to each poll while Lanekeeper monitors a cluster's health.
  *
- * An ID that changes, or that differs between servers, is passed on only after a second reading. For example, a restore
- * reaches the followers a moment after the leader, and that moment must not look like a merge.
+ * An ID that changes, or that differs between servers, is passed on only after a second reading (one round of requests to
+ * all these servers) has confirmed it. For example, a restore reaches the followers a moment after the leader, and that
+ * moment must not look like a merge.
  */
 import type { RaftKind } from "../../../../base/products.ts";
 import type { Instant } from "../../../../base/time.ts";
@@ -23,7 +25,7 @@ export class ClusterIdReader {
   private passedOn: IdReading | undefined;
   /** The agent's own ID, when it last gave one that was passed on. */
   private lastOwn: ClusterId | undefined;
-  /** The first reading of something surprising. */
+  /** A reading with a changed ID, or with several IDs, that is waiting to be confirmed. */
   private unconfirmed: IdReading | undefined;
 
   constructor(
@@ -43,7 +45,8 @@ export class ClusterIdReader {
     servers: readonly ListedServer[],
     self: string | undefined,
   ): Promise<IdReading | undefined> {
-    // An ID that was read among other servers may be another cluster's, as when a forwarded port leads elsewhere now.
+    // If the set of servers has changed, read again at once. The old ID may be another cluster's, for example if a forwarded
+    // port leads elsewhere now.
     const among = String(servers.map(({ agent }) => agent.nodeId).sort());
     const areOthers = among !== this.readAmong;
     if (servers.length === 0) return undefined;
@@ -89,7 +92,7 @@ export class ClusterIdReader {
     return areSeveral([this.lastOwn, reading.own]) || hasSeveralIds(reading);
   }
 
-  /** Whether the reading before this one had the same surprise. */
+  /** Whether the reading before this one showed the same change, or several IDs too. */
   private confirms(reading: IdReading): boolean {
     const before = this.unconfirmed ?? this.passedOn;
     if (before === undefined || areSeveral([before.own, reading.own])) return false;

@@ -5,7 +5,8 @@
  * It also works out whether the list is complete, since ACLs hide members silently. For example, if the list has 3
  * members and the agent's own statistics count 40, the reading's `partial` says so.
  *
- * A "watch" is an attachment that judges the cluster's health (`AttachRequest.watch`), and reads more than a plain one.
+ * A "reading" is the result of one round. A "watch" (`AttachRequest.watch`) is a connection that monitors the cluster's
+ * health, and so sends more requests than one that only lists the members.
  */
 import { groupBy } from "../../../../base/collections.ts";
 import { fail, ok, type Result } from "../../../../base/result.ts";
@@ -248,8 +249,11 @@ export class ConsulAgent implements ApiAgent {
   }
 
   /**
-   * Why the list may lack members: a response header says that ACLs filtered it, it covers only one admin partition,
-   * the agent counts more members than it lists, or neither header nor count is available. Undefined if it is complete.
+   * Why the list may lack members; undefined if it is complete. The possible reasons:
+   * - A response header says that ACLs filtered it.
+   * - It covers only one admin partition.
+   * - The agent counts more members than it lists.
+   * - Neither that header nor the count is available.
    */
   private partial(
     { members, isFiltered }: ConsulMemberList & { members: readonly ListedMember[] },

@@ -1,7 +1,8 @@
 /**
  * Reads another, federated Consul datacenter through the agent that the user named: its leader, its servers, and its
  * failed clients. For example, an agent in fra forwards requests with `?dc=ams` to a server of ams. `RaftReader` keeps
- * one instance per datacenter, runs its `probe` in each poll, and then takes its `facts`.
+ * one instance per datacenter, runs its `probe` (a test of whether requests reach that datacenter's leader) in each poll,
+ * and then takes the results from `facts`.
  *
  * Invariant: the agent would forward the ACL token too, and anybody can join a WAN pool. So the servers and clients are
  * requested with the token only if ams has just shown, without the token, the same service mesh ID as fra. A datacenter
@@ -91,6 +92,7 @@ export class ConsulDatacenter {
       http.autopilotIn("consul", name, withToken),
     );
     if (!autopilot.ok && isFailure(autopilot.error)) return "failed";
+    // Refused. "unproved" says that we held the token back, because the datacenter hasn't shown that it is ours.
     if (!autopilot.ok) return withToken || !http.hasToken ? "refused" : "unproved";
 
     // Just after an election, Autopilot lists no servers yet.

@@ -1,7 +1,8 @@
 /**
  * The HTTP API of one Consul or Nomad agent, with a method for each request that Lanekeeper sends. Despite its name, it
  * serves both products, which share the paths for members, Raft and the leader. The other files of this folder decide
- * when to ask. This one adds the credentials, parses the answers, and turns errors into problems with advice.
+ * when to ask. This one adds the credentials, parses the answers, and turns errors into a `PoolProblem`: a message with
+ * advice for the user.
  *
  * For example, `status()` reads /v1/status/leader and /v1/status/peers, and returns
  * `{ leader: "10.1.0.4:8300", peers: [...] }`. A body with the same bytes as last time isn't parsed again.
@@ -480,6 +481,8 @@ export class ConsulHttp {
     if (!names.ok) return names;
 
     const { headers } = answer.value;
+    // A missing filter header proves a complete answer only if it would have arrived: the request had a token, the agents
+    // are new enough, and no proxy drops their headers.
     const wouldTell =
       "x-consul-token" in login && this.tellsOfFilters && headers[POLICY_HEADER] !== undefined;
     return ok({ names: names.value, isWhole: wouldTell && headers[FILTERED_HEADER] !== "true" });

@@ -1,6 +1,6 @@
 /**
  * Keeps the polling of a Consul or Nomad agent from repeating requests that the agent refuses, because each refusal
- * leaves an error in its log. The readers of one agent share an instance, and wrap their requests in `ask`.
+ * leaves an error in its log. The classes that query one agent share an instance, and wrap their requests in `ask`.
  *
  * For example, if the token may not read Raft's configuration, `ask("raft", ...)` gets a 403. For the next minute, it
  * returns the same problem without sending anything. Other failures, such as timeouts, cause no pause.

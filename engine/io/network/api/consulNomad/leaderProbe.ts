@@ -1,7 +1,8 @@
 /**
  * Tests whether the asked agent can reach one Raft leader, by sending a request that only the leader can answer.
  * `RaftReader` has one probe for the agent's own cluster, and one for each other datacenter or region. It calls `send`
- * in each poll (a "round"). `LeaderPath` turns the series of attempts into a result, called the proof.
+ * in each poll (a "round"). `LeaderPath` turns the series of attempts into a verdict on whether the leader is reachable,
+ * called the proof (`LeaderProof`).
  *
  * For example, an agent in fra names the leader of ams, but the request to that leader times out: the proof is
  * "failed". After a second timeout it is "broken". An attempt that hangs continues in the background, so it doesn't

@@ -72,7 +72,7 @@ export class MeshReader implements Home {
     return this.clusterId;
   }
 
-  /** Adds the mesh to what a round has read about Raft. */
+  /** Adds the mesh to what a round has read about Raft. `round.proof` says whether a request has reached the leader. */
   async addTo<Round extends Facts>(round: Round, now: Instant): Promise<Round> {
     const isLeaderReached = round.proof?.outcome === "reached";
     if (isLeaderReached) await this.meshId(now);
@@ -89,13 +89,14 @@ export class MeshReader implements Home {
       return { ...withId, peerings, isUndecided: round.isUndecided || this.dials.isUndecided };
     if (failure.cause === "disabled") return { ...withId, peerings: [] };
 
-    // Unlike other requests, this one goes through the leader's RPC port even if the asked agent is the leader. So a
-    // timeout here overrides the proof that the leader is reachable, which crossed no network.
+    // Unlike other requests, this one goes through the leader's RPC port even if the asked agent is the leader. So a timeout
+    // here overrides `proof`, the earlier test that the leader is reachable, if the leader answered that test itself
+    // (`isOwn`).
     if (round.proof?.isOwn && failure.kind === "timeout")
       return { ...withId, proof: { outcome: "failed", reason: failure.message, isOwn: true } };
 
-    // Report a failed request, or a refusal after peerings were seen. A token or proxy that has never shown any is no
-    // problem.
+    // Always report a request that failed. Report a refusal only if peerings were seen before: otherwise the token or a
+    // proxy simply doesn't allow them.
     const isLoss = isFailure(failure) || peerings.length > 0;
     return isLoss ? { ...withId, problems: [...round.problems, peeringsUnknown(failure)] } : withId;
   }

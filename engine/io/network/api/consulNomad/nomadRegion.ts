@@ -1,6 +1,7 @@
 /**
  * Reads the leader and the servers' health of another Nomad region, through the agent that the user named. `RaftReader`
- * keeps one instance per region, runs its `probe` in each poll (a "round"), and then takes its `facts`.
+ * keeps one instance per region, runs its `probe` (a test of whether requests reach that region's leader) in each poll, and
+ * then takes the results from `facts`.
  *
  * For example, an agent in eu forwards each request with `?region=us` to a random server of us. If that server is dead
  * or has lost its leader, the region may still be fine. So a request is repeated until a server gives a good answer.
@@ -41,7 +42,7 @@ export class NomadRegion {
     private readonly mayGetToken: boolean,
   ) {}
 
-  /** Whether further readings will show if a follower is only late. */
+  /** Whether more polls are needed to tell if a Raft follower has failed, or is only late. */
   get isUndecided(): boolean {
     return this.autopilot?.ok === true && (this.followers.isAnyLate || this.followers.isUndecided);
   }

@@ -132,6 +132,7 @@ export class OtherServers {
     const askOne = async (server: ListedServer): Promise<void> => {
       const { ip } = server;
       const found = await this.connectTo(ip);
+      // The agent at this address belongs to our cluster only if one of its Raft peers is a server that we list.
       if (found.ok && found.value.status.peers.some((peer) => listed.includes(peer))) {
         this.provenName = { serverName: found.value.serverName };
         this.pauses.delete(ip);

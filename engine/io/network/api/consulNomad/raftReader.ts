@@ -6,7 +6,7 @@
  * - The status: the addresses of the leader and the peers. It needs no token.
  * - The proof: whether a request really gets through to the leader. An agent can name a leader that it can't reach.
  * - The voters, from Raft's configuration, and their health, from Autopilot.
- * - In a watch (an attachment that judges the cluster's health): the cluster's ID, and the leaders of the other
+ * - Only in a "watch", a connection that monitors the cluster's health: the cluster's ID, and the leaders of the other
  *   datacenters or regions.
  *
  * For example, with a token that may not read Raft's configuration, a round still shows that srv-1 leads and is
@@ -104,7 +104,8 @@ export class RaftReader {
 
   /**
    * Only a watch passes `otherServers`. Without it, this reads only the Raft of the agent's own cluster, and never
-   * waits for a second reading of Autopilot. With `home`, it reads the members of Consul's other datacenters too.
+   * waits to read Autopilot a second time. With `home`, which identifies the agent's own service mesh, it reads the members
+   * of Consul's other datacenters too.
    */
   constructor(
     private readonly http: ConsulHttp,
@@ -204,8 +205,8 @@ export class RaftReader {
   }
 
   /**
-   * Ends a round whose member list failed. A watch still gets a reading with the facts about Raft, as long as the agent
-   * is up or another server answers. Otherwise this returns the failure.
+   * Ends a round whose member list failed. A watch still gets the facts about Raft, as long as the agent is up or another
+   * server answers. Otherwise this returns the failure.
    */
   async readWithoutList(
     now: Instant,
@@ -341,7 +342,8 @@ export class RaftReader {
 
     this.followers.update(now, answer.value.servers);
     this.unhealthy = this.followers.health.filter(({ isHealthy }) => !isHealthy);
-    // If a follower is behind in the very first reading, a watch reads again shortly, to see whether it is catching up.
+    // If a follower is behind in Autopilot's very first answer, a watch reads again shortly, to see whether it is catching
+    // up.
     if (this.otherServers === undefined || !this.followers.needsSecondReading) return answer;
 
     await sleep(SECOND_READING_MS);
