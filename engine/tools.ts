@@ -32,6 +32,7 @@ export { RING_WAY } from "./diagnose/steps/steps.ts";
 export { whyKeepBaseline, readBaseline } from "./lint/config/baseline.ts";
 export { HOUSEKEEPING } from "./lint/config/ruleNames.ts";
 export { checkConfigVersion } from "./lint/config/config.ts";
+export { lintPasted } from "./lint/pasted.ts";
 export { RULES } from "./lint/rules/index.ts";
 export { parseYaml } from "./lint/parse/yaml.ts";
 export { describeCheck } from "./observe/check/poolCheck.ts";

@@ -76,11 +76,11 @@ async function askLanes(): Promise<string[] | undefined> {
  * Raft configuration. If none does, it picks the first that isn't empty.
  */
 async function textInFront(reports: ReportPages): Promise<Diagnoser> {
-  const { diagnose } = await loadTools();
+  const { diagnose, lintPasted } = await loadTools();
   let first: Diagnoser | undefined;
   for await (const source of textsInFront(reports)) {
     if (source.text.trim() === "") continue;
-    const withoutLanes = diagnose([source]);
+    const withoutLanes = diagnose([source], [], lintPasted);
     const diagnoser: Diagnoser = (lanes) => diagnoseText(source, lanes, withoutLanes);
     if (withoutLanes.read.lists + withoutLanes.read.logs + withoutLanes.read.raftConfigurations > 0)
       return diagnoser;
@@ -99,17 +99,17 @@ async function diagnoseText(
   lanes: readonly string[],
   withoutLanes: Diagnosis,
 ) {
-  const { diagnose, diagnosisMarkdown, markdownText, parseLane } = await loadTools();
+  const { diagnose, diagnosisMarkdown, lintPasted, markdownText, parseLane } = await loadTools();
   const declared = lanes.map(parseLane).flatMap((lane) => (lane.ok ? [lane.value] : []));
-  const diagnosis = lanes.length === 0 ? withoutLanes : diagnose([source], declared);
+  const diagnosis = lanes.length === 0 ? withoutLanes : diagnose([source], declared, lintPasted);
 
   const page = diagnosisMarkdown(diagnosis);
 
-  const { findings, censuses } = diagnosis;
+  const { findings, censuses, question } = diagnosis;
   // Lanes are needed if a finding says to check them, or if nothing was found and a member list leaves a question open.
   const needsLanes =
     findings.some(({ checks }) => checks.includes("lanes")) ||
-    (findings.length === 0 && censuses.some(({ question }) => question !== undefined));
+    (findings.length === 0 && (question !== undefined || censuses.some((census) => census.question)));
   return { markdown: `${t`Source: ${markdownText(source.name)}`}\n\n${page}`, needsLanes };
 }
 

@@ -66,7 +66,9 @@ export async function runDiagnose(
   if (!input.ok) return refuse(input.error, streams);
 
   const { texts, textFiles, startFiles } = input.value;
-  const diagnosis = diagnoseRead(texts, lanes.value, startFiles);
+  // Loading the linter takes longer than most diagnoses do.
+  const linter = texts.some(({ config }) => config) ? await import("../../lint/pasted.ts") : undefined;
+  const diagnosis = diagnoseRead(texts, lanes.value, startFiles, linter?.lintPasted);
 
   const { stdout } = streams;
   if (output === "json") stdout.write(`${jsonText(diagnosisJson(diagnosis, startFiles))}\n`);

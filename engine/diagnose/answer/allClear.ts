@@ -8,7 +8,6 @@
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import type { Examined, Gap as ReportGap } from "../../view/report/inputs.ts";
-import { counterparts } from "../model/comparison.ts";
 import { namesIn, toExamined, type Examination } from "../examine/examine.ts";
 import {
   gapsToShow,
@@ -17,16 +16,24 @@ import {
   missingList,
   serversOutsideWan,
   unexplainedDifferences,
-  unlintedConfigs,
   unreadLines,
   type Case,
   type DiagnosisGap,
 } from "./gaps.ts";
-import { emptyLanes, failedLanes, openQuestions, serversOutsideRaft } from "./groupGaps.ts";
+import { gapsInConfigs } from "./configGaps.ts";
+import {
+  emptyLanes,
+  failedLanes,
+  openQuestions,
+  peersOutsideList,
+  separatePools,
+  serversOutsideRaft,
+  unrelatedLists,
+} from "./groupGaps.ts";
 import { gapsInLogs, unfinishedStarts } from "./logGaps.ts";
 import type { NextStart } from "./nextStart.ts";
 import { unusedPods } from "./podGaps.ts";
-import { byCluster, grouped, isComplete, type Pool } from "../model/pools.ts";
+import { byCluster, type Pool } from "../model/pools.ts";
 import { mostTellingLogLine, openWarnings } from "./warningGaps.ts";
 
 /** The conditions for an all-clear. Each yields the gaps that leave it unproved. */
@@ -37,6 +44,7 @@ const CONDITIONS: readonly ((given: Case) => Iterable<DiagnosisGap>)[] = [
   // The lists agree with each other, with Raft, the lanes and the pods.
   unexplainedDifferences,
   serversOutsideRaft,
+  peersOutsideList,
   serversOutsideWan,
   failedLanes,
   emptyLanes,
@@ -49,8 +57,8 @@ const CONDITIONS: readonly ((given: Case) => Iterable<DiagnosisGap>)[] = [
   unfinishedStarts,
   // A debug archive, or an agent's count of failed members, comes with a list of the cluster's own members.
   missingList,
-  // No text contains an agent's config, which only `lanekeeper lint` can check.
-  unlintedConfigs,
+  // No text contains an agent's config.
+  gapsInConfigs,
 ];
 
 /**
@@ -66,7 +74,11 @@ export function examineText(
 ): { examined: Examined; gaps: readonly DiagnosisGap[]; shown: Message } {
   const { findings } = examination;
   const questions = openQuestions(given);
-  const unproved = CONDITIONS.flatMap((condition) => [...condition(given)]);
+  const unproved = [
+    // A finding, such as a split pool, says more about separate lists than the question does.
+    ...(findings.length === 0 ? separatePools(given) : []),
+    ...CONDITIONS.flatMap((condition) => [...condition(given)]),
+  ];
   const excerpts = findings.length + questions.length === 0 ? mostTellingLogLine(given, unproved) : [];
 
   const open = gapsToShow([...excerpts, ...unproved]).map((gap) => toReason(gap, findings.length > 0));
@@ -78,6 +90,7 @@ export function examineText(
   const pasted = {
     hasList: given.evidence.lists.some(({ members }) => members.length > 0),
     allClear: shown,
+    hasSeveralPools: areSeparate(given) !== "",
     clue: gaps.find(({ step }) => step !== undefined)?.what,
   };
   return {
@@ -93,6 +106,8 @@ function toReason(
   hasFinding: boolean,
 ): ReportGap {
   const reason = { kind: "gap", sentence: what, step: [{ text: todo }, ...step] } as const;
+  if (kind === "configError") return { ...reason, effect: { check, status: "error" } };
+  if (kind === "separate") return { ...reason, effect: { check, status: "warning" } };
   if (kind !== "warning") return { ...reason, effect: { check, status: "unchecked" } };
 
   // If there is a finding, logged warnings are mostly its consequences. They are still quoted, but leave their row
@@ -114,18 +129,16 @@ function headline(given: Case, failed: number): Message {
       : msg`${failed}{One member has|# members have} failed. Nothing else is wrong in ${lines}{this line|these # lines}.`;
   if (pools.length === 0) return answer;
 
-  const lists = pools.filter(
-    (pool) => isComplete(pool) && pool.isCatalog !== true && pool.present[0]?.ip !== "",
-  );
-  const hasUnrelatedLists = [...grouped(lists, ({ kind }) => kind).values()].some(
-    (ofKind) => ofKind.length > 1 && ofKind.every((pool) => counterparts(pool, given).length === 0),
-  );
+  return joinMessages([answer, areSeparate(given), lanes.length > 0 ? "" : federationIn(pools)]);
+}
 
-  let separate: Message = "";
-  if (lanes.filter(({ allBut }) => allBut === undefined).length > 1)
-    separate = msg`The lanes are separate: no list has members of two.`;
-  else if (hasUnrelatedLists) separate = msg`The pools are separate: their lists have no member in common.`;
-  return joinMessages([answer, separate, lanes.length > 0 ? "" : federationIn(pools)]);
+/** Says so if the lists are of several pools; else "". */
+function areSeparate(given: Case): Message {
+  if (given.lanes.filter(({ allBut }) => allBut === undefined).length > 1)
+    return msg`The lanes are separate: no list has members of two.`;
+  return unrelatedLists(given).length > 0
+    ? msg`The pools are separate: their lists have no member in common.`
+    : "";
 }
 
 /**

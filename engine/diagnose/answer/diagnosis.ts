@@ -21,7 +21,7 @@ import type { Report } from "../../view/report/report.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
 import { isInLane, namesOfSelected, type Lane } from "../census/sides.ts";
-import { joinEvidence, type Evidence, type LoggedWarning, type TextLine } from "../evidence/evidence.ts";
+import type { Evidence, LoggedWarning, TextLine } from "../evidence/evidence.ts";
 import { isPresent } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { readPaste } from "../input/paste.ts";
@@ -31,7 +31,10 @@ import { examine } from "../examine/examine.ts";
 import { openFailures } from "./failures.ts";
 import { surestMerge, type Finding } from "../model/finding.ts";
 import type { DiagnosisGap, ReadText } from "./gaps.ts";
+import { configsIn, type LintConfigs } from "./configGaps.ts";
+import { askAboutSeparate } from "./groupGaps.ts";
 import { LogHistory } from "./history.ts";
+import { withLatestLists } from "./latestLists.ts";
 import { nextStart, type NextStart } from "./nextStart.ts";
 import { notesOn, unknownsOf, type Note, type Caveat } from "./notes.ts";
 import { censusesOf, type PoolCensus } from "../examine/poolCensus.ts";
@@ -81,11 +84,20 @@ export interface Diagnosis {
   readonly cutOff: readonly string[];
 }
 
-/** Judges all texts together. Each lane is a group that the user declares to be one pool. */
-export function diagnose(texts: readonly PastedText[], lanes: readonly Lane[] = []): Diagnosis {
+/**
+ * Judges all texts together. Each lane is a group that the user declares to be one pool. `lint` checks the configs in
+ * the texts.
+ */
+export function diagnose(
+  texts: readonly PastedText[],
+  lanes: readonly Lane[] = [],
+  lint?: LintConfigs,
+): Diagnosis {
   return diagnoseRead(
     texts.map(({ text, ...named }) => ({ ...named, ...readPaste(text, named.name) })),
     lanes,
+    [],
+    lint,
   );
 }
 
@@ -97,8 +109,9 @@ export function diagnoseRead(
   texts: readonly ReadText[],
   lanes: readonly Lane[] = [],
   startFiles: readonly StartFile[] = [],
+  lint?: LintConfigs,
 ): Diagnosis {
-  const evidence = joinEvidence(texts.map((text) => text.evidence));
+  const evidence = withLatestLists(texts.map((text) => text.evidence));
   const history = new LogHistory(texts, evidence);
   const warnings = weighMessages(texts, history);
   const failures = [...evidence.failures, ...texts.flatMap((text) => openFailures(text, history, evidence))];
@@ -110,7 +123,11 @@ export function diagnoseRead(
   const lists = pools.pools.filter(isMemberList);
   const start = startFiles.length === 0 ? undefined : nextStart(startFiles, lanes, presentIn(evidence));
 
-  const { examined, gaps, shown } = examineText({ ...pools, texts, censuses, history }, examination, start);
+  const configs = configsIn(texts);
+  const mistakes = configs.length === 0 ? undefined : lint?.(configs);
+
+  const given = { ...pools, texts, censuses, history, mistakes };
+  const { examined, gaps, shown } = examineText(given, examination, start);
   const sides = sidesOf(pools, findings);
   const question = openQuestion(censuses, findings);
   const hints = {
@@ -125,7 +142,7 @@ export function diagnoseRead(
     examined,
     hints,
     report,
-    question,
+    question: question ?? (findings.length === 0 ? askAboutSeparate(given) : undefined),
     allClear: toDiagnoseVerdict(report) === "apart" ? shown : undefined,
     gaps,
     nextStart: start,

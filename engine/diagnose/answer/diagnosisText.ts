@@ -84,10 +84,18 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVer
   const why = hasList ? evidenceBesideLists(diagnosis) : evidenceInLogs(diagnosis);
   const [headline = [], checks = [], ...step] = reportDocument(withExplanation(report, diagnosis));
 
+  const mistakes = diagnosis.gaps.filter(isMistake).map(({ what }) => what);
+  const inReport = [
+    report.headline,
+    ...(hasList ? report.rows.flatMap((row) => [row.facts, ...row.moreErrors]) : []),
+  ];
+  const isInReport = (what: Message): boolean => inReport.some((line) => textOf(line).includes(textOf(what)));
+
   return [
     headline,
     hasList ? checks : [],
     detail(...why, pastTrouble(diagnosis)),
+    detail(...mistakes.filter((what) => !isInReport(what))),
     ...step,
     ...(isVerbose ? details(diagnosis, files) : [paragraph(mayBeHidden(diagnosis))]),
     nextCommands(diagnosis, files),
@@ -103,6 +111,11 @@ function evidenceBesideLists(diagnosis: Diagnosis): readonly Message[] {
   return logged ? mainEvidence(logged, diagnosis) : (openLines(diagnosis) ?? []);
 }
 
+/** Whether the gap is an error that the linter has found. Each of those is shown, whatever else is wrong. */
+function isMistake({ kind }: DiagnosisGap): boolean {
+  return kind === "configError";
+}
+
 const OTHERS_MAX = 2;
 
 /**
@@ -115,15 +128,18 @@ function evidenceInLogs(diagnosis: Diagnosis): readonly Message[] {
   if (first === undefined) return pastFailure(diagnosis);
 
   const finding = findings.find(({ id }) => id === first.finding?.id);
+  const mistakes = diagnosis.gaps.filter(isMistake);
   // `withExplanation` has already put this gap's step into the report, so the gap isn't listed again.
   const isInStep = ({ sentence }: Problem): boolean =>
     first.kind === "failed" && sentence === explainedGap(diagnosis)?.what;
   // If there is a finding, gaps are left out here. Only `--verbose` lists them.
+  const isListedBelow = ({ sentence }: Problem): boolean => mistakes.some(({ what }) => what === sentence);
   const others = rest.filter((problem) =>
-    findings.length > 0 ? problem.kind !== "gap" : !isInStep(problem),
+    findings.length > 0 ? problem.kind !== "gap" : !isInStep(problem) && !isListedBelow(problem),
   );
+  const inPlaceOfQuotes = mistakes.length > 0 ? [] : [whatWasRead(diagnosis)];
   return [
-    ...(finding ? mainEvidence(finding, diagnosis) : (openLines(diagnosis) ?? [whatWasRead(diagnosis)])),
+    ...(finding ? mainEvidence(finding, diagnosis) : (openLines(diagnosis) ?? inPlaceOfQuotes)),
     ...others.slice(0, OTHERS_MAX).map(({ sentence }) => msg`Also: ${sentence}`),
     others.length > OTHERS_MAX ? msg`${others.length - OTHERS_MAX} more with --verbose.` : "",
   ];
@@ -217,7 +233,9 @@ function details(diagnosis: Diagnosis, files: readonly string[]): Document {
   const question = diagnosis.question;
 
   const questions = new Set(censuses.map((census) => census.question?.sentence));
-  const missing = gaps.flatMap(({ kind, what }) => (questions.has(what) || kind === "warning" ? [] : [what]));
+  const missing = gaps.flatMap((gap) =>
+    questions.has(gap.what) || gap.kind === "warning" || isMistake(gap) ? [] : [gap.what],
+  );
   const checks = unknowns.map(({ what, check }) => t`${what} To find out: ${checkText(check, program)}.`);
   const logged = warnings.slice(0, WARNINGS_MAX).map(({ first, count, means, end }) => {
     if (end !== undefined) return msg`${quoted({ first, count })} (ended when ${end})`;
@@ -361,7 +379,7 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const asks = open.flatMap(({ kind, ask }) => (kind === "config" ? [] : [ask]));
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
-  if (report.problems.some(isAnswer) || ask === undefined) return [];
+  if (report.problems.some(isAnswer) || gaps.some(isMistake) || ask === undefined) return [];
 
   const { where } = ask;
   const lead =
@@ -374,7 +392,9 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
 function lintCommand({ gaps, findings }: Diagnosis): Block[] {
   const ask = gaps.find(({ kind }) => kind === "config")?.ask;
   const isInStep = textOf(findings[0]?.firstStep ?? "").includes("lanekeeper lint");
-  return ask === undefined || isInStep ? [] : [title(t`To check the config, run:`), command(ask.command)];
+  return ask === undefined || isInStep
+    ? []
+    : [title(t`To check all of its files, run:`), command(ask.command)];
 }
 
 /**

@@ -12,7 +12,6 @@
 import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import type { Check, Step } from "../../view/kinds/reportParts.ts";
@@ -20,12 +19,13 @@ import { hostOf } from "../../view/members/ringRoles.ts";
 import { environmentOf } from "../census/names.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { InputCoverage, TextLine } from "../evidence/evidence.ts";
-import { isClient, isLanSelf, isServer, type Member } from "../evidence/member.ts";
+import { isClient, isLanSelf, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { isOutOfRing } from "../evidence/pods.ts";
 import type { Paste } from "../input/paste.ts";
 import { ASK, askFor, askMembers, type Ask } from "../model/checks.ts";
-import { counterparts, membersByName, missingFrom } from "../model/comparison.ts";
+import { areTwoViews, counterparts, membersByName, missingFrom } from "../model/comparison.ts";
+import type { ConfigMistake } from "./configGaps.ts";
 import type { LogHistory } from "./history.ts";
 import type { PoolCensus } from "../examine/poolCensus.ts";
 import { grouped, hasOwnList, isComplete, unlistedFailures, type Pool, type Pools } from "../model/pools.ts";
@@ -33,12 +33,14 @@ import { namesOf } from "../model/words.ts";
 
 export type GapKind =
   | "unread" //       a line or a text wasn't understood
-  | "config" //       a text has an agent's config, which only the linter checks
+  | "config" //       a text has an agent's config, which may be only a part
+  | "configError" //  the linter finds an error in it
   | "incomplete" //   a list is missing, or lacks members
   | "excerpt" //      a log doesn't show every member; all other kinds matter more
   | "unfinished" //   a log ends before a join, an election or a suspicion does
   | "warning" //      a logged warning may still apply
   | "mismatch" //     lists, peers, pods or lanes disagree
+  | "separate" //     lists that may be meant to be of one pool share no member
   | "question"; //    only the user knows whether these members belong together
 
 /** Why there is no all-clear, and the command that may settle it. */
@@ -56,7 +58,10 @@ export interface DiagnosisGap {
   readonly loggedIn?: string | undefined;
   /** The repair, if a line names its cause. */
   readonly todo?: Message;
-  /** The usual causes of the quoted lines, and a command that tells them apart. It is shown in place of `ask`. */
+  /**
+   * The usual causes of the quoted lines, and a command that tells them apart. It is shown in place of `ask`. An empty
+   * step says that we have no advice.
+   */
   readonly step?: Step;
 }
 
@@ -78,6 +83,8 @@ export interface Case extends Pools {
   readonly texts: readonly ReadText[];
   readonly history: LogHistory;
   readonly censuses: readonly PoolCensus[];
+  /** What the linter finds in the texts' configs; undefined if it wasn't asked. */
+  readonly mistakes: readonly ConfigMistake[] | undefined;
 }
 
 /** Gaps for lines that may name a member but weren't understood, and for texts that are too long or show no pool. */
@@ -99,19 +106,6 @@ export function* unreadLines(given: Case): Generator<DiagnosisGap> {
         what: msg`Nothing in ${text.name} shows the members of a pool.`,
         ask: ask.members,
       };
-  }
-}
-
-/** A gap for each text that contains an agent's config, which only `lanekeeper lint` checks. */
-export function* unlintedConfigs({ texts }: Case): Generator<DiagnosisGap> {
-  for (const { name, argument = name, config } of texts) {
-    if (config === undefined) continue;
-    const isFile = config.isWhole && /\.(?:hcl|json|ya?ml)$/.test(argument);
-    yield {
-      kind: "config",
-      what: msg`${name} has an agent's config from line ${config.line} on. Only the linter checks configs.`,
-      ask: { command: `lanekeeper lint ${isFile ? quoteIfNeeded(argument) : "CONFIG-FOLDER"}`, where: "" },
-    };
   }
 }
 
@@ -316,6 +310,13 @@ function differenceBetween(pool: Pool, other: Pool): DiagnosisGap["what"] | unde
   const isOneJoin = missing.length === 1 && pool.reporter !== "" && pool.reporter === other.reporter;
   if (missing.length > 0 && !isOneJoin)
     return msg`${pool.from} has ${namesOf(missing)}, and ${other.from} doesn't. They may be new, or another cluster.`;
+
+  // The report goes by the worse list, so it says that there is a better one.
+  const isRunningIn = ({ present }: Pool, { name }: Member): boolean =>
+    present.some((one) => one.name === name);
+  const disputed = pool.members.filter((one) => isServer(one) && !isPresent(one) && isRunningIn(other, one));
+  if (disputed.length > 0 && !areTwoViews(pool, other))
+    return msg`${pool.from} has ${namesOf(disputed)} as down, and ${other.from} as alive. It isn't known which list is newer.`;
 
   // Members that have the same name in both lists, but a different address and a different node ID.
   const replaced = pool.present.filter(({ name, ip, agent }) => {

@@ -6,11 +6,19 @@
  * a pool's members by tags, names or networks, and raises a question if the groups could be separate clusters. The gap
  * for such a question suggests a command like `lanekeeper diagnose --lane 10.1.0.0/24 --lane 10.2.0.0/24 members.txt`.
  */
-import { either, msg, textOf } from "../../base/message.ts";
+import { groupBy, memoize } from "../../base/collections.ts";
+import { either, joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
+import type { CensusQuestion } from "../../view/pool/census.ts";
+import { systemOfName } from "../../view/members/ringRoles.ts";
+import { selectorFor } from "../census/selectorFor.ts";
 import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
+import { clusterName, type Member } from "../evidence/member.ts";
+import { UNKNOWN_NODE } from "../evidence/raft.ts";
+import { memberKey } from "../model/comparison.ts";
+import { grouped, isComplete, isMemberList } from "../model/pools.ts";
 import { askFor, type Ask } from "../model/checks.ts";
 import type { Case, DiagnosisGap, ReadText } from "./gaps.ts";
 import { raftGroups } from "../model/raftGroups.ts";
@@ -50,6 +58,61 @@ export function openQuestions({ censuses, evidence, texts }: Case): DiagnosisGap
 }
 
 /**
+ * For each kind of list that shows several pools, the members of each pool. Lists with a running member in common are
+ * of one pool.
+ */
+export const unrelatedLists = memoize(({ pools }: Case): Member[][][] => {
+  const lists = pools.filter((pool) => isComplete(pool) && isMemberList(pool) && pool.present.length > 0);
+
+  const byKind = [...grouped(lists, ({ kind }) => kind).values()].map((ofKind) => {
+    let found: Map<string, Member>[] = [];
+    for (const { present } of ofKind) {
+      const own = new Map(present.map((member) => [memberKey(member), member]));
+      const same = found.filter((pool) => [...own.keys()].some((key) => pool.has(key)));
+      found = [
+        ...found.filter((pool) => !same.includes(pool)),
+        new Map([...same.flatMap((pool) => [...pool]), ...own]),
+      ];
+    }
+    return found.map((pool) => [...pool.values()]);
+  });
+  return byKind.filter(({ length }) => length > 1);
+});
+
+const POOLS_NAMED_MAX = 4;
+
+/**
+ * Asks about pools that have the same datacenter, or none. Two clusters look like that, but so does a member that was
+ * cut off until the others forgot it. Lanes answer the question.
+ */
+export function askAboutSeparate(given: Case): CensusQuestion | undefined {
+  const pools = unrelatedLists(given)
+    .flatMap((ofKind) => [...groupBy(ofKind, clustersOf).values()])
+    .find(({ length }) => length > 1);
+  if (pools === undefined || given.lanes.length > 0) return undefined;
+
+  const sides = pools.map((members) => selectorFor(members, pools.flat(), ["name"]));
+  const [first, ...others] = pools.slice(0, POOLS_NAMED_MAX).map((members) => namesOf(members));
+  const sentence = joinMessages([
+    msg`These lists are of ${pools.length} separate pools. One has ${first ?? ""}.`,
+    ...others.map((names) => msg`Another has ${names}.`),
+    msg`Are they meant to be one pool?`,
+  ]);
+  return { id: `separate/${sides.join("/")}`, sentence, sides, caution: "" };
+}
+
+/** The members' datacenters or regions. For the members of a ring, their products, such as Loki. */
+function clustersOf(members: readonly Member[]): string {
+  return String([...new Set(members.map((one) => clusterName(one) || systemOfName(one.name)))].sort());
+}
+
+export function separatePools(given: Case): DiagnosisGap[] {
+  const question = askAboutSeparate(given);
+  if (question === undefined) return [];
+  return [{ kind: "separate", what: question.sentence, ask: askWithLanes([ONE_POOL], given.texts) }];
+}
+
+/**
  * Gaps for servers that a member list has, but Raft doesn't: the list has srv-1 to srv-4, and Raft only srv-1 to srv-3.
  */
 export function* serversOutsideRaft(given: Case): Generator<DiagnosisGap> {
@@ -61,6 +124,22 @@ export function* serversOutsideRaft(given: Case): Generator<DiagnosisGap> {
           what: msg`${pool.from} lists ${namesOf(outside)} among the servers, but Raft doesn't. Such a server has just joined, or has a Raft of its own.`,
           ask: askFor(pool.program).raft,
         };
+}
+
+/** Raft calls a peer "(unknown)" if no member is at its address. A list that has one there may be from before. */
+export function* peersOutsideList({ pools, evidence, program }: Case): Generator<DiagnosisGap> {
+  for (const { from, peers } of evidence.raft) {
+    const unknown = peers.filter(({ node }) => node === UNKNOWN_NODE).map(peerPlace);
+    const [member] = pools.flatMap(({ present }) =>
+      present.filter(({ ip }) => unknown.some((peer) => peer.ip === ip)),
+    );
+    if (member !== undefined)
+      yield {
+        kind: "mismatch",
+        what: msg`A list has ${member.name} as alive, but ${from} knows no member at ${member.ip}. That list may be older.`,
+        ask: askFor(program).members,
+      };
+  }
 }
 
 /**

@@ -84,6 +84,19 @@ export function* gapsInLogs(given: Case): Generator<DiagnosisGap> {
       yield { kind: "question", check: "merges", what, ask: askFor(programOfLog(log, pools)).raft };
   }
 
+  // A list from before the failure has the member as alive, and a list has no time that would show that.
+  const failed = new Set(failedAtEnd(evidence.logs));
+  for (const { from, present } of pools) {
+    const disputed = present.filter(({ name }) => failed.has(name));
+    if (disputed.length === 0) continue;
+    yield {
+      kind: "mismatch",
+      what: msg`A log ends with ${namesOf(disputed)} as failed, but ${from} has ${disputed.length}{it|them} as alive. That list may be older.`,
+      ask: ask.log,
+    };
+    break;
+  }
+
   // An unfiltered member list shows who is in the pool now. The remaining checks are needed only without one.
   if (pools.some(({ isPartial }) => !isPartial)) return;
   yield* failedServers(given);

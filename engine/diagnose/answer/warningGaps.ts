@@ -13,8 +13,9 @@ import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { kindRow } from "../../view/kinds/findingKinds.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { isHarmless, WARNING_LEVEL } from "../input/logs/messageGroups.ts";
+import { hideRefusedValues } from "../input/logs/startErrors.ts";
 import { complete } from "../examine/detect.ts";
-import { describeEffect, describeWarning, effectsIn, inOwnWords } from "../steps/effects.ts";
+import { describeEffect, describeWarning, effectsIn, hasNoAdvice, inOwnWords } from "../steps/effects.ts";
 import { quoted, type Detection } from "../model/finding.ts";
 import { chooseStep } from "../steps/firstStep.ts";
 import type { Case, DiagnosisGap } from "./gaps.ts";
@@ -38,7 +39,13 @@ export function openWarnings(given: Case): DiagnosisGap[] {
     return [{ ...gap, what: joinMessages([gap.what, next?.sentence ?? ""]) }];
   }
 
-  const worst = given.evidence.warnings.find((each) => each.severity !== "notice" || mayFlap(each, given));
+  // In an excerpt, a mild warning that calls for a fix was picked by somebody. A healthy list beside it repairs nothing.
+  const isExcerpt = !given.evidence.logs.some(({ hasStart }) => hasStart);
+  const isPicked = ({ todo, level }: LoggedWarning): boolean =>
+    isExcerpt && todo !== "" && WARNING_LEVEL.test(level);
+  const worst = given.evidence.warnings.find(
+    (each) => each.severity !== "notice" || mayFlap(each, given) || isPicked(each),
+  );
   return worst === undefined ? [] : [aboutWarning(worst, given)];
 }
 
@@ -60,8 +67,12 @@ function mayFlap(
 function aboutWarning(warning: LoggedWarning, given: Case): DiagnosisGap {
   const { todo, isFailure, first } = warning;
   const isAboutRaft = given.pools.length > 0 && hasRaft(given.program) && /raft|leader/i.test(first.text);
+  const described = describeWarning(warning, given);
+  // Another quoted line may have usual causes, even if this one has none.
+  const isUnknown = hasNoAdvice(warning) && described.usually?.every((causes) => causes === "") === true;
   return {
-    ...toGap(describeWarning(warning, given), given),
+    ...toGap(described, given),
+    ...(isUnknown && { step: [] }),
     check: isAboutRaft ? "servers" : "members",
     todo: isFailure || todo === "" ? "" : msg`What to do: ${todo}`,
   };
@@ -105,10 +116,13 @@ export function mostTellingLogLine(given: Case, unproved: readonly DiagnosisGap[
   return clue === undefined ? shown : [{ ...aboutWarning(clue, given), kind: "unfinished", ask: first.ask }];
 }
 
+/** Go's chain of errors: "failed to setup node ID: open /srv/node-id: permission denied". */
+const LIKE_ERROR = /^(?:failed|error|fatal|cannot|can't|unable|could not|couldn't|invalid)\b[^.?!]*: \S/i;
+
 /**
  * For input whose only gap is that it doesn't show the whole pool. Returns a gap for the first of these that applies:
  * - an open warning, however mild;
- * - a warning or error that the catalog doesn't know;
+ * - a warning or error that the catalog doesn't know, or else a line without a level that looks like an error;
  * - the remark that the lines about gossip show no trouble.
  */
 function shownByExcerpt(given: Case, { ask }: DiagnosisGap): DiagnosisGap[] {
@@ -120,14 +134,16 @@ function shownByExcerpt(given: Case, { ask }: DiagnosisGap): DiagnosisGap[] {
   // critical".
   const groups = given.texts.flatMap(({ messages }) => messages.groups);
   const ended = new Set(warnings.map(({ key }) => key));
-  const other = groups.find(
-    ({ key, match, first }) => match === undefined && !ended.has(key) && WARNING_LEVEL.test(first.level),
-  );
+  const unknown = groups.filter(({ key, match }) => match === undefined && !ended.has(key));
+  const other =
+    unknown.find(({ first }) => WARNING_LEVEL.test(first.level)) ??
+    unknown.find(({ first }) => first.level === "" && LIKE_ERROR.test(first.text));
   if (other?.lines[0] !== undefined) {
-    const first = { ...other.lines[0], text: errorIn(other) };
-    return [
-      { kind: "warning", what: inOwnWords({ first }), ask, quotes: [quoted({ first, count: other.count })] },
-    ];
+    // Without a level, it may be an error about a config, which repeats the refused value.
+    const text = other.first.level === "" ? hideRefusedValues(errorIn(other)) : errorIn(other);
+    const first = { ...other.lines[0], text };
+    const quotes = [quoted({ first, count: other.count })];
+    return [{ kind: "warning", what: inOwnWords({ first }), ask, quotes, step: [] }];
   }
 
   // The log is quiet if it has routine gossip lines, such as "[DEBUG] memberlist: Stream connection from=…", no line

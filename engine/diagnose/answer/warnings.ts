@@ -19,6 +19,7 @@ import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { isEffect } from "../evidence/failure.ts";
 import { ERROR_FIELD, inOneLine, ownReasonOf, upTo } from "../input/logs/failures.ts";
 import { hasLogLines, isHarmless, WARNING_LEVEL, type LogMessageGroup } from "../input/logs/messageGroups.ts";
+import { isStartError } from "../input/logs/startErrors.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOf } from "./endings.ts";
 import { adviceFor, usuallyOf } from "../steps/fillIn.ts";
@@ -174,7 +175,7 @@ function causeOrEffect({ match, causes }: LogMessageGroup): LoggedWarning["shows
  * and the agent can recover from it: one "failed to sync: ACL not found" is a normal part of a start.
  */
 function needsFix(group: LogMessageGroup): boolean {
-  const canRecover = endingsOf(group).some((ending) => ending !== "quiet");
+  const canRecover = !isStartError(group.first.text) && endingsOf(group).some((ending) => ending !== "quiet");
   const mayPass = lastingCause(group) === undefined && group.count < REPEATED_MIN && canRecover;
   return causeOrEffect(group) === "cause" && !mayPass;
 }

@@ -302,7 +302,7 @@ export const CAUSES: readonly Cause[] = [
     example: "rpc error: code = Unimplemented desc = unknown service logproto.Pusher",
     means:
       "The ring gave an address for {service}, but the program there doesn't have that service. Either members of another system are in this ring, or an instance entered it with a wrong address, such as 127.0.0.1.",
-    todo: "Open the pages {ringPage} and /memberlist of this member and look for instances of another system, and at each instance's address. To keep the systems apart, give each one its own `cluster_label`. This command has the steps: {planRing}.",
+    todo: "Look at each instance's address on the page {ringPage} of this member, and correct a wrong one. If gossip has brought instances of another system, give each system its own `cluster_label`. This command has the steps: {planRing}.",
     source: "grpc-go server.go, handleStream",
     fact: ({ service = "" }, message) => {
       // At a loopback address, the caller has reached itself.

@@ -15,8 +15,9 @@ import { RUN } from "../model/checks.ts";
 import { namesOf } from "../model/words.ts";
 
 export const ringLogs: Detector = {
-  *inLog(log) {
-    yield* warningsOfOtherProduct(log);
+  *inLog(log, { evidence }) {
+    if (!evidence.clues.some(({ isRingOutsideGossip }) => isRingOutsideGossip))
+      yield* warningsOfOtherProduct(log);
     yield* joinedAlertmanager(log);
   },
   *inAll(all) {

@@ -30,6 +30,8 @@ export interface MemberList {
   readonly reporter: string;
   /** When the list was read, ms since 1970; absent when not known. */
   readonly atMs?: number;
+  /** The same agent was asked again later. This list shows only who was in the pool before. */
+  readonly isOutdated?: true;
   /** As the command or the port says. The members' names can overrule it. */
   readonly poolType: PoolType | undefined;
   /** Filtered or cut off: there may be members that it does not list. */
@@ -150,6 +152,8 @@ export interface Clues {
   readonly program: StepFacts["program"] | undefined;
   readonly platform: StepFacts["platform"] | undefined;
   readonly namespace: string | undefined;
+  /** A pasted config keeps its ring in Consul, etcd or memory, and not in gossip. */
+  readonly isRingOutsideGossip?: boolean;
 }
 
 export interface NamedPool {

@@ -13,6 +13,7 @@ import { distinctRafts, wrongEntryOf } from "../evidence/raft.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "../evidence/signals.ts";
 import { memberKey } from "../model/comparison.ts";
 import { isAnswerOf } from "./raftCluster.ts";
+import { serversIn } from "./servers.ts";
 
 /** The lists and logs of one pool; the logs have only that pool's symptoms. */
 export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
@@ -55,22 +56,32 @@ export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "
   };
 }
 
-/** The states in each pool, from its lists with the most running members, and what Raft's peers show. */
+/**
+ * The states in each pool, and what Raft's peers show. Of several lists of a pool, any may be the newest. So the one
+ * that misses the most servers counts, and among equals the one with the most running members.
+ */
 export function statesOf(lists: readonly MemberList[], { raft, failures }: Evidence): Signal[] {
   const isLeaderMissed = failedWith(failures, "noLeader", "noPeers").some(({ isCurrent }) => isCurrent);
   const readRafts = distinctRafts(raft.filter(({ coverage }) => coverage.unread.length === 0));
 
-  const sized = lists.map((list) => ({ list, present: list.members.filter(isPresent).map(memberKey) }));
-  const largestListWith = new Map<string, number>();
-  for (const { present } of sized)
-    for (const key of present)
-      largestListWith.set(key, Math.max(present.length, largestListWith.get(key) ?? 0));
-  const states = sized
-    .filter(({ present }) => present.every((key) => largestListWith.get(key) === present.length))
-    .map(({ list: { members, isPartial, isLoose, coverage } }): Signal => {
+  const ranked = lists
+    .filter(({ isOutdated }) => isOutdated !== true)
+    .map(({ members, isPartial, isLoose, coverage }) => {
       const isComplete = !isPartial && !isLoose && coverage.unread.length === 0;
-      return { kind: "states", members, isComplete, raft: readRafts, isLeaderMissed };
+      const signal = { kind: "states", members, isComplete, raft: readRafts, isLeaderMissed } as const;
+      const missed = serversIn(signal).reduce((sum, { size, running }) => sum + size - running.length, 0);
+      return { signal, missed, present: members.filter(isPresent).map(memberKey) };
     });
+  type Ranked = (typeof ranked)[number];
+  const worstFirst = (a: Ranked, b: Ranked): number =>
+    b.missed - a.missed || b.present.length - a.present.length;
+
+  const worstWith = new Map<string, Ranked>();
+  for (const list of [...ranked].sort(worstFirst))
+    for (const key of list.present) if (!worstWith.has(key)) worstWith.set(key, list);
+  const states = ranked
+    .filter((list) => list.present.every((key) => worstFirst(worstWith.get(key) ?? list, list) === 0))
+    .map(({ signal }) => signal);
   const withoutList = readRafts
     .filter((answer) => !lists.some(({ members }) => isAnswerOf(answer, members)))
     .map((answer): Signal => ({ kind: "states", members: [], isComplete: false, raft: [answer] }));

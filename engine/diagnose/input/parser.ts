@@ -24,6 +24,14 @@ import { readRingPage } from "./lists/ringPages.ts";
 import { readJoinedRows, readMembers, readPeers } from "./lists/tables.ts";
 import { valueReader } from "./lists/values.ts";
 
+/** An agent's config inside a text. */
+export interface ConfigText {
+  /** The number of its first line. */
+  readonly line: number;
+  /** With its secrets, so only the linter may see it. */
+  readonly source: string;
+}
+
 /** Everything that was read from one text, whether it was pasted or came from a file. */
 export interface Paste {
   readonly evidence: Evidence;
@@ -34,8 +42,8 @@ export interface Paste {
   /** The first lines that were not understood; `unreadCount` counts all of them. */
   readonly unread: readonly TextLine[];
   readonly unreadCount: number;
-  /** Set if the text contains an agent's config: the line where it begins, and whether the text has nothing else. */
-  readonly config?: { readonly line: number; readonly isWhole: boolean } | undefined;
+  /** Set if the text contains an agent's config: the first few, and whether the text has nothing else. */
+  readonly config?: { readonly all: readonly ConfigText[]; readonly isWhole: boolean } | undefined;
   /** The text exceeded a limit on its size or on the number of lists, so some of it is missing from this result. */
   readonly isCutOff: boolean;
   /** The text came from a debug archive. It shows one agent's view, though people take it for the whole cluster's. */
@@ -65,6 +73,7 @@ function createReaders(): readonly BlockReader[] {
 
 /** The maximum number of unread lines that are kept for display. */
 const UNREAD_MAX = 20;
+const CONFIGS_MAX = 20;
 
 export class Parser {
   readonly builder: EvidenceBuilder;
@@ -73,7 +82,7 @@ export class Parser {
   private unreadCount = 0;
   /** How many lines the earlier calls of `parse` have had. A long log is parsed in several parts. */
   private offset = 0;
-  private configLine: number | undefined;
+  private readonly configs: ConfigText[] = [];
   /** The text has more than a config and comments. */
   private hasOther = false;
   /** The pasted answer to `/v1/status/leader`: an address, or "" for no leader. The first address wins over any "". */
@@ -108,7 +117,7 @@ export class Parser {
         const block = this.readLeader(texts, at) ?? this.firstBlock(readers, texts, at);
         if (block === undefined) this.parseUnknownLine(cursor, texts[at] ?? "");
         else this.builder.addBlock(block, cursor);
-        if (block?.kind === "config") this.configLine ??= cursor.line.number;
+        if (block?.kind === "config") this.keepConfig(lines.slice(at, block.next));
         else this.countBareLine(cursor, block);
         this.hasOther ||= block?.kind !== "config" && !/^\s*(?:#|\/\/|$)/.test(cursor.line.text);
         at = block?.next ?? at + 1;
@@ -122,7 +131,7 @@ export class Parser {
   }
 
   end(lines: number, isCutOff: boolean): Paste {
-    const { leader, configLine } = this;
+    const { leader, configs } = this;
     const messages = this.counter.end();
     const isWhole = !this.hasOther && messages.count === 0;
     const evidence = this.builder.evidence();
@@ -137,12 +146,22 @@ export class Parser {
         failedStarts: this.counter.starts.end(),
       },
       messages,
-      config: configLine === undefined ? undefined : { line: configLine, isWhole },
+      config: configs.length === 0 ? undefined : { all: configs, isWhole },
       lines,
       unread: this.unread,
       unreadCount: this.unreadCount,
       isCutOff: isCutOff || this.builder.hasMoreLists,
     };
+  }
+
+  /** Puts back the lines that earlier stages have dropped, so that each setting keeps its line number. */
+  private keepConfig(lines: readonly Line[]): void {
+    const line = lines[0]?.number;
+    if (line === undefined || this.configs.length >= CONFIGS_MAX) return;
+    const parts = lines.map(
+      ({ number, text }, at) => "\n".repeat(Math.max(0, number - (lines[at - 1]?.number ?? line))) + text,
+    );
+    this.configs.push({ line, source: parts.join("") });
   }
 
   /**

@@ -195,15 +195,24 @@ function refusesNonVoter({ id, first }: LoggedWarning): boolean {
 export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
   const { usually, topic, poolType, member } = warning;
   const others = warningsBeside(warning, topic, all);
+  const isReasonUnknown = warning.id !== "" && hasNoAdvice(warning);
+  const means = isReasonUnknown
+    ? msg`${warning.means} Lanekeeper doesn't know the reason that the line gives.`
+    : warning.means;
   return {
     ...aboutWarning(warning),
     isEffect: true,
-    sentence: warning.id === "" ? inOwnWords(warning, warning.means) : warning.means,
+    sentence: warning.id === "" ? inOwnWords(warning, means) : means,
     evidence: [warning, ...others].sort(effectsLast).map(quoted),
     // If the catalog has a fix (`todo`) for this line, the usual causes of the other quoted lines would only distract.
     usually: warning.todo === "" ? withCauseOfNextLine(usually, others) : [usually],
     liveCheck: poolType === undefined ? checkOfRequests(all) : checkOfGossip(all, member, poolType),
   };
+}
+
+/** Whether the catalog doesn't know the line, or the reason that it gives. Any step would then be a guess. */
+export function hasNoAdvice({ means, ownReason, todo }: LoggedWarning): boolean {
+  return means === "" || (ownReason !== "" && todo === "");
 }
 
 /**

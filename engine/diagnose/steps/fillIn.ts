@@ -53,10 +53,13 @@ export function usuallyOf(group: LogMessageGroup): Message {
   if (reason !== undefined && (failure !== undefined || isBareError || !isEffect(reason.fails)))
     return usuallyOfError(reason.fails, kind);
 
+  // The line states a reason that we don't know, so the usual ones would be a guess against it.
+  if (ownReasonOf(group) !== "") return "";
+
   // Here the line has no cause, or a network error that wasn't recorded as a failed call of this agent, as on an
   // incoming connection. The entry explains such a line better than the error does.
   if (match?.of.usually !== undefined) return inWordsOf(kind, match.of.usually);
-  return ownReasonOf(group) === "" ? usuallyOfError(match?.of.fails?.(match.names)?.error, kind) : "";
+  return usuallyOfError(match?.of.fails?.(match.names)?.error, kind);
 }
 
 /**

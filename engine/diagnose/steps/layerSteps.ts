@@ -107,9 +107,12 @@ export function ownAddress(program: ProductId, port = 0): Message {
  * Extracts the Service and the namespace from a DNS name in Kubernetes: `POD.SERVICE.NAMESPACE.svc…` (the pod is
  * optional), `POD-0.SERVICE`, or `SERVICE`. The last two forms have no namespace.
  */
-const SERVICE = /^(?:[\w-]+\.)?([\w-]+)\.([\w-]+)\.svc\b|^(?:[\w-]+-\d+\.)?([\w-]+)$/;
+const SERVICE = /^(?:[\w-]+\.)?([\w-]+)\.([\w-]+)\.svc\b|^(?:[\w-]+-\d+\.)?(\w[\w-]*)$/;
 
 function checkName({ program, host = "" }: StepSituation): Parts {
+  if (host.startsWith("-"))
+    return [say(msg`Put ${host} before the addresses. After them, it counts as one.`)];
+
   // Stays English: it is a command.
   return [
     say(msg`Run this where the agent runs:`, `getent hosts ${quoteIfNeeded(host || "NAME")}`),

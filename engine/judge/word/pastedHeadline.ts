@@ -15,6 +15,8 @@ import { uncheckedBy } from "../../view/report/unchecked.ts";
 
 export function withPastedHeadline(report: Report, pasted: PastedSummary): Report {
   const { problems, steps, survey } = report;
+  if (pasted.hasList && pasted.hasSeveralPools === true && problems.length === 0)
+    return { ...report, headline: pasted.allClear };
   if (pasted.hasList)
     return { ...report, headline: (problems[0] && besideList(problems[0])) ?? report.headline };
 
@@ -39,14 +41,14 @@ export function withPastedHeadline(report: Report, pasted: PastedSummary): Repor
 
 /**
  * The headline for text that includes a member list: the log in which the problem was found, or the sentence of a gap
- * that is a warning. Undefined if the usual headline should stay.
+ * that is a warning or an error. Undefined if the usual headline should stay.
  */
 function besideList({ kind, status, sentence, finding }: Problem): Message | undefined {
   if (finding?.loggedIn !== undefined && kind === "loggedError")
     return msg`${finding.loggedIn}: ${finding.sentence}`;
   if (finding?.loggedIn !== undefined && !isMerge(finding))
     return msg`${finding.loggedIn}: ${titleOf(finding.kind)} (${CERTAINTY_TEXTS[finding.certainty]})`;
-  return kind === "gap" && status === "warning" ? sentence : undefined;
+  return kind === "gap" && (status === "warning" || status === "error") ? sentence : undefined;
 }
 
 /**

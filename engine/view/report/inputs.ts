@@ -70,6 +70,8 @@ export interface PastedSummary {
   readonly hasList: boolean;
   /** The sentence to show if the text has no problem, such as `Nothing wrong in these 80 lines.` */
   readonly allClear: Message;
+  /** The lists are of pools that are apart. `allClear` says so, while "This pool is healthy" would hide it. */
+  readonly hasSeveralPools?: boolean;
   /** The sentence of the gap that explains a log line. A headline shows it as it is, without "Can't tell:" in front. */
   readonly clue: Message | undefined;
 }

@@ -176,7 +176,7 @@ export const CONSUL_SERVERS = family("Consul", [
   },
   {
     id: "server-health-unknown",
-    line: /^(?:(?:consul|nomad): )?error getting server health from (?:server: server=(?<server>\S+) error=|"(?<quoted>[^"]+)": ).+$/,
+    line: /^(?:(?:consul|nomad): )?error getting server health from (?:server: server=(?<server>\S+) error=|"(?<quoted>[^"]+)": )(?<reason>.+)$/,
     example: 'error getting server health from server: server=web-3 error="context deadline exceeded"',
     weight: "watch",
     call: "raft",

@@ -221,7 +221,7 @@ export const NOMAD_SERVERS = family("Nomad", [
   },
   {
     id: "nomad-worker-idle",
-    line: /^(?:worker: )?failed to dequeue evaluation: .+$/,
+    line: /^(?:worker: )?failed to dequeue evaluation: (?<reason>.+)$/,
     example: 'failed to dequeue evaluation: worker_id=490dba73 error="No cluster leader"',
     weight: "watch",
     isEffect: true,
@@ -232,7 +232,7 @@ export const NOMAD_SERVERS = family("Nomad", [
   },
   {
     id: "nomad-client-rpc-failed",
-    line: /^(?:client(?:\.rpc)?: )?(?:error performing RPC to server(?:, deadline exceeded, cannot retry)?|error registering|error heartbeating\. retrying): .+$/,
+    line: /^(?:client(?:\.rpc)?: )?(?:error performing RPC to server(?:, deadline exceeded, cannot retry)?|error registering|error heartbeating\. retrying): (?<reason>.+)$/,
     example:
       'error performing RPC to server: error="rpc error: No cluster leader" rpc=Node.Register server=10.1.0.3:4647',
     weight: "act",

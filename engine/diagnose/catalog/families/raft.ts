@@ -4,7 +4,7 @@ import { family } from "../entry.ts";
 export const RAFT = family("Raft", [
   {
     id: "raft-connection-ended",
-    line: /^(?:raft-net: )?failed to (?:decode incoming command|accept connection): .*$/i,
+    line: /^(?:raft-net: )?failed to (?:decode incoming command|accept connection): (?<reason>.*)$/i,
     example: 'failed to decode incoming command: error="transport shutdown"',
     weight: "watch",
     call: "broken",

@@ -188,14 +188,15 @@ export function upTo(words: RegExp, line: string): string {
 export const ERROR_FIELD = / err(?:or)?=/;
 
 /**
- * The value of the `error=` field in a group's first message, if it is news to the catalog: neither a known cause nor a
- * known message. Otherwise "".
+ * The reason that a group's first message gives, in its `error=` field, where its entry expects one, or in its last
+ * line, if it is news to the catalog: neither a known cause nor a known message. Otherwise "".
  */
 export function ownReasonOf({
+  match,
   causes,
   first,
 }: Meaning & { readonly first: ReturnType<typeof splitMessage> }): string {
-  const [, reason = ""] =
+  const [, reason = match?.names["reason"] ?? (match && first.more.at(-1)) ?? ""] =
     / err(?:or)?=:? ?"?((?:\\.|[^"])*)/.exec(inOneLine([first.text, ...first.more])) ?? [];
   const isStated = causes.length === 0 && !reason.endsWith(":") && findEntry(reason) === undefined;
   return isStated ? reason : "";

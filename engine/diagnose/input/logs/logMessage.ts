@@ -247,6 +247,9 @@ const CONTINUED = /^(?:\t| {2}[\w-]+=$| {2}\|| *"$)/;
 /** Like `CONTINUED`, for a line whose indentation was lost along with a prefix such as syslog's. */
 const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$)/;
 
+/** A line of systemd, or a shell's prompt. */
+const NOT_OF_AGENT = /\bsystemd\[\d+\]: |^\S*[$#] /;
+
 /**
  * The lines below `lines[at]` that belong to its message, without prefixes such as syslog's. Older agents write the
  * lines of a multi-line error as they are; since hclog 0.16, each begins with `  | `. Source: hashicorp/go-hclog
@@ -265,10 +268,14 @@ export function readContinuation(lines: readonly Line[], at: number): readonly s
     const text = line.text.slice(0, 2 * HEAD_CHARS);
     const plain = openContinuation(text, above);
     // Before Consul 1.7 the parts of an error were not indented, and those about a config still aren't.
-    const isItem = plain.startsWith("* ") && /\berrors?(?:\(s\))? (?:occurred|decoding):$/.test(above);
-    // A startup error about YAML, and some of Nomad's, end with a colon and have their details indented below.
-    const isBelowColon =
-      above.endsWith(":") && /^ {2,}[a-z]/.test(plain) && isStartError(lines[at]?.messages[0]?.text ?? "");
+    const isItem = /^\s*\* /.test(plain) && /\berrors?(?:\(s\))? (?:occurred|decoding):$/.test(above);
+    // A startup error about YAML, and some of Nomad's, end with a colon and have their details below. A paste may
+    // have lost their indentation, so the first line counts without it.
+    const isDetail =
+      below.length === 0
+        ? /^\s*\w/.test(plain) && !NOT_OF_AGENT.test(text)
+        : /^ {2,}[a-z]|^line \d+: /.test(plain);
+    const isBelowColon = above.endsWith(":") && isDetail && isStartError(lines[at]?.messages[0]?.text ?? "");
     below.push(plain);
     const hasEnvelope = plain.length < text.length;
     const continued = hasEnvelope ? CONTINUED_IN_ENVELOPE : CONTINUED;

@@ -40,10 +40,17 @@ const SETUP_FILE = /\b(?:main|coordinator)\.go\b/;
 
 const PROGRAM = "(consul|nomad|serf|alertmanager|loki|mimir|tempo)";
 const SYSLOG_TAG = new RegExp(String.raw`\b${PROGRAM}\[\d+\]: `);
+const UNIT = String.raw`^[\w-]{0,40}?${PROGRAM}(?:-server|-agent|@[\w-]+)?\.service`;
 /** systemd writes one of these for each exit with an error. */
 const UNIT_FAILED = new RegExp(
-  String.raw`^[\w-]{0,40}?${PROGRAM}(?:-server|-agent|@[\w-]+)?\.service(?:: Failed with result 'exit-code'|: Failed at step | failed\.$)`,
+  String.raw`${UNIT}(?:: Failed with result '(?:exit-code|core-dump|oom-kill)'|: Failed at step | failed\.$)`,
 );
+/** systemd ends a start, or tries no other, though the agent may have logged that it runs. */
+const UNIT_GAVE_UP = new RegExp(
+  String.raw`${UNIT}:? (?:[Ss]tart(?:-post)? operation timed out|Start request repeated too quickly|Failed with result '(?:protocol|timeout)')`,
+);
+/** `Started consul.service`, or with the unit's description: `Started "HashiCorp Consul - A service mesh solution"`. */
+const UNIT_STARTED = new RegExp(String.raw`^Started (?!\w+ server: ).{0,40}?\b${PROGRAM}\b`, "i");
 
 /** Beyond this many hosts, the others count as one. */
 const HOSTS_MAX = 2_000;
@@ -82,6 +89,9 @@ class Agent {
    */
   private first: FailedStart | "runs" | undefined;
   private last: FailedStart | "runs" | undefined;
+  /** Like `first` and `last`, by systemd's word. No line of the agent outweighs a start that systemd has ended. */
+  private firstOfUnit: FailedStart | "runs" | undefined;
+  lastOfUnit: FailedStart | "runs" | undefined;
   /** The first two timestamps of the agent's lines, and the last one. They show whether the log is in reverse order. */
   private readonly times: string[] = [];
   /** The time of the first log line since the agent's last start or failure. */
@@ -96,8 +106,14 @@ class Agent {
    */
   get failure(): FailedStart | undefined {
     const [first = NaN, second = NaN, last = second] = this.times.map((time) => timeIn(time) ?? NaN);
-    const latest = first > second && second >= last ? this.first : this.last;
-    return latest === "runs" ? undefined : latest;
+    const isReversed = first > second && second >= last;
+    const latest = isReversed ? [this.first, this.firstOfUnit] : [this.last, this.lastOfUnit];
+    return latest.find((outcome) => typeof outcome === "object");
+  }
+
+  noteUnit(outcome: FailedStart | "runs"): void {
+    this.firstOfUnit ??= outcome;
+    this.lastOfUnit = outcome;
   }
 
   noteTime(time: string): void {
@@ -159,6 +175,8 @@ export class StartWatcher {
     if (BEGINS.test(text)) agent.enter("starting");
     else if (text.startsWith("==> Reloading")) agent.enter("reloading");
     else if (level === "" && UNIT_FAILED.test(text)) followUnit(seen, agent);
+    else if (level === "" && UNIT_GAVE_UP.test(text)) followGivingUp(seen, agent);
+    else if (level === "" && UNIT_STARTED.test(text)) agent.noteUnit("runs");
     else if (isPrinted || endsStart(seen, agent)) followError(seen, agent, isPrinted);
     else if (agent.phase === "running") return agent.start;
     else if (RUNS.test(text)) this.markRunning(seen, true);
@@ -190,7 +208,8 @@ export class StartWatcher {
     const program = programOf(seen);
     // If a script starts the agent, syslog tags its lines with the script's name, so they are filed under "". systemd's
     // line about the failed unit then belongs to that agent.
-    const known = agents.get(program) ?? (UNIT_FAILED.test(seen.message.text) ? agents.get("") : undefined);
+    const known =
+      agents.get(program) ?? (unitIn(seen.message.text) !== undefined ? agents.get("") : undefined);
     if (known !== undefined) return known;
 
     const agent = new Agent();
@@ -211,7 +230,12 @@ export class StartWatcher {
 
 function programOf({ message: { host, text }, line }: MessageInContext): string {
   if (host === "") return "";
-  return (UNIT_FAILED.exec(text) ?? SYSLOG_TAG.exec(line.slice(0, PREFIX_CHARS)))?.[1] ?? "";
+  return unitIn(text) ?? SYSLOG_TAG.exec(line.slice(0, PREFIX_CHARS))?.[1] ?? "";
+}
+
+/** The program whose start a line of systemd is about; undefined for other lines. */
+function unitIn(text: string): string | undefined {
+  return (UNIT_FAILED.exec(text) ?? UNIT_GAVE_UP.exec(text) ?? UNIT_STARTED.exec(text))?.[1]?.toLowerCase();
 }
 
 /** Whether this logged message is an error that makes the start fail. */
@@ -247,6 +271,12 @@ function followUnit(seen: MessageInContext, agent: Agent): void {
   if (agent.phase === "running" || agent.phase === "reloading") agent.enter("unknown");
   else if (agent.phase === "starting" || !agent.hasFailed)
     agent.fail(agent.lastError ?? { ...errorOf(seen), isOfSystemd: true });
+}
+
+/** A stop can end in `Failed with result 'timeout'` too, so that line counts only if systemd has said nothing before. */
+function followGivingUp(seen: MessageInContext, agent: Agent): void {
+  if (agent.lastOfUnit === undefined || !seen.message.text.includes("'timeout'"))
+    agent.noteUnit({ ...errorOf(seen), isOfSystemd: true });
 }
 
 function errorOf({ key, quote, message: { time } }: MessageInContext): FailedStart {

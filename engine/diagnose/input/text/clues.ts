@@ -11,7 +11,7 @@ import type { Clues } from "../../evidence/evidence.ts";
  * late, because other programs log them too. `ring` stands for Loki, Tempo and Mimir.
  */
 const PROGRAMS = [
-  ["consul", /:830[012]\b|\bconsul (?:members|join|agent|info)\b/],
+  ["consul", /:830[012]\b|\bconsul (?:members|join|agent(?! is )|info)\b/],
   ["nomad", /:464[678]\b|\bnomad(?:\[\d+\]|\.\w+:| [a-z]+\b)|\bNomad agent|\bagent\.joiner:/],
   ["alertmanager", /:9094\b|\bamtool |\bcomponent=cluster\b|Starting Alertmanager|initialize gossip mesh/],
   ["ring", /\b(?:loki|tempo|mimir|ingesters?|empty ring|in the ring|live replicas?)\b/i],
@@ -44,6 +44,8 @@ const PLATFORMS = [
 
 const NAMESPACE = /\bkubectl\b.{0,200}? (?:-n|--namespace)[ =]([a-z\d][a-z\d-]{0,62})(?!\S)/;
 
+const OTHER_STORE = /\bstore: "?(?:consul|etcd|inmemory)\b/;
+
 /** Only this many characters at the beginning of a text are searched. */
 const CHARS_MAX = 100_000;
 
@@ -54,5 +56,6 @@ export function cluesIn(whole: string): Clues {
     program: program === "ring" ? productNamed(...new Set(text.toLowerCase().match(RING_PRODUCT))) : program,
     platform: PLATFORMS.find(([, words]) => words.test(text))?.[0],
     namespace: NAMESPACE.exec(text)?.[1],
+    isRingOutsideGossip: OTHER_STORE.test(text) && !text.includes("memberlist"),
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Recognizes an agent's config file (HCL, JSON or YAML) inside a pasted text, so that the parser can skip it. Otherwise
+ * Recognizes an agent's config file (HCL, JSON or YAML) inside a pasted text, so that the parser sets it aside. Otherwise
  * a line such as `retry_join = ["10.1.0.1:8300"]` might be mistaken for a list of members or Raft peers. Interpreting
  * configs is the linter's job.
  */

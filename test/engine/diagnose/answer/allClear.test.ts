@@ -124,7 +124,7 @@ describe("the headline of an all-clear", () => {
     const other = HEALTHY_LIST.replaceAll("ash", "elm").replaceAll("10.21.", "10.22.");
     expect(headline(HEALTHY_LIST)).toBe("Nothing wrong in these 6 lines.");
     expect(headline(HEALTHY_LIST, HEALTHY_LIST)).not.toContain("separate");
-    expect(headline(HEALTHY_LIST, other)).toContain("separate");
+    expect(headline(HEALTHY_LIST, other.replaceAll(/\bdc1\b/g, "dc2"))).toContain("separate");
   });
 
   it("doesn't say that nothing is wrong beside a failed member", () => {

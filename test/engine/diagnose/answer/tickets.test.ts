@@ -78,3 +78,40 @@ it("a join that has tried an address keeps that address's reason", () => {
   ]);
   expect(text.split("\n")[0]).toContain("10.8.0.9:8301");
 });
+
+it.each([
+  [
+    "a reason that the catalog doesn't know",
+    "[ERROR] memberlist: Failed to send gossip to 10.5.0.11:8302: node name does not encode a datacenter: a.b.c",
+    "does not encode a datacenter",
+  ],
+  ["an unknown error", "[ERROR] agent.server: the moon is down", "the moon is down"],
+  ["an error without a level", "failed to setup node ID: the moon is down", "the moon is down"],
+])("%s is quoted, and nothing is guessed", (_, line, quote) => {
+  const { text, verdict } = answer(["It stops at once:", line]);
+  expect(verdict).toBe("unknown");
+  expect(text).toContain(quote);
+  expect(text).toContain("Lanekeeper doesn't know");
+  expect(text).not.toMatch(/usually|check-pool|consul members/i);
+});
+
+it("a reason of the network gets its usual causes", () => {
+  const line =
+    "[ERROR] memberlist: Failed to send gossip to 10.5.0.11:8302: write udp 10.5.0.1:8302->10.5.0.11:8302: sendto: operation not permitted";
+  expect(answer([line]).text).toContain("firewall");
+});
+
+it("a flag behind the addresses isn't blamed on the resolver", () => {
+  const { text } = answer([
+    "Error joining address '-wan': 1 error occurred:",
+    "\t* Failed to resolve -wan: lookup -wan: no such host",
+  ]);
+  expect(text).toContain("Put -wan before the addresses");
+});
+
+it("a ring that isn't kept in gossip is no merge", () => {
+  const line =
+    'level=warn caller=logging.go:1 msg="push" err="rpc error: code = Unimplemented desc = unknown service logproto.Pusher"';
+  expect(answer([line]).verdict).toBe("mix");
+  expect(answer([line, "", "kvstore:", "  store: consul"]).verdict).toBe("problem");
+});

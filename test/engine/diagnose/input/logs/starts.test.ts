@@ -70,7 +70,37 @@ describe.each([
       at(10, "[INFO]  agent: Exit code: code=1"),
     ],
     "the moon is down",
+    "Lanekeeper doesn't know this error.",
+  ],
+  [
+    "an unknown error about Raft's data",
+    ["==> Error starting agent: raft.db: bad page"],
+    "bad page",
     "Copy a server's data directory",
+  ],
+  [
+    "a folder of another user",
+    ["==> failed to setup node ID: open /srv/c/node-id: permission denied"],
+    "node ID",
+    "namei -l /srv/c/node-id",
+  ],
+  [
+    "details that lost their indentation",
+    [
+      "failed parsing config: loki.yaml: yaml: unmarshal errors:",
+      "line 12: field shared_store not found in type compactor.Config",
+    ],
+    "line 12: field shared_store",
+    "Correct that",
+  ],
+  [
+    "a gossip setting of Loki",
+    [
+      "failed parsing config: loki.yaml: yaml: unmarshal errors:",
+      "  line 3: field join not found in type memberlist.KVConfig",
+    ],
+    "field join",
+    "lanekeeper lint loki.yaml",
   ],
   [
     "Alertmanager's file",
@@ -136,6 +166,24 @@ it.each([
   ["systemd reports the exit", [...inJournal("consul", [REFUSED]), ...UNIT_FAILED]],
 ])("the error stays if %s", (_, lines) => {
   expect(failedStarts(lines)).toEqual([expect.stringContaining("bind_addr")]);
+});
+
+it("a start that systemd has ended stays failed until systemd says that one worked", () => {
+  const timedOut = inJournal("systemd", ["consul.service: start operation timed out. Terminating."]);
+  const loop = [...inJournal("consul", healthy(0)), ...timedOut, ...inJournal("consul", healthy(2))];
+  expect(failedStarts(loop)).toEqual([expect.stringContaining("timed out")]);
+  expect(failedStarts([...loop, ...inJournal("systemd", ["Started Daily apt upgrade."])])).toHaveLength(1);
+  for (const started of ["Started consul.service.", 'Started "HashiCorp Consul - A service mesh solution".'])
+    expect(failedStarts([...loop, ...inJournal("systemd", [started])])).toEqual([]);
+});
+
+it("the reason of an indented error is kept", () => {
+  const lines = [
+    "    ==> 1 error(s) occurred:",
+    "",
+    "    * Failed to resolve seeds.example: lookup seeds.example: no such host",
+  ];
+  expect(failedStarts(lines)).toEqual([expect.stringContaining("no such host")]);
 });
 
 it("systemd's word counts if the agent left none, but not for the exit of one that ran", () => {
