@@ -67,6 +67,7 @@ export const surveyPool = memoize((view: PoolView): Survey => {
     down: [...downIn(view, "failed"), ...downIn(view, "suspect")],
     servers,
     rings: isRing ? ringsIn(view) : "none",
+    unreadRings: view.unreadRings,
     hasLoneIngester: view.hasLoneIngester,
     leftOfTwoSets: view.census?.leftOfTwoSets,
     isAnonymous:
@@ -183,14 +184,17 @@ function withCurrentSources(joined: Survey, pools: readonly ClusterPool[]): Surv
   const views = pools.filter((pool) => !isSilent(pool)).map(({ view }) => view);
   const current = views.map((view) => surveyPool(view));
   const { rings, hasLoneIngester } = current.find((each) => each.rings === "read") ?? current[0] ?? joined;
+  const isRead = (role: string): boolean =>
+    views.some(({ ringCopy }) => ringCopy?.rings.some((ring) => ring.role === role));
+  const unreadRings = views.flatMap((view) => view.unreadRings ?? []).filter(({ role }) => !isRead(role));
+  const ofRings = { rings, hasLoneIngester, unreadRings };
   const isNamed = views.some((view) => view.named !== undefined);
-  if (!isNamed) return { ...joined, rings, hasLoneIngester, servers: current[0]?.servers ?? joined.servers };
+  if (!isNamed) return { ...joined, ...ofRings, servers: current[0]?.servers ?? joined.servers };
 
   const named = new Set(views.flatMap(namedPeers).map(({ address }) => address)).size;
   return {
     ...joined,
-    rings,
-    hasLoneIngester,
+    ...ofRings,
     peers: peerCount(joined.kind, named, unnamedPeers(views).length),
   };
 }

@@ -279,11 +279,20 @@ function remoteServers(each: Leadership, survey: Survey): RowFacts {
   return withCount(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`);
 }
 
-function rings({ rings, mayHavePartitions, hasLoneIngester }: Survey): RowFacts {
+function rings({ rings, unreadRings = [], mayHavePartitions, hasLoneIngester }: Survey): RowFacts {
   const partitions = mayHavePartitions
     ? msg`with Kafka, see on the partition ring's page whether each partition has an owner`
     : "";
   if (rings !== "read") return notChecked(clauses(msg`open the ring page of the ingesters`, partitions));
+  const unread = [...new Set(unreadRings.map(({ role }) => role))];
+  if (unread.length > 0)
+    return {
+      status: "unchecked",
+      facts: clauses(
+        msg`the ${listed(unread)} ring wasn't read, so open its page`,
+        msg`no unhealthy instance in the others`,
+      ),
+    };
   if (hasLoneIngester === true)
     return {
       status: "unchecked",

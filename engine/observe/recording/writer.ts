@@ -31,6 +31,8 @@ const NOT_RECORDED = {
   lastElected: undefined,
   deadInstances: undefined,
   ringCopy: undefined,
+  unreadRings: undefined,
+  removedDatacenters: undefined,
   hasLoneIngester: undefined,
   named: undefined,
   kube: undefined,

@@ -13,6 +13,7 @@
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, type PoolKind, type PoolType } from "../../base/products.ts";
 import type { Federated } from "../pool/otherDatacenters.ts";
+import type { UnreadRing } from "../pool/ringCopy.ts";
 import { compareNames } from "../members/nameOrder.ts";
 import { isLeaderRead, type Leadership, type LinkCount } from "../pool/raft.ts";
 
@@ -56,6 +57,8 @@ export interface Survey {
   readonly acceptedDatacenters?: readonly string[];
   /** Whether the hash rings of Loki, Mimir or Tempo were read. `none`: the product has no rings. */
   readonly rings: "none" | "unread" | "read";
+  /** The rings that no source has read, although others may have been. */
+  readonly unreadRings?: readonly UnreadRing[] | undefined;
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
   readonly isAnonymous: boolean;
   /** In a live pool without Raft: how many running members are at addresses that the user gave, and how many aren't. */

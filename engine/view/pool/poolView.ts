@@ -20,7 +20,7 @@ import type { MemberColumns } from "./columns.ts";
 import type { Federated } from "./otherDatacenters.ts";
 import type { Certainty } from "../kinds/findingKinds.ts";
 import { peerName } from "./peerName.ts";
-import type { RingCopy } from "./ringCopy.ts";
+import type { RingCopy, UnreadRing } from "./ringCopy.ts";
 import type { LinkCount, RaftAnswer, RaftPeer, ServerSummary } from "./raft.ts";
 import type { PathFault } from "../kinds/kindRow.ts";
 import type { Subject } from "../kinds/subject.ts";
@@ -333,6 +333,10 @@ export interface PoolView {
   readonly deadInstances?: readonly DeadInstance[] | undefined;
   /** The rings according to the member whose address the user gave. Absent in recordings. */
   readonly ringCopy?: RingCopy | undefined;
+  /** The rings whose pages the member should show, but doesn't. Absent in recordings. */
+  readonly unreadRings?: readonly UnreadRing[] | undefined;
+  /** The datacenters that the asked server has dropped without a restart, as after a force-leave. Absent in recordings. */
+  readonly removedDatacenters?: readonly string[] | undefined;
   /** The ring has one ingester, and the replication factor is unknown. Absent in recordings. */
   readonly hasLoneIngester?: true | undefined;
   /** The pairs of datacenters between whose servers the last ping was answered. Absent in recordings. */

@@ -22,6 +22,12 @@ export interface RingCopy {
   readonly replicas?: number | undefined;
 }
 
+/** A ring whose page wasn't read: that of the ingesters, or any that `isLost` because the member has shown it before. */
+export interface UnreadRing {
+  readonly role: string;
+  readonly isLost: boolean;
+}
+
 export interface RingMember {
   readonly name: string;
   readonly ip: string;

@@ -22,6 +22,7 @@ import {
 import type { ApiAccess } from "../../../view/requests/poolProtocol.ts";
 import { ALERTMANAGER, ringsOfKeys } from "../../../view/members/ringRoles.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
+import type { UnreadRing } from "../../../view/pool/ringCopy.ts";
 import type { ApiAgent } from "./apiPool.ts";
 import { HTTP_LIMITS, HttpClient, type AgentClient } from "../http/agentClient.ts";
 import type { Tunnel } from "../transport/tunnel.ts";
@@ -35,8 +36,8 @@ const RETRY_EVERY_READS = 12;
 export class RingAgent implements ApiAgent {
   /** The paths of ring pages that recently gave 404, and are skipped for now. */
   private readonly absent = new Set<string>();
-  /** The roles, such as "compactor", whose ring page has been read at least once. */
-  private readonly shown = new Set<string>();
+  /** By role, such as "compactor": the URL of each ring page that has been read at least once. */
+  private readonly shown = new Map<string, string>();
   private reads = 0;
   /**
    * The replication factor. Undefined until /metrics was read; `replicas` stays undefined unless the member is a
@@ -109,22 +110,26 @@ export class RingAgent implements ApiAgent {
     if (this.reads % RETRY_EVERY_READS === 0) this.absent.clear();
 
     const pages: RingPageRead[] = [];
+    const unreadRings: UnreadRing[] = [];
     const failures: PoolProblem[] = [];
     for (const { role, pages: paths } of ringsOfKeys(["ring", ...keys])) {
       const page = await this.readRing(role, paths, keys);
-      if (page === undefined) continue;
-      if (!page.ok && role === "ingester") return { ...reading, problems: [...problems, page.error] };
-
-      if (page.ok) {
+      if (page?.ok) {
         pages.push(page.value);
-        this.shown.add(role);
+        this.shown.set(role, page.value.ring.from);
+        continue;
       }
-      // The page of an unused ring has a notice in place of a ring. So report a failure only if the page has worked
-      // before.
-      else if (this.shown.has(role)) failures.push(page.error);
+
+      // An unused ring has no page, or a notice in place of the ring. So report that only if the page has worked before.
+      const shownAt = this.shown.get(role);
+      const isOfIngesters = role === "ingester" && ringsOfKeys(keys).some((ring) => ring.role === role);
+      if (shownAt !== undefined || isOfIngesters) unreadRings.push({ role, isLost: shownAt !== undefined });
+      if (page !== undefined && role === "ingester")
+        return { ...reading, unreadRings, problems: [...problems, page.error] };
+      if (shownAt !== undefined) failures.push(ringFailed(shownAt));
     }
 
-    const read = { ...reading, problems: [...problems, ...failures] };
+    const read = { ...reading, unreadRings, problems: [...problems, ...failures] };
     const ingesters = pages.find(({ ring }) => ring.takesWrites)?.ring.instances;
     if (ingesters === undefined) return withRings(read, pages, undefined);
 
@@ -154,8 +159,8 @@ export class RingAgent implements ApiAgent {
       return page === undefined ? fail(ringFailed(url)) : ok(page);
     }
 
-    // A member that is starting may not serve the ingesters' ring yet, so try those pages again in the next read.
-    if (role === "ingester") for (const path of paths) this.absent.delete(path);
+    // A member that is starting may not serve its rings yet, so try the pages that we count on again in the next read.
+    if (role === "ingester" || this.shown.has(role)) for (const path of paths) this.absent.delete(path);
     return undefined;
   }
 

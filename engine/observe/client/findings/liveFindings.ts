@@ -122,11 +122,18 @@ export class LiveFindings {
   /** Takes what an API's answer has besides members and Raft. */
   handleReading(
     nowMs: number,
-    { rings, ringCopy, stores, pods }: Pick<AgentReading, "rings" | "ringCopy" | "stores" | "pods">,
+    {
+      rings,
+      ringCopy,
+      unreadRings,
+      stores,
+      pods,
+    }: Pick<AgentReading, "rings" | "ringCopy" | "unreadRings" | "stores" | "pods">,
   ): void {
     if (rings !== undefined) this.handleRings(nowMs, rings);
     if (ringCopy !== undefined) this.handleRingCopy(nowMs, ringCopy);
     else if (rings !== undefined) this.dropRingCopy();
+    this.show("unreadRings", unreadRings);
     this.stores = stores ?? this.stores;
     if (pods === undefined) return;
     this.pods = [pods];
@@ -299,6 +306,7 @@ export class LiveFindings {
       | "kube"
       | "deadInstances"
       | "ringCopy"
+      | "unreadRings"
       | "hasLoneIngester",
   >(part: Part, value: Required<PoolView>[Part]): void {
     if (JSON.stringify(value) !== JSON.stringify(this.viewBuilder.get(part)))

@@ -9,7 +9,7 @@ import {
   type MemberState,
   type PoolProblem,
 } from "../../../view/pool/poolView.ts";
-import type { RingCopy } from "../../../view/pool/ringCopy.ts";
+import type { RingCopy, UnreadRing } from "../../../view/pool/ringCopy.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";
@@ -156,6 +156,7 @@ export interface AgentReading extends RaftReport {
   /** What the page of a ring shows besides its members. */
   readonly rings?: RingSummary;
   readonly ringCopy?: RingCopy;
+  readonly unreadRings?: readonly UnreadRing[];
   readonly stores?: readonly SeenStore[];
   /** In Kubernetes: the pods of the pool's namespace, and others that have a member's address. */
   readonly pods?: PodList;

@@ -61,7 +61,7 @@ describe("a ring that is read by its page", () => {
   });
 });
 
-it("reads a ring whose page appears later, and says when that page fails", async () => {
+it("reads a ring whose page appears later, and says when that page fails or goes away", async () => {
   const members = page("own-memberlist.json").replace("collectors/ring", "collectors/compactor");
   let status = 404;
   let hasIngesters = false;
@@ -96,4 +96,9 @@ it("reads a ring whose page appears later, and says when that page fails", async
 
   hasIngesters = true;
   expect(await read()).toEqual({ rings: ["ingester"], problems: ["partial"] });
+
+  status = 200;
+  hasIngesters = false;
+  expect(await read()).toEqual({ rings: ["compactor"], problems: ["partial"] });
+  expect(await agent.read()).toMatchObject({ value: { unreadRings: [{ role: "ingester", isLost: true }] } });
 });
