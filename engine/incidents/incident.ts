@@ -25,6 +25,8 @@ export interface Incident {
   readonly symptoms: readonly Tracked[];
   /** For a mass failure of clients: how many had failed at the last page. Twice as many page again. */
   readonly pagedClients?: number | undefined;
+  /** The servers that its symptoms have named, until each is back. */
+  readonly awaited?: readonly AwaitedServer[] | undefined;
   /** If the incident is about a source that Lanekeeper can't read: the kind of failure, such as `tls` or `timeout`. */
   readonly failure?: string | undefined;
   /**
@@ -34,12 +36,21 @@ export interface Incident {
   readonly unreadSinceMs?: number | undefined;
 }
 
+export interface AwaitedServer {
+  readonly name: string;
+  readonly place: string;
+  /** Since when it has been seen to work without a break. */
+  readonly backSinceMs?: number | undefined;
+}
+
 /** A symptom of an open incident, with what is needed to tell when it is over. */
 export interface Tracked extends Symptom, Headcount {
   /** What must be read again before the symptom can count as over, such as `["leader", "ams"]`. */
   readonly needs: readonly FactReading[];
   /** Since when the reports have shown without a break that the symptom is gone. */
   readonly goodSinceMs?: number | undefined;
+  /** If its servers have vanished: since when the rest has been a full, healthy set without a break. */
+  readonly fullSinceMs?: number | undefined;
   /** The symptom was taken over from an earlier process, and this process hasn't seen it yet. */
   readonly isInherited?: boolean;
 }
@@ -48,6 +59,7 @@ export interface Tracked extends Symptom, Headcount {
  * - `opened`: a new incident.
  * - `worsened`: a further symptom does new harm, as when a datacenter with a dead server loses its leader.
  * - `changed`: a further symptom that isn't worth another page.
+ * - `eased`: some of its servers are back, and others aren't.
  * - `unread`: it can no longer be told whether the incident is over.
  * - `ended`: the incident has recovered, the user has accepted it, or its members are no longer listed.
  */
@@ -57,6 +69,7 @@ export type IncidentEvent =
       readonly incident: Incident;
       readonly problem: Problem;
     }
+  | { readonly kind: "eased"; readonly incident: Incident; readonly names: readonly string[] }
   | { readonly kind: "unread"; readonly incident: Incident }
   /** `endedAtMs` is when the recovery was first seen. The event comes later, once the recovery has lasted. */
   | {
@@ -66,4 +79,6 @@ export type IncidentEvent =
       readonly isAccepted?: boolean;
       /** Its members weren't seen to come back: they were removed, or the product no longer keeps them. */
       readonly isUnlisted?: boolean;
+      /** With `isUnlisted`: what runs without them, such as "fra now has 3 servers." */
+      readonly remains?: Message | undefined;
     };

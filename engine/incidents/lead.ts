@@ -19,9 +19,8 @@ import { problemKindOf } from "../view/kinds/publicNames.ts";
 import { linkMark } from "../view/report/linkMarks.ts";
 import { placesOf, rowFor } from "../view/report/places.ts";
 import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
-import { fullName, whereIs } from "../view/kinds/subject.ts";
 import { type Incident, type Tracked } from "./incident.ts";
-import { fateOf, unlistedDatacenters } from "./missing.ts";
+import { forgottenIn } from "./missing.ts";
 import { recoveryOf, steadySinceMs } from "./recovery.ts";
 import { arePlacedAlike, isOutage, symptomOf } from "./symptom.ts";
 import { belongsTo, isAccepted, isUnlisted } from "./track.ts";
@@ -143,16 +142,9 @@ function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | u
  * for good, no repair can end the incident.
  */
 function withAcceptance(problem: Problem, symptoms: readonly Tracked[], report: Report): Problem {
-  const names = symptoms
-    .filter((symptom) => fateOf(symptom, report) === "forgotten")
-    .flatMap((symptom) => {
-      const datacenters = unlistedDatacenters(symptom, report);
-      return datacenters.length > 0
-        ? datacenters
-        : symptom.names.map((name) => fullName(name, whereIs(symptom.subject)[0]));
-    });
+  const names = forgottenIn(symptoms, report);
   if (names.length === 0) return problem;
-  return { ...problem, toAccept: [...new Set(names)].map((name) => ({ kind: "name", name })) };
+  return { ...problem, toAccept: names.map((name) => ({ kind: "name", name })) };
 }
 
 /** The incident at its worst, as a problem. */

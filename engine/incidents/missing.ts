@@ -5,7 +5,7 @@
  * A failed member can disappear without recovering: an agent that restarts forgets the failed members, and Consul's
  * Autopilot marks a crashed server as left. So a symptom remembers a headcount. If srv-3 of ams failed when ams had
  * three servers, the symptom is over once srv-3 is back or three servers run again, and not when srv-3 merely drops out
- * of the list.
+ * of the list. It also ends, without a recovery, if somebody prunes srv-3 and the rest is enough.
  */
 import { memoize } from "../base/collections.ts";
 import { hasForceLeave } from "../base/products.ts";
@@ -16,9 +16,9 @@ import { isActive, takesPart } from "../view/members/memberStates.ts";
 import type { Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { fullName, whereIs, withoutDatacenter } from "../view/kinds/subject.ts";
-import { shownName, stateOf, type MemberId } from "../view/pool/poolView.ts";
+import { findMember, shownName, stateOf, type MemberId } from "../view/pool/poolView.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
-import type { Symptom } from "./symptom.ts";
+import { isOneTrouble, symptomOf, type Symptom } from "./symptom.ts";
 
 /**
  * How many servers or clients the symptom's datacenter should have, counted when the symptom appeared. An incident
@@ -85,8 +85,49 @@ export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fa
   if (symptom.servers === undefined)
     return countsServers(symptom) ? "accounted" : ofClients(open, symptom, place, whole);
 
-  const isAsLarge = (leadershipOf(place, survey).running ?? 0) >= symptom.servers;
-  return isAsLarge || (symptom.names.length > 0 && absent.length === 0) ? "accounted" : "forgotten";
+  const { running = 0, size = 0 } = leadershipOf(place, survey);
+  if (running >= symptom.servers || (symptom.names.length > 0 && absent.length === 0)) return "accounted";
+
+  const arePruned = open.length > 0 && open.every((name) => isPruned(name, place, whole));
+  // Two servers are less safe than one, so nobody plans to keep two of three.
+  return arePruned && running >= size && running !== 2 ? "removed" : "forgotten";
+}
+
+/** Whether any source saw an agent drop the server. A prune is gossip, so other agents may have missed it. */
+function isPruned(name: string, place: string, { pools }: WholeCluster): boolean {
+  return pools.some(({ view }) => {
+    const id = findMember(view, fullName(name, place)) ?? findMember(view, name);
+    return id !== undefined && view.columns.wasRemoved[id] === 1 && shownDatacenter(view, id) === place;
+  });
+}
+
+/** Whether the symptom's datacenter has a full, healthy set of servers, such as three where five were. */
+export function hasFullSet(symptom: Symptom & Headcount, report: Report): boolean {
+  const place = whereIs(symptom.subject).join();
+  const { running = 0, size = 0, leader, unready = [] } = leadershipOf(place, report.survey);
+  const isFull = running >= Math.max(3, size) && running % 2 === 1;
+  const hasError = report.problems.some(
+    (problem) => problem.status === "error" && isOneTrouble(symptom, symptomOf(problem)),
+  );
+  return symptom.servers !== undefined && isFull && leader !== "" && unready.length === 0 && !hasError;
+}
+
+/** Whether the lists have this member of the symptom's datacenter as alive. */
+export function isAlive(name: string, symptom: Pick<Symptom, "subject">, { whole }: Report): boolean {
+  return whole !== undefined && stateIn(whole, rowOf(name, symptom, whole)) === "alive";
+}
+
+/** What the user could accept to end the wait for forgotten members: their datacenters, or their full names. */
+export function forgottenIn(symptoms: readonly (Symptom & Headcount & Needs)[], report: Report): string[] {
+  const names = symptoms
+    .filter((symptom) => fateOf(symptom, report) === "forgotten")
+    .flatMap((symptom) => {
+      const datacenters = unlistedDatacenters(symptom, report);
+      return datacenters.length > 0
+        ? datacenters
+        : symptom.names.map((name) => fullName(name, whereIs(symptom.subject)[0]));
+    });
+  return [...new Set(names)];
 }
 
 /** The datacenters that the symptom is about, and that no source lists any more. */
@@ -108,6 +149,8 @@ export function unlistedDatacenters(
  * Autopilot can't have done that, because it only ever removes a minority.
  */
 function isRetired(name: string, { pools }: WholeCluster): boolean {
+  if (pools.some(({ view }) => view.removedDatacenters?.includes(name))) return true;
+
   const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
   if (wan === undefined) return false;
 
@@ -143,7 +186,11 @@ function ofClients(
   return unlisted.length > 0 && lasts(scale * (unlisted.length + failed.length)) ? "removed" : "accounted";
 }
 
-function rowOf(name: string, { subject }: Symptom, whole: WholeCluster): MemberId | undefined {
+function rowOf(
+  name: string,
+  { subject }: Pick<Symptom, "subject">,
+  whole: WholeCluster,
+): MemberId | undefined {
   const rows = rowsByName(whole);
   const places = whereIs(subject);
   const keys = places.length === 0 ? [name] : places.map((place) => fullName(name, place));

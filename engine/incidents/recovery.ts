@@ -29,7 +29,7 @@ import {
  * - `list`: the member list of a LAN pool. `wholeList`: one that lacks no members. `gossip`: one read on the gossip
  *   port.
  * - `wan`: the member list of the WAN pool. `links`: pings between datacenters.
- * - `rings`: the hash rings of Loki, Mimir or Tempo.
+ * - `rings`: the hash rings of Loki, Mimir or Tempo, with every page that was read before.
  * - `leader`: who leads. `followers`: whether the other servers follow. `requests`: whether requests reach the leader.
  * - `peerings`: the state of Consul's cluster peerings.
  */
@@ -102,11 +102,19 @@ export function recoveryOf(
   const fate = fateOf(symptom, report);
   if (fate === "forgotten") return "unread";
 
-  const current = readingsIn(report.survey);
+  // Nothing can be read of a datacenter that is gone, and it may have taken the last link with it.
   const gone = fate === "accounted" ? [] : unlistedDatacenters(symptom, report);
-  const isRead = ([fact, place]: FactReading): boolean =>
-    current.some(([other, at]) => other === fact && (place === "" || at === place)) || gone.includes(place);
-  return symptom.needs.every(isRead) ? "good" : "unread";
+  const needs = symptom.needs.filter(
+    ([fact, place]) => !gone.includes(place) && !(fact === "links" && gone.length > 0),
+  );
+  return areRead(needs, report) ? "good" : "unread";
+}
+
+export function areRead(needs: readonly FactReading[], report: Report): boolean {
+  const current = hasProblem(report, "silent", "waiting") ? [] : readingsIn(report.survey);
+  return needs.every(([fact, place]) =>
+    current.some(([other, at]) => other === fact && (place === "" || at === place)),
+  );
 }
 
 /** A LAN pool waits this long for the answer to a ping. Source: memberlist config.go, DefaultLANConfig. */
@@ -171,11 +179,11 @@ function doRequestsFail({ subject, harms }: Symptom, { survey }: Report): boolea
 
 /** All facts that a report's survey has read. */
 function readingsIn(survey: Survey): FactReading[] {
-  const { lists = [], links, rings, servers } = survey;
+  const { lists = [], links, rings, unreadRings = [], servers } = survey;
   const ofAll = {
     wan: lists.some(({ poolType }) => poolType === "wan"),
     links: links !== undefined && links.passing + links.failing > 0,
-    rings: rings === "read" && survey.hasLoneIngester !== true,
+    rings: rings === "read" && survey.hasLoneIngester !== true && !unreadRings.some(({ isLost }) => isLost),
     peerings: servers.some(({ peerings }) => peerings !== undefined),
   };
   return [

@@ -99,7 +99,7 @@ function harmsOf(problem: Problem, { topic, subject, names }: Symptom): string[]
   if (hasNature(problem, "cut", "split")) return problem.tone === "outage" ? ["cut"] : [];
 
   const place = placesOf(subject).join();
-  const servers = costsServers(problem) ? names.map((name) => `server/${place}/${name}`) : [];
+  const servers = costsServers(problem) ? names.map((name) => serverHarm(place, name)) : [];
   return stopsWrites(problem) ? [outageIn(place), ...servers] : servers;
 }
 
@@ -122,6 +122,10 @@ function unreadParts({ kind, check }: Problem): string[] {
   return [check === "leader" || check === "servers" ? "unread/raft" : "unread/members"];
 }
 
+export function serverHarm(place: string, name: string): string {
+  return `server/${place}/${name}`;
+}
+
 function outageIn(place: string): string {
   return `outage/${place}`;
 }
@@ -134,7 +138,13 @@ export function isOutage({ harms, subject }: Symptom): boolean {
 export function isWorse(symptom: Symptom, others: readonly Symptom[]): boolean {
   const known = others.flatMap(({ harms }) => harms);
   if (known.includes(outageIn(whereIs(symptom.subject).join()))) return false;
-  return symptom.harms.some((harm) => !known.includes(harm));
+  return symptom.harms.some((harm) => !known.includes(harm)) || isWiderCut(symptom, others);
+}
+
+/** Whether a cut now has a whole datacenter that the others didn't: fra didn't reach ams, and now it reaches nobody. */
+function isWiderCut({ harms, subject }: Symptom, others: readonly Symptom[]): boolean {
+  const lost = others.filter(isOutage).flatMap((each) => whereIs(each.subject));
+  return harms.includes("cut") && subject.kind === "datacenter" && !lost.includes(subject.name);
 }
 
 /** Whether two symptoms describe the same problem: the same kind, place, members and harms. */

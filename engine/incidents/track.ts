@@ -7,6 +7,7 @@
  *     srv-1 of ams is down       opened
  *     ams has no leader          worsened
  *     ams has lost its quorum    changed
+ *     only srv-1 is still down   eased, for the server that is back
  *     our certificate expired    unread; a second incident opens, with the topic `blind`
  *     ams is healthy again       ended
  *
@@ -24,20 +25,23 @@ import { fullName, whereIs } from "../view/kinds/subject.ts";
 import { LISTED_MS } from "../view/members/timings.ts";
 import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts";
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
-import { fateOf, headcountOf } from "./missing.ts";
-import { readingsBehind, recoveryOf } from "./recovery.ts";
+import { fateOf, hasFullSet, headcountOf } from "./missing.ts";
+import { areRead, readingsBehind, recoveryOf } from "./recovery.ts";
+import { withReturns } from "./returns.ts";
 import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Symptom } from "./symptom.ts";
 import {
   followsRepair,
   GOOD_MS,
   mayBeAftermath,
   mayBeStaleList,
+  RETIRED_MS,
   WAIT_MS,
   waitFor,
   wasAskedAgentCutOff,
 } from "./waits.ts";
 import type { KnownMerge } from "../view/separation/knownMerge.ts";
 import { afterSeparation, distinctMerges, isGivenUp, mergesAfter } from "./merges.ts";
+import { whatRemains } from "./words.ts";
 
 /** The state that `track` carries from one report to the next. It is plain data, so it can be stored. */
 export interface Tracking {
@@ -164,7 +168,14 @@ function endRecovered(
   const ends: IncidentEvent[] = [];
 
   for (const known of open) {
-    const incident = readAgain(afterOutage(afterSeparation(known, report), report), report, nowMs);
+    const { incident: eased, names } = withReturns(
+      afterOutage(afterSeparation(known, report), report),
+      report,
+      nowMs,
+    );
+    if (names.length > 0) ends.push({ kind: "eased", incident: eased, names });
+
+    const incident = readAgain(eased, report, nowMs);
     if (isGivenUp(known, merges, report, nowMs))
       ends.push({ kind: "ended", incident: known, endedAtMs: nowMs, isUnlisted: true });
     else if (incident.symptoms.length > 0) lasting.push(incident);
@@ -208,7 +219,13 @@ export function inherit(
   const unknown = incidents.filter(({ id }) => !tracking.open.some((known) => known.id === id));
   const inherited = unknown.map((incident) => ({
     ...incident,
-    symptoms: incident.symptoms.map((each) => ({ ...each, goodSinceMs: undefined, isInherited: true })),
+    symptoms: incident.symptoms.map((each) => ({
+      ...each,
+      goodSinceMs: undefined,
+      fullSinceMs: undefined,
+      isInherited: true,
+    })),
+    awaited: undefined,
   }));
   return {
     ...tracking,
@@ -357,6 +374,7 @@ function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
     endedAtMs,
     isAccepted: isAccepted(incident, report),
     isUnlisted: isUnlisted(incident, report),
+    remains: whatRemains(incident, report),
   };
 }
 
@@ -390,16 +408,20 @@ function afterOutage(incident: Incident, report: Report): Incident {
 
 /**
  * Checks an incident's symptoms against a new report, and drops those that have been gone for long enough (`GOOD_MS`).
- * A symptom that returns after that counts as new.
+ * A symptom that returns after that counts as new. One whose servers have vanished is dropped after `RETIRED_MS`.
  */
 function readAgain(incident: Incident, report: Report, nowMs: number): Incident {
   const states = incident.symptoms.map((symptom) => recoveryOf(symptom, report));
   // Stop waiting for vanished members after 72 hours: by then Consul would have dropped them from its list anyway.
   const isExpired = (symptom: Tracked): boolean =>
     nowMs - incident.startedAtMs >= LISTED_MS && fateOf(symptom, report) === "forgotten";
-  const symptoms = incident.symptoms.flatMap((symptom, at): Tracked | [] => {
+  const symptoms = incident.symptoms.flatMap(({ fullSinceMs = nowMs, ...symptom }, at): Tracked | [] => {
     if (states[at] === "bad") return { ...symptom, goodSinceMs: undefined, isInherited: false };
-    if (states[at] === "unread") return isExpired(symptom) ? [] : { ...symptom, goodSinceMs: undefined };
+    if (states[at] === "unread") {
+      const isFull = hasFullSet(symptom, report) && areRead(symptom.needs, report);
+      if (isExpired(symptom) || (isFull && nowMs - fullSinceMs >= RETIRED_MS)) return [];
+      return { ...symptom, goodSinceMs: undefined, ...(isFull && { fullSinceMs }) };
+    }
 
     const { goodSinceMs = nowMs, isInherited, topic } = symptom;
     const usualMs = topic === "merge" ? GOOD_MS.merge : GOOD_MS.trouble;

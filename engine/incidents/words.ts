@@ -5,14 +5,22 @@
  *     Over after 3 min: Quorum lost in fra
  */
 import { joinMessages, listed, msg, withoutTechnical, type Message } from "../base/message.ts";
+import { quoteIfNeeded } from "../base/shell.ts";
+import { leadershipOf } from "../view/cluster/survey.ts";
 import { utcText } from "../base/time.ts";
 import { durationText } from "../view/text/formatting.ts";
 import type { Problem, Report } from "../view/report/report.ts";
-import { datacentersIn } from "../view/kinds/subject.ts";
+import { datacentersIn, whereIs } from "../view/kinds/subject.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
+import { forgottenIn, unlistedDatacenters } from "./missing.ts";
+import { RETIRED_MS } from "./waits.ts";
+
+/** More names than this make a command too long for an alert. */
+const FLAGS_MAX = 3;
 
 export function incidentSentence(event: IncidentEvent, report: Report): Message {
   if (event.kind === "ended") return endSentence(event);
+  if (event.kind === "eased") return easedSentence(event);
   return event.kind === "unread" ? unreadSentence(event.incident) : withStep(event.problem, report);
 }
 
@@ -52,16 +60,51 @@ export function unreadSentence({ label, startedAtMs, unreadSinceMs = startedAtMs
   return msg`Not read since ${utcText(unreadSinceMs)}, so it may still last: ${label}`;
 }
 
+/** What would end an incident whose members have vanished from the lists. Undefined if none has. */
+export function whatEnds({ symptoms }: Incident, report: Report): Message | undefined {
+  const names = forgottenIn(symptoms, report);
+  if (names.length === 0) return undefined;
+  if (symptoms.every(({ fullSinceMs }) => fullSinceMs !== undefined))
+    return msg`This ends once the other servers have been healthy for ${durationText(RETIRED_MS)}.`;
+
+  const flags = names.map((name) => `--accept ${quoteIfNeeded(name)}`).join(" ");
+  const how = names.length > FLAGS_MAX ? "--accept NAME" : flags;
+  return msg`This ends when ${listed(names)} ${names.length}{is|are} back. If no return is planned, restart Lanekeeper with \`${how}\`.`;
+}
+
+/** What runs without the servers or datacenters that the incident was about. */
+export function whatRemains({ symptoms }: Incident, report: Report): Message | undefined {
+  const { clusters, remote } = report.survey;
+  if (symptoms.some((symptom) => unlistedDatacenters(symptom, report).length > 0))
+    return msg`Still listed: ${listed([...clusters, ...remote])}.`;
+
+  const place = symptoms.flatMap(({ servers, subject }) =>
+    servers === undefined ? [] : whereIs(subject).join(),
+  )[0];
+  if (place === undefined) return undefined;
+  const { running = 0 } = leadershipOf(place, report.survey);
+  return msg`${place || msg`The cluster`} now has ${running} ${running}{server|servers}.`;
+}
+
+export function easedSentence({ incident, names }: IncidentEvent & { kind: "eased" }): Message {
+  return msg`${listed(names)} ${names.length}{is|are} back. Still open: ${incident.label}`;
+}
+
 export function endSentence({
   incident,
   endedAtMs,
   isAccepted,
   isUnlisted,
+  remains,
 }: IncidentEvent & { kind: "ended" }): Message {
   const { topic, label, startedAtMs } = incident;
   const duration = durationText(endedAtMs - startedAtMs);
   if (isAccepted === true) return msg`Accepted after ${duration}: ${label}`;
-  if (isUnlisted === true) return msg`No longer listed after ${duration}, and not seen to recover: ${label}`;
+  if (isUnlisted === true)
+    return joinMessages([
+      msg`No longer listed after ${duration}, and not seen to recover: ${label}.`,
+      remains ?? "",
+    ]);
   return topic === "blind"
     ? msg`Lanekeeper reads the source again, after ${duration}. It had reported: ${label}`
     : msg`Over after ${duration}: ${label}`;

@@ -163,6 +163,7 @@ export class Observer {
     if (id === undefined) return;
     if (prune) this.viewBuilder.setRemoved(id);
     this.apply(nowMs, id, by, { kind: "leave", prune });
+    if (prune && this.viewBuilder.state(id) === "reaped") this.viewBuilder.setRemoved(id);
   }
 
   /** Records how a request of the guest to a member ended. */
@@ -209,6 +210,8 @@ export class Observer {
     const selfId = self === undefined ? undefined : this.viewBuilder.table.find(self);
     if (selfId !== undefined) this.reporters.setMember(reporter, selfId);
     this.reporters.setPartial(reporter, partial?.message);
+    const datacenters = (rest.otherReports ?? []).flatMap(({ forwardedTo }) => forwardedTo ?? []);
+    this.removals.handleDatacenters(datacenters, selfId, rest.hasAgentRun === true);
 
     const info = this.viewBuilder.get("info");
     if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { leadOf } from "../../../engine/incidents/lead.ts";
-import { endSentence } from "../../../engine/incidents/words.ts";
+import { endSentence, whatEnds } from "../../../engine/incidents/words.ts";
 import type { Report } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { askedAt, idsOf, numbered, poolOf, withFinding } from "../../webview/overview/scenes.ts";
@@ -24,6 +24,11 @@ function fra(members: string, running = 3): PoolView {
 
 function withClients(state: string, others = numbered("web-", 6)): PoolView {
   return fra(`${SERVERS} ${others} ${DEAD.replaceAll(/\d/g, `$&:${state}`)}`);
+}
+
+function pruned(view: PoolView): PoolView {
+  view.columns.wasRemoved.fill(1);
+  return view;
 }
 
 /** What is said in the 100 s after the trouble has left the report. */
@@ -96,9 +101,84 @@ describe("two failed servers of five", () => {
     expect(playback.tracking.open.map(({ label }) => textOf(label))).toEqual(["Too few servers in fra"]);
   });
 
+  it("end when they are pruned, with what remains", () => {
+    const playback = new Playback();
+    playback.see(down, 30);
+    const ends = playback.see(reportOn(pruned(fra(`${SERVERS} fra-s4:reaped fra-s5:reaped`))), 40);
+    expect(ends.map((event) => event.kind === "ended" && textOf(endSentence(event)))).toEqual([
+      expect.stringMatching(/^No longer listed .*\. fra now has 3 servers\.$/),
+    ]);
+  });
+
+  it("end when the rest has been a full set for ten minutes without a break", () => {
+    const playback = new Playback();
+    const three = reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`));
+    after(down, three, playback);
+    playback.see(reportOn(fra("fra-s1 fra-s2 fra-s3:left fra-s4:left fra-s5:left", 2)), 1);
+
+    expect(playback.see(three, 600)).toEqual([]);
+    expect(playback.see(three, 1)).toMatchObject([{ kind: "ended", isUnlisted: true }]);
+  });
+
+  it("get an end each, and page again after it", () => {
+    const playback = new Playback();
+    const one = reportOn(
+      withFinding(fra(`${SERVERS} fra-s4 fra-s5:failed`, 4), "serversDown", /s5/, { subject }),
+    );
+    playback.see(down, 30);
+
+    expect(playback.see(one, 100).slice(-1)).toMatchObject([{ kind: "eased", names: ["fra-s4"] }]);
+    expect(playback.see(down, 30)).toMatchObject([{ kind: "worsened" }]);
+  });
+
   it("are over when Raft is as large as before", () => {
     expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left fra-s6 fra-s7`, 5)))).toEqual([
       "Over",
     ]);
   });
+});
+
+it("two of three servers never end the page of the third, even if that is pruned", () => {
+  const subject = { kind: "datacenter", name: "fra" } as const;
+  const playback = new Playback();
+  playback.see(
+    reportOn(withFinding(fra("fra-s1 fra-s2 fra-s3:failed"), "serversDown", /s3/, { subject })),
+    30,
+  );
+
+  const two = reportOn(pruned(fra("fra-s1 fra-s2 fra-s3:reaped", 2)));
+  expect(playback.see(two, 1_000).map(({ kind }) => kind)).toEqual(["unread"]);
+});
+
+describe("a datacenter that the asked agent no longer lists", () => {
+  const subject = { kind: "link", between: ["fra", "ams"] } as const;
+  const lost = reportOn(withFinding(fra(SERVERS), "forwardingFails", /^$/, { subject }));
+
+  it("ends its page if that agent has seen its removal", () => {
+    expect(after(lost, reportOn({ ...fra(SERVERS), removedDatacenters: ["ams"] }))).toEqual([
+      "No longer listed",
+    ]);
+  });
+
+  it("else keeps it, and says what ends it", () => {
+    const playback = new Playback();
+    const report = reportOn(fra(SERVERS));
+    expect(after(lost, report, playback)).toEqual(["unread"]);
+    expect(playback.tracking.open.map((each) => textOf(whatEnds(each, report) ?? ""))).toEqual([
+      expect.stringContaining("`--accept ams`"),
+    ]);
+  });
+});
+
+it("a ring's page that goes away ends nothing", () => {
+  const ring = (more: Partial<PoolView>): PoolView => {
+    const view = poolOf("lan", { "": "ingester-1 ingester-2" });
+    return { ...view, info: { ...view.info, kind: "ring" }, deadInstances: [], ...more };
+  };
+  const dead = reportOn(withFinding(ring({}), "strayInstance", /2/));
+
+  expect(after(dead, reportOn(ring({})))).toEqual(["Over"]);
+  expect(after(dead, reportOn(ring({ unreadRings: [{ role: "compactor", isLost: true }] })))).toEqual([
+    "unread",
+  ]);
 });

@@ -67,7 +67,7 @@ describe("one trouble is one incident", () => {
       "opened",
       "worsened",
       "changed",
-      "changed",
+      "changed eased",
       "ended",
     ]);
   });

@@ -1,9 +1,10 @@
 /** Delivers incidents to one webhook. An alarm counts as sent only when the receiver has accepted it. */
-import { t, type Message } from "../../../base/message.ts";
+import { joinMessages, msg, t, type Message } from "../../../base/message.ts";
 import type { WebhookFailure } from "../../../io/network/http/webhook.ts";
 import type { Incident, IncidentEvent } from "../../../incidents/incident.ts";
 import { problemOf } from "../../../incidents/track.ts";
-import { endSentence, unreadSentence, withStep } from "../../../incidents/words.ts";
+import { symptomOf } from "../../../incidents/symptom.ts";
+import { easedSentence, endSentence, unreadSentence, whatEnds, withStep } from "../../../incidents/words.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { alarmFinding, labelsOf, type Alarm } from "./alarmFormats.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
@@ -25,6 +26,8 @@ const ENDS_MAX = 1_000;
 const END_REPEATS = { count: 10, everyMs: 30_000 };
 /** An inherited alert may be over, and other receivers may know that. By this time we do too. */
 const INHERITED_WAIT_MS = 120_000;
+/** A receiver that keeps no alarms is told once that an incident waits for vanished members, if it does for this long. */
+const WAITING_MS = 60_000;
 
 /** Where and when an event happened. All pagers get the same, so that their alerts have the same labels. */
 export interface EventOrigin {
@@ -38,6 +41,9 @@ interface Page {
   alarm: Alarm;
   dueAtMs: number;
   isAccepted: boolean;
+  /** The members that no earlier page of the incident has named, without those that are back. */
+  names: readonly string[];
+  isWaitTold?: true;
 }
 
 interface End {
@@ -63,6 +69,7 @@ export class Pager {
   handle(event: IncidentEvent, report: Report, { owner, pool, atMs }: EventOrigin): void {
     const { incident } = event;
     if (event.kind === "ended") return this.end(event);
+    if (event.kind === "eased") return this.ease(event);
     if (event.kind !== "opened" && event.kind !== "worsened") return;
     // Replaced data may be all that shows of a merge with a lone server.
     const isOfMerge = incident.topic === "merge" || event.problem.kind === "replacedData";
@@ -74,7 +81,9 @@ export class Pager {
     const alarm = { pool, text, finding, labels, owner, incident, startsAtMs: atMs, endsAtMs: 0 };
 
     const others = this.pagesOf(incident).filter((page) => !isSameAlert(page.alarm.labels, labels));
-    this.pages.set(incident.id, [...others, { alarm, dueAtMs: 0, isAccepted: false }]);
+    const told = new Set(others.flatMap(({ names }) => names));
+    const names = symptomOf(event.problem).names.filter((name) => !told.has(name));
+    this.pages.set(incident.id, [...others, { alarm, dueAtMs: 0, isAccepted: false, names }]);
     // An earlier incident's end, sent late, would resolve this one.
     this.ends = this.ends.filter((end) => !isSameAlert(end.alarm.labels, labels));
   }
@@ -83,7 +92,7 @@ export class Pager {
   inherit(alarm: EarlierAlert): void {
     const { incident } = alarm;
     const dueAtMs = this.receiver.ends === "resolved" ? this.clock() + INHERITED_WAIT_MS : Infinity;
-    this.pages.set(incident.id, [...this.pagesOf(incident), { alarm, dueAtMs, isAccepted: true }]);
+    this.pages.set(incident.id, [...this.pagesOf(incident), { alarm, dueAtMs, isAccepted: true, names: [] }]);
   }
 
   /** Whether an open incident has this alert. */
@@ -93,12 +102,15 @@ export class Pager {
 
   /** Gives an open incident's alerts their current words, and the current marks of their cluster. */
   reword(incident: Incident, report: Report, owner: AlertOwner): void {
+    const ending = incident.unreadSinceMs === undefined ? undefined : whatEnds(incident, report);
+    const unread = joinMessages([msg`${unreadSentence(incident)}.`, ending ?? ""]);
+    if (ending !== undefined) this.tellOfWait(incident, unread);
+
     for (const page of this.pagesOf(incident).filter(({ isAccepted }) => isAccepted)) {
       const { pool } = page.alarm;
       const problem = problemOf(incident, report);
       const last = problem === undefined ? page.alarm.text : this.textAbout(pool, withStep(problem, report));
-      const text =
-        incident.unreadSinceMs === undefined ? last : this.textAbout(pool, unreadSentence(incident));
+      const text = incident.unreadSinceMs === undefined ? last : this.textAbout(pool, unread);
       if (text !== page.alarm.text && this.receiver.ends === "resolved")
         page.dueAtMs = Math.min(page.dueAtMs, this.clock() + REWORD_MS);
       page.alarm = { ...page.alarm, text, incident, ...(owner.marks.length > 0 && { owner }) };
@@ -138,9 +150,39 @@ export class Pager {
         `an alarm was never delivered to ${this.receiver.name}, and its cause is over: ${alarm.text}`,
       );
 
-    const told = { resolved: pages, posted: pages.slice(0, 1), untold: [] }[this.receiver.ends];
+    this.tell(endSentence(event), pages, pages[0]);
+  }
+
+  /** Ends the pages that were only about these servers. One page always stays for the rest of the incident. */
+  private ease(event: IncidentEvent & { kind: "eased" }): void {
+    const pages = this.pagesOf(event.incident);
+    const named = pages.filter(({ names }) => names.length > 0);
+    for (const page of named) page.names = page.names.filter((name) => !event.names.includes(name));
+
+    const over = named
+      .filter(({ names, isAccepted }) => isAccepted && names.length === 0)
+      .slice(0, pages.length - 1);
+    if (over.length > 0)
+      this.pages.set(
+        event.incident.id,
+        pages.filter((page) => !over.includes(page)),
+      );
+    this.tell(easedSentence(event), over, pages[0]);
+  }
+
+  private tellOfWait({ id, unreadSinceMs = Infinity }: Incident, words: Message): void {
+    const [first] = this.pages.get(id) ?? [];
+    if (first === undefined || first.isWaitTold || this.clock() - unreadSinceMs < WAITING_MS) return;
+
+    first.isWaitTold = true;
+    this.tell(words, [], first);
+  }
+
+  /** A receiver that keeps alarms resolves those that are `over`. Another gets one message, as a sequel to `first`. */
+  private tell(words: Message, over: readonly Page[], first: Page | undefined): void {
+    const told = { resolved: over, posted: first ? [first] : [], untold: [] }[this.receiver.ends];
     const ends = told.map(({ alarm }) => ({
-      alarm: { ...alarm, text: this.textAbout(alarm.pool, endSentence(event)), endsAtMs: this.clock() },
+      alarm: { ...alarm, text: this.textAbout(alarm.pool, words), endsAtMs: this.clock() },
       dueAtMs: 0,
       repeatsLeft: this.receiver.ends === "resolved" ? END_REPEATS.count : 0,
     }));

@@ -215,7 +215,7 @@ export function printIncident(
 }
 
 function releasedKindOf({ kind, incident: { topic } }: IncidentEvent): PoolEvent["kind"] {
-  if (topic === "blind" || kind === "unread") return "note";
+  if (topic === "blind" || kind === "unread" || kind === "eased") return "note";
   if (kind === "ended") return "healthEnded";
   return topic === "merge" ? "mixFound" : "healthFound";
 }

@@ -5,26 +5,56 @@
  *     the catalog drops it, under the same leader      removed
  *     it had left                                      removed
  *     the agent or the leader has restarted            forgotten: it may still be down
+ *
+ * For a server, only the first line counts, because Autopilot marks a crashed one as left. It also holds for a whole
+ * datacenter, if the agent is a server. A client passes on the list of any server, which may have restarted.
  */
-import { stateOf, type MemberId } from "../../../view/pool/poolView.ts";
+import { agentFacts } from "../../../protocol/products/agentFacts.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
+import { stateOf, tagRecord, type MemberId } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
+
+const DATACENTERS_MAX = 1_000;
+const NO_DATACENTERS = { earlier: [], last: [] };
 
 export class Removals {
   private inCatalog: ReadonlySet<MemberId> = new Set();
+  /** The other datacenters in the asked server's last answer, and in the one before it. */
+  private datacenters: { readonly earlier: readonly string[]; readonly last: readonly string[] } =
+    NO_DATACENTERS;
 
   constructor(private readonly viewBuilder: ViewBuilder) {}
 
   /** Takes two lists of one agent in a row, as state codes. */
   handleList(before: Uint8Array, after: Uint8Array, hasAgentRun: boolean): void {
     before.forEach((code, id) => {
-      if (code !== 0 && !after[id] && (hasAgentRun || stateOf(code) === "left"))
+      if (code !== 0 && !after[id] && (hasAgentRun || (stateOf(code) === "left" && !this.isServer(id))))
         this.viewBuilder.setRemoved(id);
     });
   }
 
   handleCatalog(failed: ReadonlySet<MemberId>, hasLeaderRun: boolean): void {
     for (const id of hasLeaderRun ? this.inCatalog : [])
-      if (!failed.has(id) && this.viewBuilder.state(id) !== "alive") this.viewBuilder.setRemoved(id);
+      if (!failed.has(id) && this.viewBuilder.state(id) !== "alive" && !this.isServer(id))
+        this.viewBuilder.setRemoved(id);
     this.inCatalog = failed;
+  }
+
+  /** `hasAgentRun` covers the time since the previous answer, so it is that answer whose gaps count now. */
+  handleDatacenters(listed: readonly string[], agent: MemberId | undefined, hasAgentRun: boolean): void {
+    const isWitness = hasAgentRun && agent !== undefined && this.isServer(agent);
+    const { earlier, last } = isWitness ? this.datacenters : NO_DATACENTERS;
+    this.datacenters = { earlier: last, last: listed };
+
+    const before = this.viewBuilder.get("removedDatacenters") ?? [];
+    const dropped = earlier.filter((name) => !last.includes(name));
+    const removed = [...new Set([...before, ...dropped])].filter((name) => !listed.includes(name));
+    if (removed.join() !== before.join())
+      this.viewBuilder.set("removedDatacenters", removed.slice(-DATACENTERS_MAX));
+  }
+
+  private isServer(id: MemberId): boolean {
+    const { columns, tagSets, strings } = this.viewBuilder.table;
+    return isServer({ agent: agentFacts(tagRecord({ columns, tagSets, strings: strings.strings }, id)) });
   }
 }

@@ -49,13 +49,14 @@ export class FederatedServers {
     return node || (this.servers.find((known) => known.id === id)?.node ?? address);
   }
 
-  /** While servers are replaced, there are more for a while. So a larger number counts only once it has lasted. */
+  /** While servers are replaced, there are more for a while. So a new number counts only once it has lasted: five may become three. */
   private updateSize(now: Instant, count: number): void {
     if (this.voters?.count !== count) this.voters = { count, since: now };
 
     const odd = count % 2 === 0 ? count + 1 : count;
     const stableMs = now - this.voters.since;
     if (this.size === 0 || stableMs >= LISTED_MS) this.size = odd;
-    else if (stableMs >= NEWS_MS && count === odd) this.size = Math.max(this.size, count);
+    else if (stableMs >= NEWS_MS && count === odd)
+      this.size = count >= 3 ? count : Math.max(this.size, count);
   }
 }

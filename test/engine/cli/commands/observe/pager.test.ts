@@ -12,6 +12,7 @@ import { Playback } from "../../../incidents/playback.ts";
 import type { WebhookFailure } from "../../../../../engine/io/network/http/webhook.ts";
 import type { FindingRow, PoolView } from "../../../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../../../webview/samplePool.ts";
+import { askedAt, idsOf, poolOf } from "../../../../webview/overview/scenes.ts";
 import { reportOn } from "../../../view/judged.ts";
 
 const MERGE: FindingRow = {
@@ -242,5 +243,54 @@ describe("a receiver that keeps alarms", () => {
     await see([], 300, { reporters });
     await see([{ ...MERGE, certainty: "possible" }], 300);
     expect(sent.map(({ isEnd }) => isEnd)).toEqual(Array(11).fill(false));
+  });
+});
+
+describe("two servers of five that fail one after the other", () => {
+  const subject = { kind: "datacenter", name: "fra" } as const;
+
+  /** The findings and the view for `see`. */
+  function fra(others: string, running: number, down = /^$/) {
+    const pool = askedAt(poolOf("lan", { fra: `s1 s2 s3 ${others}` }), "s1");
+    const members = idsOf(pool, down);
+    const servers = [
+      {
+        cluster: "fra",
+        size: members.length + running,
+        running,
+        leader: "s1",
+        mayFail: 1,
+        areFollowersRead: true,
+      },
+    ];
+    return { ...pool, servers, findings: members.length === 0 ? [] : [{ ...DOWN, members, subject }] };
+  }
+
+  async function bothDown(format: "slack" | "alertmanager") {
+    const watch = alarmWith(format, [], true);
+    await watch.see([], 10, fra("s4 s5:failed", 4, /s5/));
+    await watch.see([], 10, fra("s4:failed s5:failed", 3, /s[45]/));
+    return watch;
+  }
+
+  it.each(["slack", "alertmanager"] as const)("get an end in %s for the one that returns", async (format) => {
+    const { see, sent } = await bothDown(format);
+    await see([], 40, fra("s4 s5:failed", 4, /s5/));
+
+    const ends = sent.filter(({ isEnd }) => isEnd);
+    expect(ends.map(({ text }) => text)).toEqual([expect.stringMatching(/^dc1: s4 is back\. Still open: /)]);
+    if (format === "alertmanager") expect(ends[0]?.labels).toEqual(sent[1]?.labels);
+  });
+
+  it("tell a chat once what would end their page, after they have vanished", async () => {
+    const { see, sent } = await bothDown("slack");
+    const pages = sent.length;
+    await see([], 300, fra("web-1", 3));
+
+    expect(sent.slice(pages).map(({ text }) => text)).toEqual([
+      expect.stringMatching(
+        /Not read since .* This ends once the other servers have been healthy for 10 min\.$/,
+      ),
+    ]);
   });
 });

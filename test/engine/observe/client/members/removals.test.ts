@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { AgentReading } from "../../../../../engine/observe/client/members/answer.ts";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import { findMember, stateOf } from "../../../../../engine/view/pool/poolView.ts";
@@ -55,6 +55,55 @@ it.each([
     expect(fateAfter(LISTED, { hasAgentRun, catalog: { failed: [], hasLeaderRun } })).toBe(fate);
   },
 );
+
+describe("a server", () => {
+  const server = (name: string, status: "alive" | "left") =>
+    ({
+      name,
+      status,
+      ip: "10.1.0.7",
+      port: 8301,
+      tags: [
+        ["role", "consul"],
+        ["dc", "fra"],
+        ["build", "1.21.4:"],
+        ["port", "8300"],
+        ["vsn", "2"],
+      ],
+      versions: [],
+    }) as const;
+
+  /** Each round has whether the agent has run, and whether it still lists srv-2 as left, and the datacenter ams. */
+  function removedAfter(...rounds: readonly (readonly [hasAgentRun: boolean, isListed: boolean])[]) {
+    const observer = new Observer({ ...poolOf("lan", { fra: "srv-1" }).info, attach: "api" });
+    for (const [at, [hasAgentRun, isListed]] of rounds.entries())
+      observer.handleReading(5_000 * (at + 1), {
+        ...{
+          reporter: "api",
+          self: "srv-1",
+          partial: undefined,
+          isEncrypted: true,
+          problems: [],
+          coordinates: [],
+        },
+        members: [server("srv-1", "alive"), ...(isListed ? [server("srv-2", "left")] : [])],
+        otherReports: isListed ? [{ reporter: "api, ams", self: undefined, forwardedTo: "ams" }] : [],
+        hasAgentRun,
+      });
+
+    const view = observer.viewBuilder.snapshot(0);
+    const isPruned = view.columns.wasRemoved[findMember(view, "srv-2") ?? -1] === 1;
+    return [...(isPruned ? ["srv-2"] : []), ...(view.removedDatacenters ?? [])];
+  }
+
+  it("or a datacenter is removed if a server drops it without a restart", () => {
+    expect(removedAfter([true, true], [true, false], [true, false])).toEqual(["srv-2", "ams"]);
+  });
+
+  it("or a datacenter is only forgotten by a restart, even if it had left", () => {
+    expect(removedAfter([true, true], [false, false], [true, false], [true, false])).toEqual([]);
+  });
+});
 
 it("an agent's long run proves nothing about a member that it has never listed", () => {
   expect(fateAfter(RESTARTED, { hasAgentRun: true, catalog: { failed: [], hasLeaderRun: false } })).toBe(

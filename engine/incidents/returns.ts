@@ -1,0 +1,84 @@
+/**
+ * Notices that one of an incident's servers is back while another isn't. All servers of a datacenter share an incident,
+ * so without this, srv-3 would get no end for as long as srv-5 stays away.
+ *
+ * The symptoms then forget that server, so that its next failure makes the incident worse again.
+ */
+import { msg } from "../base/message.ts";
+import { isKind } from "../view/kinds/problemKinds.ts";
+import { placesOf } from "../view/report/places.ts";
+import type { Report } from "../view/report/report.ts";
+import type { AwaitedServer, Incident, Tracked } from "./incident.ts";
+import { isAlive } from "./missing.ts";
+import { areRead } from "./recovery.ts";
+import { isOneTrouble, isOutage, serverHarm, symptomOf } from "./symptom.ts";
+import { GOOD_MS } from "./waits.ts";
+
+/** Servers that were replaced never come back, so only the latest are awaited. */
+const AWAITED_MAX = 50;
+
+/** The incident after this report, and the names of the servers that have now been back for long enough. */
+export function withReturns(
+  incident: Incident,
+  report: Report,
+  nowMs: number,
+): { incident: Incident; names: string[] } {
+  const { symptoms, awaited: before = [] } = incident;
+  const named = symptoms.flatMap(serversIn);
+  const all = new Map([...named, ...before].map((server) => [harmOf(server), server]));
+  if (all.size === 0) return { incident, names: [] };
+
+  const isReadable = symptoms.every((symptom) => !isOutage(symptom) && areRead(symptom.needs, report));
+  const awaited = [...all.values()].slice(0, AWAITED_MAX).map((server) => ({
+    ...server,
+    backSinceMs: isReadable && works(server, report) ? (server.backSinceMs ?? nowMs) : undefined,
+  }));
+  const back = awaited.filter(({ backSinceMs = nowMs }) => nowMs - backSinceMs >= GOOD_MS.trouble);
+
+  // If no other is missed, the whole incident is about to end.
+  const missed = symptoms
+    .filter(({ goodSinceMs }) => goodSinceMs === undefined)
+    .flatMap(serversIn)
+    .find((server) => !works(server, report));
+  if (back.length === 0 || missed === undefined) return { incident: { ...incident, awaited }, names: [] };
+
+  const rest = symptoms.flatMap((symptom) => without(back, symptom));
+  const problem = report.problems.find(
+    (each) => each.status === "error" && rest.some((known) => isOneTrouble(known, symptomOf(each))),
+  );
+  return {
+    incident: {
+      ...incident,
+      label: problem?.label ?? msg`Fewer servers than before in ${missed.place || msg`the cluster`}`,
+      symptoms: rest,
+      awaited: awaited.filter((server) => !back.includes(server)),
+    },
+    names: back.map(({ name }) => name),
+  };
+}
+
+function serversIn({ names, subject, harms }: Tracked): AwaitedServer[] {
+  const place = placesOf(subject).join();
+  return names.map((name) => ({ name, place })).filter((server) => harms.includes(harmOf(server)));
+}
+
+function harmOf({ place, name }: AwaitedServer): string {
+  return serverHarm(place, name);
+}
+
+/** Whether it is alive, and the report has nothing against it but that it has just returned. */
+function works({ name, place }: AwaitedServer, report: Report): boolean {
+  const troubles = [...report.problems, ...report.explained].filter(
+    (each) => !isKind(each, "returned", "unsteady"),
+  );
+  const subject = { kind: "datacenter", name: place } as const;
+  return isAlive(name, { subject }, report) && !troubles.some((each) => symptomOf(each).names.includes(name));
+}
+
+/** The symptom without these servers; none if it was only about them. */
+function without(servers: readonly AwaitedServer[], symptom: Tracked): Tracked[] {
+  const own = servers.filter((server) => symptom.harms.includes(harmOf(server)));
+  const names = symptom.names.filter((name) => !own.some((server) => server.name === name));
+  const harms = symptom.harms.filter((harm) => !own.map(harmOf).includes(harm));
+  return own.length > 0 && names.length === 0 ? [] : [{ ...symptom, names, harms }];
+}
