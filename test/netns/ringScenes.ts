@@ -15,6 +15,8 @@ export interface Scene {
   readonly capture?: string;
   /** The exit codes of `check-pool`, in the order of `SOURCES`. */
   readonly codes: readonly [number, number, number];
+  /** Why `codes` are still wrong. The scene then counts as a known failure. */
+  readonly known?: string;
   /** The most pages, without the ends. An incident pages again if its cause is found after its effect. */
   readonly pages: readonly [number, number, number];
   /** By default, all pages of a source belong to one. */
@@ -159,8 +161,9 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await ring.checkAll("cut apart");
       await forget(ring);
     },
-    // One look can't tell these clusters apart. The watchers page the merge, and then the dead instances.
     codes: [0, 0, 0],
+    known: "one look can't tell these clusters apart",
+    // The watchers page the merge, and then the dead instances.
     pages: [2, 2, 3],
     incidents: 2,
     says: /but you named only 2/,

@@ -41,7 +41,12 @@ async function begin(ring: RingLab, scene: Scene): Promise<void> {
 describe.skipIf(isSkipped).concurrent("a ring of dskit", { timeout: 900_000 }, () => {
   beforeAll(buildMember, 900_000);
 
-  it.for(Object.entries(SCENES))("%s", async ([name, scene], { expect, onTestFinished }) => {
+  const titled = Object.entries(SCENES).map(
+    ([name, scene]) =>
+      [scene.known === undefined ? name : `known: ${name}, but ${scene.known}`, name, scene] as const,
+  );
+
+  it.for(titled)("%s", async ([, name, scene], { expect, onTestFinished }) => {
     const ring = scene.ring();
     onTestFinished(async () => {
       mkdirSync("out/results/rings", { recursive: true });

@@ -19,13 +19,16 @@ export function printSummary(names) {
   printSkipped(parts);
 
   const tests = distinctFiles(parts).flatMap(({ assertionResults }) => assertionResults);
-  const known = tests.filter(({ title }) => title.startsWith("known: ")).length;
-  if (known > 0) console.log(`${known} answers are known to be wrong: grep -r known: test/fixtures/cases`);
+  // Such a test only shows that a wrong answer is still wrong, so it doesn't count as passed.
+  const known = tests.filter(
+    ({ title, status }) => title.startsWith("known: ") && status === "passed",
+  ).length;
+  if (known > 0) console.log(`${known} known failures: grep -o '"title":"known: [^"]*' ${RESULTS}/*.json`);
   const count = (wanted) => tests.filter(({ status }) => status === wanted).length;
   const skipped = tests.length - count("passed") - count("failed");
   // A part can fail without a failed test.
   const failed = Math.max(count("failed"), failedParts.length);
-  console.log(`${count("passed")} passed, ${failed} failed, ${skipped} skipped`);
+  console.log(`${count("passed") - known} passed, ${failed} failed, ${skipped} skipped`);
   return failed === 0 ? 0 : 1;
 }
 

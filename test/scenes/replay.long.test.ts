@@ -34,13 +34,11 @@ const KNOWN: Record<string, readonly string[]> = {
 describe("the capture of a real cluster", () => {
   const captured = findCaptures(FOLDER).map((folder) => path.basename(folder));
 
-  it.each([...new Set([...captured, ...Object.keys(KNOWN)])])(
-    "%s has exactly its known failures",
-    async (name) => {
+  for (const name of new Set([...captured, ...Object.keys(KNOWN)]))
+    it(name in KNOWN ? `known: ${name} has its failures` : `${name} has no failure`, async () => {
       const folder = path.join(FOLDER, name);
       const failures = findFailures(readCapture(folder), await replay(folder));
       const found = failures.map(({ rule, answer }) => `${rule} ${answer.sources.join("+")}`);
       expect(found.sort()).toEqual(KNOWN[name] ?? []);
-    },
-  );
+    });
 });
