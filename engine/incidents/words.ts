@@ -6,6 +6,7 @@
  */
 import { joinMessages, listed, msg, withoutTechnical, type Message } from "../base/message.ts";
 import { quoteIfNeeded } from "../base/shell.ts";
+import { hasNature } from "../view/kinds/problemKinds.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { utcText } from "../base/time.ts";
 import { durationText } from "../view/text/formatting.ts";
@@ -25,7 +26,16 @@ export function incidentSentence(event: IncidentEvent, report: Report): Message 
 }
 
 export function withStep(problem: Problem, report: Report): Message {
-  return msg`${sentenceOf(problem)} First safe step: ${stepOf(problem, report)}`;
+  return msg`${joinMessages([sentenceOf(problem), lostBeyond(problem, report)])} First safe step: ${stepOf(problem, report)}`;
+}
+
+/** “fra is cut off from the other datacenters” doesn't say which those are. A sentence about failing requests does. */
+function lostBeyond({ kind, subject }: Problem, { survey }: Report): Message {
+  const isHome = subject.kind === "datacenter" && survey.clusters.includes(subject.name);
+  if (!isHome || !hasNature({ kind }, "cut") || kind === "forwardingFails") return "";
+
+  const lost = survey.remote.filter((name) => leadershipOf(name, survey).proof === "broken");
+  return lost.length === 0 ? "" : msg`It doesn't reach ${listed(lost)}.`;
 }
 
 /**
