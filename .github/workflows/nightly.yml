@@ -38,6 +38,8 @@ jobs:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: node test/run.mjs --full install agents vscode
+      # The random histories take further seeds from the date.
+      - run: echo "LK_NIGHT=$(date -u +%y%m%d)" >>"$GITHUB_ENV"
       - run: npm run test:full -- --shard ${{ matrix.shard }}
         timeout-minutes: 45
       - if: always()

@@ -20,6 +20,8 @@ export interface Identity {
 export type Act =
   /** `leave` is `consul leave`. `start` keeps an agent's data, and also adds a new one. */
   | { readonly kind: "crash" | "leave" | "start" | "freeze" | "thaw"; readonly agents: readonly string[] }
+  /** `consul force-leave` in fra, without or with `-prune`. For a server of another datacenter, it has `-wan`. */
+  | { readonly kind: "forceLeave" | "prune"; readonly agents: readonly string[] }
   /** The RPC port drops every packet that arrives. */
   | { readonly kind: "closeRpc" | "openRpc"; readonly agents: readonly string[] }
   | ({ readonly kind: "cut" | "heal" } & Cut);

@@ -1,6 +1,7 @@
 /** How what a page claims relates to a true trouble. It goes by an alert's fields, and never by its wording. */
 import { whereIs } from "../../engine/view/kinds/subject.ts";
 import { TROUBLES as SCENE_TROUBLES } from "../scenes/rules.ts";
+import { HOME } from "./acts.ts";
 import type { Claim } from "./play/receiver.ts";
 import type { Trouble } from "./truth.ts";
 
@@ -29,7 +30,13 @@ export function tellsOf(claim: Claim, { kind, datacenter, member }: Trouble): bo
     case "askedLeaderUnreachable":
       return stopsWrites;
     case "datacenterUnreachable":
-      return stopsWrites || (isOfServers && SCENE_TROUBLES.datacenterUnreachable.names.includes(claim.kind));
+      return (
+        stopsWrites ||
+        reachesNoOther(claim) ||
+        (isOfServers && SCENE_TROUBLES.datacenterUnreachable.names.includes(claim.kind))
+      );
+    case "datacenterForgotten":
+      return false;
     // A server that Consul has forgotten has no name.
     case "serverDown":
     case "serverLeft":
@@ -39,10 +46,20 @@ export function tellsOf(claim: Claim, { kind, datacenter, member }: Trouble): bo
   }
 }
 
+/** “Requests from fra reach no other datacenter”, or “fra is cut off from the other datacenters”. */
+function reachesNoOther({ kind, subject }: Claim): boolean {
+  return (
+    ["forwardingFails", "wanUnreachable", "datacenterCut"].includes(kind) && whereIs(subject).includes(HOME)
+  );
+}
+
 /** Whether the trouble makes the claim true. An outage shows in its servers too, and at home it blinds the asked agent. */
 export function mayExplain(trouble: Trouble, claim: Claim): boolean {
   if (trouble.kind === "datacenterUnreachable")
-    return claim.topic === "servers" && whereIs(claim.subject).includes(trouble.datacenter);
+    return (
+      reachesNoOther(claim) ||
+      (claim.topic === "servers" && whereIs(claim.subject).includes(trouble.datacenter))
+    );
 
   // The leader itself can only say that a request to it has failed.
   if (trouble.kind === "askedLeaderUnreachable")

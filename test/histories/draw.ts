@@ -1,10 +1,12 @@
-/** Draws a history from a seed. A change here gives every seed another history, so the known failures need new seeds. */
+/** Draws a history from a seed. A change here gives every seed another history, which is why `kept.ts` keeps acts. */
 import { SeededRandom } from "../../engine/base/random.ts";
 import { clients, DATACENTERS, HOME, identify, servers, STRAY, within, type Act, type Cut } from "./acts.ts";
 
 export interface History {
   readonly seed: number;
   readonly agents: readonly string[];
+  /** The `bootstrap_expect` of fra, if it has more servers than that. */
+  readonly expected?: number | undefined;
   /** Those of them that crashed long before the watch begins. */
   readonly longDead: readonly string[];
   readonly source: Source;
@@ -25,12 +27,16 @@ export interface Source {
 /** A fault with its repair, or one operation, such as `[{ atS: 60, kind: "freeze", … }, { atS: 200, kind: "thaw", … }]`. */
 export type Episode = readonly (Act & { readonly atS: number })[];
 
+/** The planned work of a history. `shrink` takes two of five servers away, `grow` adds two, and `retire` ends a datacenter. */
+type Plan = "none" | "shrink" | "grow" | "retire";
+
 const LENGTH_S = 900;
-/** Long enough for an acceptance to lapse. */
+/** Long enough for an acceptance to lapse, and for servers to count as retired. */
 const LONG_S = 1_500;
 /** The last minutes have no acts, so that every incident can end. */
 const CALM_S = 240;
 const CLIENTS = 12;
+const SPARE_SERVERS = servers(HOME, 5).slice(3);
 
 export function drawHistory(seed: number): History {
   return new Drawing(seed).history();
@@ -43,6 +49,9 @@ class Drawing {
   private readonly leftovers: readonly string[];
   /** The servers of a datacenter that is switched off. */
   private readonly retired: readonly string[];
+  private readonly plan: Plan;
+  /** Those that the plan stops for good. No fault touches them, since its repair would start them. */
+  private readonly doomed: readonly string[];
   private readonly asked: string;
   private readonly lengthS: number;
 
@@ -50,22 +59,39 @@ class Drawing {
     this.random = new SeededRandom(seed);
     const others = DATACENTERS.slice(1, this.pick([1, 2, 2, 3, 3]));
     const retired = this.chance(0.4) ? others.pop() : undefined;
+    this.plan = this.pick([
+      "none",
+      "none",
+      "none",
+      "none",
+      "shrink",
+      "grow",
+      others.length > 0 ? "retire" : "none",
+    ]);
 
     this.running = [
-      ...servers(HOME, this.pick([3, 3, 3, 5])),
+      ...servers(HOME, this.plan === "shrink" ? 5 : this.plan === "grow" ? 3 : this.pick([3, 3, 3, 5])),
       ...clients(HOME, CLIENTS),
       ...others.flatMap((name) => [...servers(name, this.pick([1, 3])), ...clients(name, 2)]),
     ];
     this.leftovers = clients(HOME, this.pick([0, 0, 2, 4]), CLIENTS + 1);
     this.retired = retired === undefined ? [] : servers(retired, 1);
+    this.doomed = {
+      none: [],
+      grow: [],
+      shrink: SPARE_SERVERS,
+      retire: within(this.running, others.at(-1) ?? ""),
+    }[this.plan];
     this.asked = this.pick(["fra-srv-1", "fra-srv-2", "fra-web-1"]);
-    this.lengthS = this.chance(retired === undefined ? 0.05 : 0.4) ? LONG_S : LENGTH_S;
+    this.lengthS = this.chance(retired === undefined && this.plan !== "shrink" ? 0.05 : 0.4)
+      ? LONG_S
+      : LENGTH_S;
   }
 
   history(): History {
     const { seed, asked, leftovers, retired, lengthS } = this;
     const churn = this.chance(0.3) ? this.churn() : [];
-    const episodes = [...churn, ...this.comeback(), ...this.troubles()];
+    const episodes = [...churn, ...this.comeback(), ...this.plannedWork(), ...this.troubles()];
 
     const forClient = seed % 2 === 0 ? "url" : "federation";
     const source: Source = {
@@ -79,7 +105,17 @@ class Drawing {
       (_, minute) => 60 * minute + this.between(0, 59),
     );
     const longDead = [...leftovers, ...retired];
-    return { seed, agents: [...this.running, ...longDead], longDead, source, episodes, checksAtS, lengthS };
+    const expected = this.plan === "shrink" ? 3 : undefined;
+    return {
+      seed,
+      agents: [...this.running, ...longDead],
+      expected,
+      longDead,
+      source,
+      episodes,
+      checksAtS,
+      lengthS,
+    };
   }
 
   /** Spread evenly, few acts would meet. So each begins while the first fault is likely to last. */
@@ -93,7 +129,54 @@ class Drawing {
 
     const count = faults.length === 0 ? 2 : this.pick([0, 1, 1, 2]);
     const operations = Array.from({ length: count }, () => this.operation(firstS + this.between(20, 230)));
-    return [...faults, ...operations.flat()];
+    return [...faults, ...this.farLosses(firstS), ...operations.flat()];
+  }
+
+  /** A datacenter is lost. Then so is the other one, or a server of fra restarts and forgets the first. */
+  private farLosses(atS: number): Episode[] {
+    const [first, second] = this.some(this.far, 2).map((name) => within(this.running, name));
+    if (first === undefined || !this.chance(second === undefined ? 0.15 : 0.4)) return [];
+
+    const nextS = atS + this.between(0, 150);
+    const next =
+      second === undefined
+        ? pair("crash", "start", this.some(this.own, 1), nextS + 60, nextS + 60 + this.between(1, 15))
+        : pair("crash", "start", second, nextS, nextS + this.between(150, 300));
+    return [pair("crash", "start", first, atS, atS + this.between(300, 420)), next];
+  }
+
+  private plannedWork(): Episode[] {
+    const atS = this.between(30, 150);
+    const secondS = atS + this.between(20, 90);
+    const removal = (kind: Simple, agents: readonly string[]) => ({
+      atS: secondS + this.between(50, 150),
+      kind,
+      agents,
+    });
+
+    switch (this.plan) {
+      case "none":
+        return [];
+      case "grow":
+        return SPARE_SERVERS.map((name, index) => [
+          { atS: index === 0 ? atS : secondS, kind: "start", agents: [name] },
+        ]);
+      case "shrink": {
+        const kind = this.pick(["crash", "crash", "leave"]);
+        const stops = SPARE_SERVERS.map((name, index) => ({
+          atS: index === 0 ? atS : secondS,
+          kind,
+          agents: [name],
+        }));
+        return [[...stops, removal(this.pick(["prune", "forceLeave"]), SPARE_SERVERS)]];
+      }
+      case "retire": {
+        const ofWan = this.doomed.filter((name) => identify(name).role === "server");
+        return [
+          [{ atS, kind: "crash", agents: this.doomed }, removal(this.pick(["prune", "forceLeave"]), ofWan)],
+        ];
+      }
+    }
   }
 
   private fault(atS: number, untilS: number): Episode {
@@ -114,14 +197,20 @@ class Drawing {
         [1, () => cut(agents)],
       ]);
 
-    const own = within(this.running, HOME, "server");
+    // Somebody tidies up a server that is still needed.
+    const tidied = (agents: readonly string[]): Episode => [
+      ...lasting("crash", "start", agents),
+      { atS: Math.min(atS + 70, untilS - 1), kind: this.pick(["prune", "forceLeave"]), agents },
+    ];
+
+    const { own, far } = this;
     // The first client may be the asked one, and the last is the autoscaler's.
     const fleet = clients(HOME, CLIENTS - 2, 2);
-    const far = DATACENTERS.slice(1).filter((name) => within(this.running, name).length > 0);
 
     return this.weigh([
       [4, () => lose(this.some(own, 1))],
       [2, () => lose(this.some(own, (own.length + 1) / 2))],
+      [1, () => tidied(this.some(own, 1))],
       [1, () => lasting("leave", "start", this.some(own, 1))],
       [2, () => lasting("closeRpc", "openRpc", this.some(own, 1))],
       // The first server leads, unless an earlier act has changed that.
@@ -143,7 +232,7 @@ class Drawing {
   }
 
   private operation(atS: number): Episode[] {
-    const own = within(this.running, HOME, "server");
+    const { own } = this;
     const restart = (stop: Simple, agents: readonly string[], fromS = atS) =>
       pair(stop, "start", agents, fromS, fromS + this.between(1, 6));
     const rolling = (stop: Simple) => own.map((name, index) => restart(stop, [name], atS + 50 * index));
@@ -186,8 +275,21 @@ class Drawing {
     ];
   }
 
+  /** The servers of fra that stay. */
+  private get own(): readonly string[] {
+    return within(this.running, HOME, "server").filter((name) => !this.doomed.includes(name));
+  }
+
+  /** The other datacenters that stay. */
+  private get far(): readonly string[] {
+    return DATACENTERS.slice(1).filter(
+      (name) => within(this.running, name).length > within(this.doomed, name).length,
+    );
+  }
+
   private get everybody(): readonly string[] {
-    return [...this.running, ...this.retired, ...clients(HOME, 5, 31), STRAY];
+    const added = this.plan === "grow" ? SPARE_SERVERS : [];
+    return [...this.running, ...added, ...this.retired, ...clients(HOME, 5, 31), STRAY];
   }
 
   private weigh<Result>(choices: readonly (readonly [weight: number, make: () => Result])[]): Result {

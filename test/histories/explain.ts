@@ -6,7 +6,7 @@ import type { History } from "./draw.ts";
 import { findFailures, kindOf, type Failure } from "./rules.ts";
 import { nameOf } from "./truth.ts";
 
-interface Failing {
+export interface Failing {
   readonly history: History;
   readonly course: Course;
   readonly failure: Failure;
@@ -22,10 +22,9 @@ const COLUMN = 44;
 /** How far shorter histories are played beyond the first failure. */
 const AFTERMATH_S = 90;
 
-export async function explain(history: History, kind: string): Promise<string> {
-  const { history: least, course, failure } = await shrink(history, kind);
+export function explain(history: History, { history: least, course, failure }: Failing): string {
   const acts = least.episodes.flat().filter(({ atS }) => atS <= failure.atS);
-  const title = `Seed ${history.seed}: ${kind}, with ${acts.length} of its ${history.episodes.flat().length} acts`;
+  const title = `Seed ${history.seed}: ${kindOf(failure)}, with ${acts.length} of its ${history.episodes.flat().length} acts`;
   return `${title}\n${timeline({ ...least, lengthS: failure.atS }, course, [failure])}`;
 }
 
@@ -46,10 +45,11 @@ export function timeline(history: History, course: Course, failures: readonly Fa
 }
 
 /** Drops one episode after the other, until each that is left is needed. A fault keeps its repair. */
-async function shrink(history: History, kind: string): Promise<Failing> {
+export async function shrink(history: History, kind: string): Promise<Failing> {
   let least = await playFor(history, kind);
   if (least === undefined) throw new Error(`seed ${history.seed} doesn't fail with ${kind}`);
   const lengthS = Math.min(history.lengthS, least.failure.atS + AFTERMATH_S);
+  least = { ...least, history: { ...history, lengthS } };
 
   for (let before = Infinity; least.history.episodes.length < before;) {
     before = least.history.episodes.length;
@@ -67,12 +67,12 @@ async function playFor(history: History, kind: string): Promise<Failing | undefi
   return failure && { history, course, failure };
 }
 
-function describeSetting({ agents, longDead, source }: History): string {
+function describeSetting({ agents, expected, longDead, source }: History): string {
   const sizes = DATACENTERS.map((name) => `${within(agents, name, "server").length} in ${name}`);
   const accepted = [`leftovers=${source.acceptedLeftovers}`, source.acceptedDatacenter ?? []].flat();
   return [
     `Asked: ${source.asked} (${source.reach}).`,
-    `Servers: ${sizes.join(", ")}.`,
+    `Servers: ${sizes.join(", ")}${expected === undefined ? "" : `; fra expects ${expected}`}.`,
     `Long dead: ${longDead.join(", ") || "none"}.`,
     `Accepted: ${accepted.join(", ")}.`,
   ].join(" ");

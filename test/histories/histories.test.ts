@@ -1,33 +1,61 @@
-/** Each seed fails in exactly the ways that `known.txt` lists. The histories get a process of their own, for its clock. */
+/** Each history fails in exactly the ways that `known.txt` lists. The histories get a process of their own, for its clock. */
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { isLongRun, itInLongRun } from "../support/longRun.ts";
+import { readKept } from "./kept.ts";
 
-const KNOWN = kindsBySeed(readFileSync("test/histories/known.txt", "utf8"));
+const KNOWN = kindsByName(readFileSync("test/histories/known.txt", "utf8"));
 
-const COUNT = process.env["LK_FULL"] === "1" ? 200 : isLongRun ? 30 : 3;
+const SEEDS = process.env["LK_FULL"] === "1" ? 200 : isLongRun ? 30 : 3;
+const KEPT = isLongRun ? readKept().length : 3;
+/** The nightly workflow sets it to its date, such as 270104. */
+const NIGHT = process.env["LK_NIGHT"];
+const LIMIT_MS = 1_800_000;
 
-it(`the first ${COUNT} histories have exactly their known failures`, { timeout: 1_800_000 }, async () => {
-  const found = kindsBySeed(await histories(`1-${COUNT}`));
-  expect(found.size).toBe(COUNT);
+describe.each([
+  ["kept", "k", KEPT],
+  ["drawn", "", SEEDS],
+])("the %s history", (_, prefix, count) => {
+  let found: Map<string, string[]>;
+  beforeAll(async () => {
+    found = kindsByName(await histories(`${prefix}1-${count}`));
+  }, LIMIT_MS);
 
-  for (const [seed, kinds] of found) {
-    const known = KNOWN.get(seed) ?? [];
-    const news = kinds.filter((kind) => !known.includes(kind)).map((kind) => `--kind=${kind}`);
-    const why =
-      news.length > 0 ? await histories(`${seed}`, ...news) : `Seed ${seed} is mended. Update known.txt`;
-    expect(kinds, why).toEqual(known);
+  for (const name of Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`)) {
+    const known = KNOWN.get(name) ?? [];
+    const title = known.length === 0 ? `${name} breaks no rule` : `known: ${name} has ${known.join(", ")}`;
+
+    it(title, { timeout: LIMIT_MS }, async () => {
+      const why = await explained(name, found.get(name) ?? [], known);
+      expect(found.get(name), why || `${name} is mended. Update known.txt`).toEqual(known);
+    });
   }
 });
 
+it.runIf(NIGHT)("tonight's histories have no new kind of failure", { timeout: LIMIT_MS }, async () => {
+  const found = kindsByName(await histories(`${NIGHT}000-${NIGHT}199`));
+  const known = [...KNOWN.values()].flat();
+  const reasons: string[] = [];
+  for (const [name, kinds] of found) reasons.push(await explained(name, kinds, known));
+
+  expect(found.size).toBe(200);
+  expect(reasons.join("")).toBe("");
+});
+
 itInLongRun("a failure is cut down to the acts that it needs", async () => {
-  const printed = await histories("146", "--kind=needlessPage blind");
+  const printed = await histories("k68", "--kind=needlessPage blind");
   expect(printed.match(/(?<=> ).*/g)).toEqual(
     ["crash", "start", "crash", "start"].map((act) => `${act} fra-srv-2`),
   );
   expect(printed).toMatch(/\+ sourceLost.*- sourceLost.*page 1: .*\^\^\^ needlessPage blind/s);
 });
+
+/** The timelines of the failures that aren't known; "" if there is none. */
+async function explained(name: string, kinds: readonly string[], known: readonly string[]): Promise<string> {
+  const news = kinds.filter((kind) => !known.includes(kind)).map((kind) => `--kind=${kind}`);
+  return news.length === 0 ? "" : await histories(name, ...news);
+}
 
 function histories(...words: string[]): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -37,10 +65,8 @@ function histories(...words: string[]): Promise<string> {
   });
 }
 
-/** From lines such as `7: ok` and `8: earlyEnd wave, needlessPage blind`. */
-function kindsBySeed(text: string): Map<number, string[]> {
-  const lines = [...text.matchAll(/^(\d+): (.*)/gm)];
-  return new Map(
-    lines.map(([, seed, kinds = ""]) => [Number(seed), kinds === "ok" ? [] : kinds.split(", ")]),
-  );
+/** From lines such as `7: ok` and `k8: earlyEnd wave, needlessPage blind`. */
+function kindsByName(text: string): Map<string, string[]> {
+  const lines = [...text.matchAll(/^(k?\d+): (.*)/gm)];
+  return new Map(lines.map(([, name = "", kinds = ""]) => [name, kinds === "ok" ? [] : kinds.split(", ")]));
 }

@@ -54,6 +54,19 @@ it.each<[string, Page[], Check[]]>([
   expect(findFailures(SOURCE, { moments, pages, checks }).map(kindOf).join()).toBe(kind);
 });
 
+it("the page about a second server must end when that one is back", () => {
+  const second = { ...DOWN, member: "fra-srv-2" };
+  const both = moments.map((_, atS) => (atS < 100 ? [] : atS >= 200 && atS < 300 ? [DOWN, second] : [DOWN]));
+  const first = page(135, Infinity);
+  const kindsFor = (endedAtS: number) => {
+    const pages = [first, { ...page(235, endedAtS, second.member), incident: first.incident }];
+    return findFailures(SOURCE, { moments: both, pages, checks: [] }).map(kindOf);
+  };
+
+  expect(kindsFor(340)).toEqual([]);
+  expect(kindsFor(Infinity)).toEqual(["noOwnEnd serverDown"]);
+});
+
 it("a source that can't show a trouble must say what it hasn't checked", () => {
   const far = moments.map(() => [{ kind: "farServerDown", datacenter: "ams", member: "ams-srv-1" } as const]);
   const silent = check(200, 0, "well");

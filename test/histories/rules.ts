@@ -27,6 +27,7 @@ export interface Failure {
     | "wrongPlace"
     | "earlyEnd"
     | "lateEnd"
+    | "noOwnEnd"
     | "needlessPage"
     | "needlessError";
   /** The trouble, or where there is none, the topic of the page. */
@@ -59,6 +60,7 @@ export function findFailures(source: Source, { moments, pages, checks }: Course)
     ...unfoundedPages(incidents, pageable, spans),
     ...pageable.flatMap((span) => earlyEnd(span, pages)),
     ...incidents.flatMap((incident) => lateEnd(incident, moments)),
+    ...incidents.flatMap((incident) => missingOwnEnd(incident, moments)),
     ...checks.flatMap((check) => needlessError(check, moments)),
   ].sort((a, b) => a.atS - b.atS);
 }
@@ -74,12 +76,12 @@ function wrongGoodNews({ fromS, atS, code, said }: Check, spans: readonly Span[]
   const okRows = (said.checks ?? []).filter(({ status }) => status === "ok").map(({ check }) => check);
 
   return spans.flatMap((span): Failure | [] => {
-    const { kind: about, datacenter, acceptance } = span.trouble;
+    const { kind: about, datacenter, acceptance, mayBeSpare } = span.trouble;
     const { like, shownBy, noticedS, waitS } = TROUBLES[about];
     const hasLasted = (span.shownForS[atS - span.fromS] ?? 0) > noticedS + atS - fromS;
     if (!hasLasted || acceptance !== undefined) return [];
 
-    const isAllClear = said.outcome === "well" || (code === 0 && waitS !== undefined);
+    const isAllClear = said.outcome === "well" || (code === 0 && waitS !== undefined && !mayBeSpare);
     if (!shownBy.includes(viewer)) {
       const excuses = datacenter === HOME && like ? SCENE_TROUBLES[like].excuses : ["otherDatacenters"];
       return isAllClear && !overlap(said.unchecked, excuses) ? { rule: "silentAllClear", about, atS } : [];
@@ -106,7 +108,11 @@ function missingPage(span: Span, pages: readonly Page[], spans: readonly Span[],
   if (dueAfterS < 0) return [];
 
   const atS = span.fromS + dueAfterS;
-  return isToldAt(atS, trouble, pages) ? [] : [{ rule: "missedPage", about: trouble.kind, atS }];
+  // New words in an old page wake nobody, so a lost datacenter needs a page that began with it.
+  const waking = pages.filter(
+    (page) => trouble.kind !== "datacenterUnreachable" || isToldAt(page.atS, trouble, [page]),
+  );
+  return isToldAt(atS, trouble, waking) ? [] : [{ rule: "missedPage", about: trouble.kind, atS }];
 }
 
 /**
@@ -176,16 +182,45 @@ function lateEnd(incident: readonly Page[], moments: readonly Moment[]): Failure
   const claims = incident.flatMap(({ updates }) => updates.flatMap((update) => update.claims));
   const endedAtS = Math.max(...incident.map((page) => page.endedAtS));
   const keepsOpen = (trouble: Trouble): boolean =>
-    OUTAGES.includes(trouble.kind) ||
-    (mayPage(trouble) && claims.some((claim) => mayExplain(trouble, claim)));
+    hindersReading(trouble) || (mayPage(trouble) && claims.some((claim) => mayExplain(trouble, claim)));
 
+  const atS = calmAtS(first.atS, endedAtS, moments, keepsOpen);
+  return atS === undefined ? [] : [{ rule: "lateEnd", about: topicOf(first), atS }];
+}
+
+/** Rule 3: the page about a further server ends when that server is back, even if the first is still down. */
+function missingOwnEnd(incident: readonly Page[], moments: readonly Moment[]): Failure[] {
+  const namesIn = (page: Page): string[] =>
+    claimsAt(page, page.atS).flatMap(({ kind, names }) => (kind === "serversDown" ? names : []));
+
+  return incident.flatMap((page, index): Failure | [] => {
+    const earlier = incident.slice(0, index).filter(({ endedAtS }) => endedAtS > page.atS);
+    const own = namesIn(page).filter((name) => !earlier.flatMap(namesIn).includes(name));
+    if (own.length === 0) return [];
+
+    const keepsOpen = (trouble: Trouble): boolean =>
+      hindersReading(trouble) ||
+      trouble.kind === "datacenterUnreachable" ||
+      own.includes(trouble.member ?? "");
+    const atS = calmAtS(page.atS, page.endedAtS, moments, keepsOpen);
+    const isOtherOpen = atS !== undefined && earlier.some(({ endedAtS }) => endedAtS > atS);
+    return isOtherOpen ? { rule: "noOwnEnd", about: "serverDown", atS } : [];
+  });
+}
+
+/** The first second in this time by which no such trouble has been there for `ENDS_WITHIN_S`. */
+function calmAtS(
+  fromS: number,
+  untilS: number,
+  moments: readonly Moment[],
+  isSuch: (trouble: Trouble) => boolean,
+): number | undefined {
   let goodForS = 0;
-  for (const [second, moment] of moments.slice(first.atS, endedAtS).entries()) {
-    goodForS = moment.some(keepsOpen) ? 0 : goodForS + 1;
-    if (goodForS > ENDS_WITHIN_S)
-      return [{ rule: "lateEnd", about: topicOf(first), atS: first.atS + second }];
+  for (const [second, moment] of moments.slice(fromS, untilS).entries()) {
+    goodForS = moment.some(isSuch) ? 0 : goodForS + 1;
+    if (goodForS > ENDS_WITHIN_S) return fromS + second;
   }
-  return [];
+  return undefined;
 }
 
 /** Rule 4, for a single check. It can't date a failure, so any trouble that isn't accepted excuses an error. */
@@ -193,6 +228,11 @@ function needlessError({ fromS, atS, code }: Check, moments: readonly Moment[]):
   const recent = moments.slice(Math.max(0, fromS - LAG_S), atS + 1).flat();
   const isExcused = recent.some(({ acceptance }) => acceptance === undefined);
   return code !== 0 && !isExcused ? [{ rule: "needlessError", about: "check", atS }] : [];
+}
+
+/** While it lasts, no request proves a recovery. */
+function hindersReading({ kind }: Trouble): boolean {
+  return OUTAGES.includes(kind) || kind === "askedLeaderUnreachable";
 }
 
 function mayPage({ kind, acceptance }: Trouble): boolean {
@@ -235,7 +275,7 @@ function spansOf(moments: readonly Moment[]): Span[] {
   const latest = new Map<string, Span>();
 
   for (const [atS, moment] of moments.entries())
-    for (const trouble of moment) {
+    for (const trouble of moment.filter(({ mayBeOver }) => mayBeOver !== true)) {
       let span = latest.get(nameOf(trouble));
       if (span?.untilS !== atS - 1) {
         span = { trouble, fromS: atS, untilS: atS, shownForS: [] };

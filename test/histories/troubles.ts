@@ -29,6 +29,8 @@ export const ENDS_WITHIN_S = 120;
 export const ELECTIONS_IN_A_ROW = 4;
 /** An accepted absence lapses when its subject has been back for this long (known-conditions.md). */
 export const LAPSES_AFTER_S = 600;
+/** Servers that are gone count as retired when the rest has been a full set for this long (alerts.md). */
+export const RETIRED_AFTER_S = 600;
 
 const ALL = ["clientCheck", "serverCheck", "url", "federation", "cidr"] as const;
 
@@ -53,6 +55,8 @@ const ROWS = {
   clientsDown: { like: "memberDown", shownBy: ALL, noticedS: 20 },
   /** No write from the asked datacenter gets to this other one. */
   datacenterUnreachable: { like: "datacenterUnreachable", shownBy: ALL, noticedS: 60, waitS: USUAL_S },
+  /** It is still unreachable, but a server that may be asked has restarted and forgotten it. Another server knows it. */
+  datacenterForgotten: { shownBy: ["clientCheck", "serverCheck"], noticedS: 5 },
   farServerDown: { like: "serverDown", shownBy: ["serverCheck", "federation"], noticedS: 60, waitS: USUAL_S },
 } as const satisfies Record<string, Row>;
 

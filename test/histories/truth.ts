@@ -3,8 +3,8 @@ import { HOME } from "./acts.ts";
 import type { Source } from "./draw.ts";
 import type { Datacenter } from "./model/datacenter.ts";
 import type { Federation } from "./model/federation.ts";
-import type { Host } from "./model/network.ts";
-import { LAPSES_AFTER_S, OUTAGES, RESTART_S, type TroubleKind } from "./troubles.ts";
+import { isStopped, type Host } from "./model/network.ts";
+import { LAPSES_AFTER_S, OUTAGES, RESTART_S, RETIRED_AFTER_S, type TroubleKind } from "./troubles.ts";
 
 export interface Trouble {
   readonly kind: TroubleKind;
@@ -13,6 +13,10 @@ export interface Trouble {
   readonly member?: string;
   /** The asked agent has no trace of it: Consul has forgotten it, or an outage is in the way. */
   readonly isHidden?: boolean;
+  /** It was removed on purpose, but the asked agent may have no proof of that. Its page may end, or stay. */
+  readonly mayBeOver?: boolean;
+  /** As many servers run as are expected, so a single check may only ask whether this one is missed. */
+  readonly mayBeSpare?: boolean;
   /** `lapsing`: it has been back for ten minutes, but the watcher couldn't see all of them. */
   readonly acceptance?: "holds" | "lapsing" | "lapsed";
 }
@@ -30,6 +34,10 @@ export class Truth {
   /** How long the accepted datacenter has been back, and how much of that the asked agent could show. */
   private readonly back = { forS: 0, awayS: 0, shownS: 0 };
   private acceptance: NonNullable<Trouble["acceptance"]> = "holds";
+  /** For the servers that are gone: since when the rest has been a full set, with and without breaks, and whether it was ever too few. */
+  private readonly fullSince = new Map<Host, { firstS: number; unbrokenS: number; wasShort: boolean }>();
+  /** For each stopped server: the run of the asked agent that has listed it since. */
+  private readonly witnesses = new Map<Host, object>();
 
   constructor(
     private readonly model: Federation,
@@ -42,7 +50,13 @@ export class Truth {
 
   /** Call it once a second. */
   look(): Moment {
-    const atHome = [...this.outages(), ...this.ofServers(), ...this.ofOtherMembers()];
+    this.noteWitnesses();
+    const outages = this.outages();
+    const atHome = [
+      ...outages,
+      ...this.withRetirements(this.ofServers(), outages.length === 0),
+      ...this.ofOtherMembers(),
+    ];
     const outage = atHome.find(({ kind }) => OUTAGES.includes(kind));
     const far = [...this.model.datacenters].flatMap(([name, datacenter]) =>
       name === HOME
@@ -92,6 +106,53 @@ export class Truth {
     });
   }
 
+  /** Five servers may become three, if three are expected. Two of three never are a full set. */
+  private withRetirements(troubles: Trouble[], isLed: boolean): Trouble[] {
+    const { asked, home, fullSince } = this;
+    const { network } = this.model;
+    const leader = home.raft.workingLeader;
+    const voters = leader === undefined ? [] : home.raft.votersOf(leader);
+    const serverOf = ({ member = "" }: Trouble): Host => network.host(member);
+
+    const rest = home.raft.servers.length - troubles.length;
+    const isEnough = rest >= home.expected;
+    const isFull = isEnough && rest % 2 === 1 && !troubles.some((each) => voters.includes(serverOf(each)));
+    for (const server of fullSince.keys())
+      if (!troubles.map(serverOf).includes(server)) fullSince.delete(server);
+
+    return troubles.flatMap((trouble): Trouble | [] => {
+      const server = serverOf(trouble);
+      const since = fullSince.get(server) ?? { firstS: Infinity, unbrokenS: network.nowS, wasShort: false };
+      fullSince.set(server, since);
+      since.wasShort ||= !isEnough;
+      if (isFull) since.firstS = Math.min(since.firstS, network.nowS);
+      const isRetired = network.nowS - since.unbrokenS >= RETIRED_AFTER_S;
+      if (!isRetired && !(isFull && isLed)) since.unbrokenS = network.nowS;
+
+      const isPruned =
+        server.removal === "prune" &&
+        home.raft.servers.filter(({ removal }) => removal !== "prune").length >= home.expected;
+      if (isRetired || (isPruned && this.sawRemoval(server, home.lan))) return [];
+
+      // A check can't tell a finished replacement from a loss.
+      const isHidden = since.firstS < Infinity || (isEnough && !home.lan.listOf(asked).has(server));
+      const isReplaced = isFull && since.wasShort;
+      const mayBeOver = isPruned || isReplaced || network.nowS - since.firstS >= RETIRED_AFTER_S;
+      return { ...trouble, isHidden, mayBeOver, mayBeSpare: isEnough };
+    });
+  }
+
+  private noteWitnesses(): void {
+    for (const host of this.model.network.hosts.values())
+      if (!isStopped(host)) this.witnesses.set(host, this.asked.process);
+  }
+
+  /** Whether the asked agent has run since the server stopped, and has heard of its removal. */
+  private sawRemoval(server: Host, pool: Datacenter["lan"]): boolean {
+    const status = pool.statusOf(server, this.asked) ?? "left";
+    return this.witnesses.get(server) === this.asked.process && status === "left";
+  }
+
   private ofOtherMembers(): Trouble[] {
     const { asked, home, usualClients } = this;
     const core = coreOf(home);
@@ -118,18 +179,31 @@ export class Truth {
   private ofFarDatacenter(name: string, datacenter: Datacenter): Trouble[] {
     const { network, wan } = this.model;
     const { servers, workingLeader } = datacenter.raft;
-    const near = this.model.serverOf(this.asked);
+    const askable = this.model.serversOf(this.asked);
+    const [near] = askable;
     const core = coreOf(datacenter);
 
-    const isKnown = (server: Host): boolean => near !== undefined && wan.listOf(near).has(server);
+    if (servers.every(({ removal }) => removal !== undefined)) {
+      // A client has no WAN list, and can't tell whether its server has restarted.
+      const isSeen = this.asked.role === "server" && servers.every((server) => this.sawRemoval(server, wan));
+      return isSeen ? [] : [{ kind: "datacenterUnreachable", datacenter: name, mayBeOver: true }];
+    }
+
+    const knows = (server: Host): boolean => this.model.routesTo(name, server).length > 0;
     const isUp = (server: Host): boolean =>
       core.has(server) &&
       (near === undefined ||
         !coreOf(this.home).has(near) ||
         (network.talks(near, server) && isListedAlive(wan, server, near)));
 
-    if (workingLeader === undefined || !servers.some(isUp))
-      return [{ kind: "datacenterUnreachable", datacenter: name, isHidden: !servers.some(isKnown) }];
+    if (workingLeader === undefined || !servers.some(isUp)) {
+      const isHidden = near === undefined || !askable.every(knows);
+      const isKnown = this.home.raft.servers.some((server) => server.state === "running" && knows(server));
+      return [
+        { kind: "datacenterUnreachable", datacenter: name, isHidden },
+        ...(isHidden && isKnown ? [{ kind: "datacenterForgotten", datacenter: name } as const] : []),
+      ];
+    }
     return servers
       .filter((server) => !isUp(server))
       .map((server) => ({ kind: "farServerDown", datacenter: name, member: server.name }));

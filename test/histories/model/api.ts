@@ -28,6 +28,8 @@ const TOKEN_TTL_S = 30;
 const DIAL_S = 10;
 /** A server stops calling a datacenter whose servers have all been failed for about this long. */
 const GIVES_UP_S = 90;
+/** A client shuffles its servers every two to three minutes. */
+const SHUFFLE_S = 150;
 
 const ROUTES: Readonly<Record<string, Route>> = {
   "/v1/agent/members": { by: "agent", answer: bodies.members, anonymous: json([]) },
@@ -64,7 +66,7 @@ interface Call {
 export class Api {
   /** When each client last looked up the token. */
   private readonly resolvedAtS = new Map<Host, number>();
-  /** By caller and datacenter. After any error, a server turns to the next one there, which may have just crashed. */
+  /** By caller and datacenter. After any error, an agent turns to the next server there, which may have just crashed. */
   private readonly errors = new Map<string, number>();
 
   constructor(private readonly model: Federation) {}
@@ -92,12 +94,7 @@ export class Api {
     if (route.by === "agent") return this.serve(agent, call);
     if (route.isGrpc) return this.overGrpc(agent, call);
 
-    if (agent.role === "client") {
-      const server = this.model.serverOf(agent);
-      return server === undefined
-        ? { status: 500, body: "No known Consul servers" }
-        : this.forward(agent, server, call);
-    }
+    if (agent.role === "client") return this.toOwnServers(agent, call);
 
     const datacenter = query.get("dc") ?? agent.datacenter;
     if (datacenter !== agent.datacenter) return this.forwardTo(datacenter, agent, call);
@@ -111,8 +108,20 @@ export class Api {
     return leader === undefined || isDeposed ? NO_LEADER : this.forward(agent, leader, call);
   }
 
+  private toOwnServers(client: Host, call: Call): Reply {
+    const { network } = this.model;
+    const servers = this.model.serversOf(client);
+    if (servers.length === 0) return { status: 500, body: "No known Consul servers" };
+
+    const first = network.draw([0, 59], `${client.name} shuffle ${Math.floor(network.nowS / SHUFFLE_S)}`);
+    const errors = this.errors.get(client.name) ?? 0;
+    const reply = this.forward(client, servers[(first + errors) % servers.length] as Host, call);
+    if (reply.status === 500 && reply.afterS === undefined) this.errors.set(client.name, errors + 1);
+    return reply;
+  }
+
   private overGrpc(agent: Host, call: Call): Reply {
-    if (this.model.serverOf(agent) === undefined)
+    if (this.model.serversOf(agent).length === 0)
       return { status: 503, body: "resolver error: resolver produced no addresses" };
 
     const leader = this.model.datacenterOf(agent).raft.workingLeader;

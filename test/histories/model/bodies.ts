@@ -135,7 +135,7 @@ function tagsOf(model: Federation, member: Host, isWan: boolean): Record<string,
   };
   if (member.role === "client") return tags;
 
-  const count = model.datacenterOf(member).raft.servers.length;
+  const count = model.datacenterOf(member).expected;
   return {
     ...tags,
     ...(count === 1 ? { bootstrap: "1" } : { expect: `${count}` }),

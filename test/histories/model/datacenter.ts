@@ -29,9 +29,11 @@ export class Datacenter {
     private readonly network: Network,
     private readonly wan: Pool,
     servers: readonly Host[],
+    /** Their `bootstrap_expect`. */
+    readonly expected = servers.length,
   ) {
     this.lan = new Pool(network, "lan");
-    this.raft = new Raft(network, servers);
+    this.raft = new Raft(network, [...servers]);
   }
 
   tick(): void {

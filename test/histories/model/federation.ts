@@ -1,8 +1,8 @@
 /** The model of a Consul federation. It moves in steps of one second, and reads no clock. `api.ts` answers for it. */
 import assert from "node:assert";
-import { DATACENTERS, within, type Act } from "../acts.ts";
+import { DATACENTERS, HOME, within, type Act } from "../acts.ts";
 import { Datacenter } from "./datacenter.ts";
-import { Network, type Host } from "./network.ts";
+import { isStopped, Network, type Host } from "./network.ts";
 import { Pool } from "./pool.ts";
 
 const WARM_UP_S = 30;
@@ -12,13 +12,15 @@ export class Federation {
   readonly wan: Pool;
   readonly datacenters = new Map<string, Datacenter>();
 
-  /** All of these run, and each datacenter's first server leads. */
-  constructor(agents: readonly string[], seed: number) {
+  /** All of these run, and each datacenter's first server leads. `expected` is the `bootstrap_expect` of fra. */
+  constructor(agents: readonly string[], seed: number, expected?: number) {
     this.network = new Network(seed);
     this.wan = new Pool(this.network, "wan");
     for (const name of DATACENTERS) {
       const servers = within(agents, name, "server").map((server) => this.network.host(server));
-      if (servers.length > 0) this.datacenters.set(name, new Datacenter(this.network, this.wan, servers));
+      const size = name === HOME ? expected : undefined;
+      if (servers.length > 0)
+        this.datacenters.set(name, new Datacenter(this.network, this.wan, servers, size));
     }
 
     for (const host of this.network.perform({ kind: "start", agents }))
@@ -32,13 +34,14 @@ export class Federation {
     return datacenter;
   }
 
-  /** The server that takes an agent's requests. A client tries those that it lists as alive, until one answers. */
-  serverOf(agent: Host): Host | undefined {
-    if (agent.role === "server") return agent;
+  /** The servers that may take an agent's requests. A client tries those that it lists as alive, until one answers. */
+  serversOf(agent: Host): Host[] {
+    if (agent.role === "server") return [agent];
 
     const { lan, raft } = this.datacenterOf(agent);
     const alive = raft.servers.filter((server) => lan.statusOf(server, agent) === "alive");
-    return alive.find((server) => this.network.calls(agent, server)) ?? alive[0];
+    const answering = alive.filter((server) => this.network.calls(agent, server));
+    return answering.length > 0 ? answering : alive.slice(0, 1);
   }
 
   /** The servers of a datacenter that this server knows from the WAN pool, failed ones too. */
@@ -50,6 +53,8 @@ export class Federation {
 
   perform(act: Act): void {
     if (act.kind === "leave") for (const name of act.agents) this.sayGoodbye(this.network.host(name));
+    if (act.kind === "forceLeave" || act.kind === "prune")
+      for (const name of act.agents) this.remove(this.network.host(name), act.kind);
 
     const changed = this.network.perform(act);
     if (act.kind === "start") this.start(changed);
@@ -78,6 +83,20 @@ export class Federation {
   private sayGoodbye(host: Host): void {
     this.datacenterOf(host).release(host);
     for (const pool of this.poolsOf(host)) pool.announceLeave(host);
+  }
+
+  /** The command goes to a server of fra that still lists the member. */
+  private remove(host: Host, removal: NonNullable<Host["removal"]>): void {
+    const pools = host.datacenter === HOME ? this.poolsOf(host) : [this.wan];
+    const sender = this.datacenters
+      .get(HOME)
+      ?.raft.servers.find((server) => server.state === "running" && pools[0]?.listOf(server).has(host));
+    if (sender === undefined || !isStopped(host)) return;
+
+    host.removal = removal;
+    for (const pool of pools)
+      if (removal === "prune") pool.prune(host, sender);
+      else pool.announceLeave(host, sender);
   }
 
   private poolsOf(host: Host): Pool[] {

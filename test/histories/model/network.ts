@@ -8,6 +8,8 @@ export interface Host extends Identity {
   /** A new object for each start. */
   process: object;
   isRpcClosed: boolean;
+  /** What somebody has done about it since it stopped. */
+  removal?: "forceLeave" | "prune" | undefined;
 }
 
 export class Network {
@@ -45,7 +47,8 @@ export class Network {
       const state = NEXT_STATE[host.state][act.kind];
       if (state === undefined) continue;
       host.state = state;
-      if (act.kind === "start") Object.assign(host, { startedAtS: this.nowS, process: {} });
+      if (act.kind === "start")
+        Object.assign(host, { startedAtS: this.nowS, process: {}, removal: undefined });
       changed.push(host);
     }
     return changed;

@@ -76,6 +76,11 @@ export class Pool {
     }
   }
 
+  prune(member: Host, sender: Host): void {
+    this.clock += 1;
+    for (const peer of this.groupOf(sender)) this.lists.get(peer)?.delete(member);
+  }
+
   /** Call it after the network has changed. */
   regroup(): void {
     const { members, network } = this;

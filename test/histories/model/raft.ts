@@ -23,6 +23,8 @@ const ELECTION_S = [3, 9] as const;
 /** Coordinates are written even if nothing else is. */
 const WRITE_EVERY_S = 5;
 
+const EMPTY: Replica = { index: 0, term: 0, peers: new Map(), catalog: new Map() };
+
 export class Raft {
   leader: Host | undefined;
   private readonly first: ServerState;
@@ -33,7 +35,7 @@ export class Raft {
   /** The first server leads. */
   constructor(
     private readonly network: Network,
-    readonly servers: readonly Host[],
+    readonly servers: Host[],
   ) {
     const peers = new Map(servers.map((server) => [server, "voter"] as const));
     this.first = { replica: { index: 20, term: 2, peers, catalog: new Map() } };
@@ -60,8 +62,11 @@ export class Raft {
     return this.leader && this.hasMajority(this.leader) ? this.leader : undefined;
   }
 
+  /** A new server has no data. */
   restart(server: Host): void {
-    this.states.set(server, { replica: this.stateOf(server).replica });
+    const isNew = !this.servers.includes(server);
+    if (isNew) this.servers.push(server);
+    this.states.set(server, { replica: isNew ? EMPTY : this.stateOf(server).replica });
     if (this.leader === server) this.leader = undefined;
   }
 

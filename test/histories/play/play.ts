@@ -48,7 +48,7 @@ export function play(history: History): Promise<Course> {
 
 async function run(history: History): Promise<Course> {
   const { source } = history;
-  const model = new Federation(history.agents, history.seed);
+  const model = new Federation(history.agents, history.seed, history.expected);
   model.perform({ kind: "crash", agents: history.longDead });
   model.advance(LONG_AGO_S);
 

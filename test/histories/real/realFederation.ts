@@ -92,6 +92,15 @@ export class RealFederation {
       case "leave":
         await this.agents.get(name)?.command("leave");
         return lab.ended(name);
+      case "forceLeave":
+      case "prune": {
+        const { datacenter } = identify(name);
+        const member = datacenter === HOME ? [name] : ["-wan", `${name}.${datacenter}`];
+        await this.agents
+          .get(`${HOME}-srv-1`)
+          ?.command("force-leave", ...(act.kind === "prune" ? ["-prune"] : []), ...member);
+        return;
+      }
       case "freeze":
         return lab.signal(name, "SIGSTOP");
       case "thaw":

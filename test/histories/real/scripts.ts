@@ -15,7 +15,7 @@ export interface Step {
   readonly isFarByChance?: true;
 }
 
-const [LEADER, SECOND, THIRD] = ["fra-srv-1", "fra-srv-2", "fra-srv-3"];
+const [LEADER, SECOND, THIRD, FOURTH] = ["fra-srv-1", "fra-srv-2", "fra-srv-3", "fra-srv-4"];
 const [CLIENT, OTHER_CLIENT, FAR] = ["fra-web-1", "fra-web-2", "ams-srv-1"];
 
 const THREE = { agents: [...servers("fra", 3), CLIENT], asked: [SECOND, CLIENT] };
@@ -108,6 +108,19 @@ export const SCRIPTS: Readonly<Record<string, Script>> = {
       { ...step("crash", ["ams-srv-3"], FORCED_OUT_S), isFarByChance: true },
       wait(SETTLED_S),
       step("start", ["ams-srv-3"], 45),
+    ],
+  },
+  "server-added-and-pruned": {
+    ...THREE,
+    asked: [LEADER],
+    steps: [step("start", [FOURTH], 45), step("crash", [FOURTH]), step("prune", [FOURTH], 20)],
+  },
+  "datacenter-force-left": {
+    ...FEDERATION,
+    steps: [
+      { ...step("crash", [FAR]), isFarByChance: true },
+      step("forceLeave", [FAR], 20),
+      step("prune", [FAR], 20),
     ],
   },
   "stray-joins": { ...FEDERATION, steps: [step("start", [STRAY], 20), step("leave", [STRAY], 20)] },
