@@ -7,6 +7,9 @@ export const HOME = DATACENTERS[0];
 /** A Serf agent that joins the LAN pool of `fra` when it starts. */
 export const STRAY = "cache-1";
 
+/** Another cluster that is also called fra. Its names and addresses tell nothing. */
+export const TWIN = ["fra-srv-6", "fra-srv-7", "fra-srv-8", "fra-web-21", "fra-web-22"];
+
 export type Role = "server" | "client" | "stray";
 
 /** A name says it all: `ams-srv-2` is the second server of ams, at 127.77.2.2, and `fra-web-1` a client at 127.77.1.11. */
@@ -22,6 +25,8 @@ export type Act =
   | { readonly kind: "crash" | "leave" | "start" | "freeze" | "thaw"; readonly agents: readonly string[] }
   /** `consul force-leave` in fra, without or with `-prune`. For a server of another datacenter, it has `-wan`. */
   | { readonly kind: "forceLeave" | "prune"; readonly agents: readonly string[] }
+  /** These agents have run as a cluster of their own, and one of them now joins fra. Its servers lose their data to fra's. */
+  | { readonly kind: "merge"; readonly agents: readonly string[] }
   /** The RPC port drops every packet that arrives. */
   | { readonly kind: "closeRpc" | "openRpc"; readonly agents: readonly string[] }
   | ({ readonly kind: "cut" | "heal" } & Cut);

@@ -18,6 +18,8 @@ export function tellsOf(claim: Claim, { kind, datacenter, member }: Trouble): bo
   switch (kind) {
     case "merged":
       return topic === "merge";
+    case "twinMerged":
+      return topic === "merge" || topic === "nearMerge";
     case "wave":
     case "clientsDown":
       return topic === "members" && isThere && claim.kind !== "leftovers";

@@ -1,6 +1,17 @@
 /** Draws a history from a seed. A change here gives every seed another history, which is why `kept.ts` keeps acts. */
 import { SeededRandom } from "../../engine/base/random.ts";
-import { clients, DATACENTERS, HOME, identify, servers, STRAY, within, type Act, type Cut } from "./acts.ts";
+import {
+  clients,
+  DATACENTERS,
+  HOME,
+  identify,
+  servers,
+  STRAY,
+  TWIN,
+  within,
+  type Act,
+  type Cut,
+} from "./acts.ts";
 
 export interface History {
   readonly seed: number;
@@ -27,8 +38,8 @@ export interface Source {
 /** A fault with its repair, or one operation, such as `[{ atS: 60, kind: "freeze", … }, { atS: 200, kind: "thaw", … }]`. */
 export type Episode = readonly (Act & { readonly atS: number })[];
 
-/** The planned work of a history. `shrink` takes two of five servers away, `grow` adds two, and `retire` ends a datacenter. */
-type Plan = "none" | "shrink" | "grow" | "retire";
+/** The planned work of a history. `shrink` takes two of five servers away, `grow` adds two, and `retire` ends a datacenter. `merge` is an accident with `TWIN`. */
+type Plan = "none" | "shrink" | "grow" | "retire" | "merge";
 
 const LENGTH_S = 900;
 /** Long enough for an acceptance to lapse, and for servers to count as retired. */
@@ -63,14 +74,17 @@ class Drawing {
       "none",
       "none",
       "none",
-      "none",
+      "merge",
       "shrink",
       "grow",
       others.length > 0 ? "retire" : "none",
     ]);
 
     this.running = [
-      ...servers(HOME, this.plan === "shrink" ? 5 : this.plan === "grow" ? 3 : this.pick([3, 3, 3, 5])),
+      ...servers(
+        HOME,
+        this.plan === "shrink" ? 5 : ["grow", "merge"].includes(this.plan) ? 3 : this.pick([3, 3, 3, 5]),
+      ),
       ...clients(HOME, CLIENTS),
       ...others.flatMap((name) => [...servers(name, this.pick([1, 3])), ...clients(name, 2)]),
     ];
@@ -79,6 +93,7 @@ class Drawing {
     this.doomed = {
       none: [],
       grow: [],
+      merge: [],
       shrink: SPARE_SERVERS,
       retire: within(this.running, others.at(-1) ?? ""),
     }[this.plan];
@@ -161,6 +176,8 @@ class Drawing {
         return SPARE_SERVERS.map((name, index) => [
           { atS: index === 0 ? atS : secondS, kind: "start", agents: [name] },
         ]);
+      case "merge":
+        return [this.merge(atS)];
       case "shrink": {
         const kind = this.pick(["crash", "crash", "leave"]);
         const stops = SPARE_SERVERS.map((name, index) => ({
@@ -177,6 +194,18 @@ class Drawing {
         ];
       }
     }
+  }
+
+  /** One of the other cluster's servers may die meanwhile. Its clients leave first, and then one server after the other. */
+  private merge(atS: number): Episode {
+    const dead = this.some(within(TWIN, HOME, "server"), this.pick([0, 1]));
+    const untilS = atS + this.between(240, 400);
+    const leaving = [...TWIN].reverse().filter((name) => !dead.includes(name));
+    return [
+      { atS, kind: "merge", agents: TWIN },
+      ...dead.flatMap((name) => pair("crash", "prune", [name], atS + this.between(20, 150), untilS)),
+      ...leaving.map((name, index) => ({ atS: untilS + 15 * index, kind: "leave", agents: [name] }) as const),
+    ];
   }
 
   private fault(atS: number, untilS: number): Episode {
@@ -288,7 +317,7 @@ class Drawing {
   }
 
   private get everybody(): readonly string[] {
-    const added = this.plan === "grow" ? SPARE_SERVERS : [];
+    const added = this.plan === "grow" ? SPARE_SERVERS : this.plan === "merge" ? TWIN : [];
     return [...this.running, ...added, ...this.retired, ...clients(HOME, 5, 31), STRAY];
   }
 

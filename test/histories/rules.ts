@@ -76,12 +76,12 @@ function wrongGoodNews({ fromS, atS, code, said }: Check, spans: readonly Span[]
   const okRows = (said.checks ?? []).filter(({ status }) => status === "ok").map(({ check }) => check);
 
   return spans.flatMap((span): Failure | [] => {
-    const { kind: about, datacenter, acceptance, mayBeSpare } = span.trouble;
+    const { kind: about, datacenter, acceptance, isInDoubt } = span.trouble;
     const { like, shownBy, noticedS, waitS } = TROUBLES[about];
     const hasLasted = (span.shownForS[atS - span.fromS] ?? 0) > noticedS + atS - fromS;
     if (!hasLasted || acceptance !== undefined) return [];
 
-    const isAllClear = said.outcome === "well" || (code === 0 && waitS !== undefined && !mayBeSpare);
+    const isAllClear = said.outcome === "well" || (code === 0 && waitS !== undefined && !isInDoubt);
     if (!shownBy.includes(viewer)) {
       const excuses = datacenter === HOME && like ? SCENE_TROUBLES[like].excuses : ["otherDatacenters"];
       return isAllClear && !overlap(said.unchecked, excuses) ? { rule: "silentAllClear", about, atS } : [];
@@ -241,7 +241,7 @@ function mayPage({ kind, acceptance }: Trouble): boolean {
 
 /** Whether it is more than a restart. Short outages add up if one leads into the next. */
 function isLasting(span: Span, all: readonly Span[]): boolean {
-  if (span.trouble.kind === "quorumLost" || span.trouble.kind === "merged") return true;
+  if (["quorumLost", "merged", "twinMerged"].includes(span.trouble.kind)) return true;
 
   const elections = all.filter(
     ({ trouble, untilS }) => trouble.kind === "noLeader" && untilS > span.fromS - IN_A_ROW_S,

@@ -38,6 +38,8 @@ const ROWS = {
   /** The asked agent is stopped, frozen, or cut off from most servers. */
   sourceLost: { shownBy: ALL, noticedS: 30, waitS: USUAL_S },
   merged: { like: "merged", shownBy: ALL, noticedS: 5, waitS: USUAL_S },
+  /** Members of another cluster with the same name are in the pool. A question about that counts as an answer. */
+  twinMerged: { like: "merged", shownBy: ALL, noticedS: 5, waitS: USUAL_S },
   /** Most voters are down. That may page at once. */
   quorumLost: { like: "quorumLost", shownBy: ALL, noticedS: 20, waitS: USUAL_S },
   noLeader: { like: "noLeader", shownBy: ALL, noticedS: 20, waitS: USUAL_S },

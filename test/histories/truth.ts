@@ -1,5 +1,5 @@
 /** What is really wrong, second by second. It is read from the model's state, and never from an answer. */
-import { HOME } from "./acts.ts";
+import { HOME, TWIN } from "./acts.ts";
 import type { Source } from "./draw.ts";
 import type { Datacenter } from "./model/datacenter.ts";
 import type { Federation } from "./model/federation.ts";
@@ -15,8 +15,8 @@ export interface Trouble {
   readonly isHidden?: boolean;
   /** It was removed on purpose, but the asked agent may have no proof of that. Its page may end, or stay. */
   readonly mayBeOver?: boolean;
-  /** As many servers run as are expected, so a single check may only ask whether this one is missed. */
-  readonly mayBeSpare?: boolean;
+  /** One reading can't be sure, so a check may only ask: four servers run where three are expected, or six do. */
+  readonly isInDoubt?: boolean;
   /** `lapsing`: it has been back for ten minutes, but the watcher couldn't see all of them. */
   readonly acceptance?: "holds" | "lapsing" | "lapsed";
 }
@@ -97,6 +97,7 @@ export class Truth {
 
     return raft.servers.flatMap((server): Trouble | [] => {
       const place = { datacenter: HOME, member: server.name };
+      if (hasGoneHome(server)) return [];
       if (server.state === "left") return { kind: "serverLeft", ...place };
       if (!core.has(server) || !isListedAlive(lan, server, this.asked))
         return { kind: "serverDown", ...place };
@@ -114,7 +115,7 @@ export class Truth {
     const voters = leader === undefined ? [] : home.raft.votersOf(leader);
     const serverOf = ({ member = "" }: Trouble): Host => network.host(member);
 
-    const rest = home.raft.servers.length - troubles.length;
+    const rest = home.raft.servers.filter((server) => !hasGoneHome(server)).length - troubles.length;
     const isEnough = rest >= home.expected;
     const isFull = isEnough && rest % 2 === 1 && !troubles.some((each) => voters.includes(serverOf(each)));
     for (const server of fullSince.keys())
@@ -136,9 +137,9 @@ export class Truth {
 
       // A check can't tell a finished replacement from a loss.
       const isHidden = since.firstS < Infinity || (isEnough && !home.lan.listOf(asked).has(server));
-      const isReplaced = isFull && since.wasShort;
+      const isReplaced = isEnough && since.wasShort;
       const mayBeOver = isPruned || isReplaced || network.nowS - since.firstS >= RETIRED_AFTER_S;
-      return { ...trouble, isHidden, mayBeOver, mayBeSpare: isEnough };
+      return { ...trouble, isHidden, mayBeOver, isInDoubt: isEnough };
     });
   }
 
@@ -160,6 +161,12 @@ export class Truth {
 
     const stray = home.lan.members.find(({ role, state }) => role === "stray" && state === "running");
     if (stray !== undefined) troubles.push({ kind: "merged", datacenter: HOME, isHidden: !core.has(stray) });
+
+    const twins = home.lan.members.filter(
+      ({ name, state, removal }) => TWIN.includes(name) && state !== "left" && !removal,
+    );
+    const isHidden = twins.filter((host) => !isClient(host) && core.has(host)).length < 2;
+    if (twins.length > 0) troubles.push({ kind: "twinMerged", datacenter: HOME, isHidden, isInDoubt: true });
 
     const clients = home.lan.members.filter((host) => isClient(host) && host.state !== "left");
     const down = clients.filter((host) => !core.has(host) || !isListedAlive(home.lan, host, asked));
@@ -248,6 +255,11 @@ function hasQuorum(datacenter: Datacenter): boolean {
 /** After a repair, a member is back only once gossip has found it again. An agent that is out of reach is no judge of that. */
 function isListedAlive(pool: Datacenter["lan"], member: Host, agent: Host): boolean {
   return !pool.groupOf(agent).has(member) || pool.statusOf(member, agent) === "alive";
+}
+
+/** Nobody misses the other cluster's agents. */
+function hasGoneHome({ name, state }: Host): boolean {
+  return state === "left" && TWIN.includes(name);
 }
 
 function isClient({ role }: Host): boolean {

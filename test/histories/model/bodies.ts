@@ -1,4 +1,5 @@
 /** The bodies of Consul 1.21's answers, with the fields that say something about membership or Raft. */
+import { TWIN } from "../acts.ts";
 import type { Federation } from "./federation.ts";
 import type { Host } from "./network.ts";
 import type { Pool } from "./pool.ts";
@@ -62,7 +63,11 @@ export const self: Route = (model, agent) => {
 };
 
 export const version: Route = () => json({ HumanVersion: VERSION });
-export const roots: Route = () => json({ TrustDomain: "5e1f0c3a-0000-4000-8000-000000000000.consul" });
+export const roots: Route = (model, server) => {
+  const isOverwritten = model.datacenterOf(server).raft.stateOf(server).replica.index > 0;
+  const id = TWIN.includes(server.name) && !isOverwritten ? "77b2d940" : "5e1f0c3a";
+  return json({ TrustDomain: `${id}-0000-4000-8000-000000000000.consul` });
+};
 export const noNode: Route = () => json(null);
 export const emptyList: Route = () => json([]);
 

@@ -58,6 +58,7 @@ export class Federation {
 
     const changed = this.network.perform(act);
     if (act.kind === "start") this.start(changed);
+    if (act.kind === "merge") this.merge(changed);
 
     this.wan.regroup();
     for (const { lan } of this.datacenters.values()) lan.regroup();
@@ -78,6 +79,16 @@ export class Federation {
       for (const pool of this.poolsOf(host)) pool.forget(host);
     }
     for (const host of hosts) for (const pool of this.poolsOf(host)) pool.join(host);
+  }
+
+  /** However many come, a pool's clock counts one join. */
+  private merge(hosts: readonly Host[]): void {
+    const clocks = [...new Set(hosts.flatMap((host) => this.poolsOf(host)))].map((pool) => ({
+      pool,
+      clock: pool.clock,
+    }));
+    this.start(hosts);
+    for (const { pool, clock } of clocks) pool.clock = clock + 1;
   }
 
   private sayGoodbye(host: Host): void {

@@ -47,7 +47,7 @@ export class Network {
       const state = NEXT_STATE[host.state][act.kind];
       if (state === undefined) continue;
       host.state = state;
-      if (act.kind === "start")
+      if (act.kind === "start" || act.kind === "merge")
         Object.assign(host, { startedAtS: this.nowS, process: {}, removal: undefined });
       changed.push(host);
     }
@@ -88,7 +88,7 @@ export class Network {
 const NEXT_STATE: Record<Host["state"], Partial<Record<Act["kind"], Host["state"]>>> = {
   running: { crash: "crashed", leave: "left", freeze: "frozen" },
   frozen: { crash: "crashed", thaw: "running" },
-  crashed: { start: "running" },
+  crashed: { start: "running", merge: "running" },
   left: { start: "running" },
 };
 

@@ -87,6 +87,8 @@ export class RealFederation {
       case "start":
         this.agents.set(name, await startAgent(name === STRAY ? "serf" : "consul", this.optionsOf(name)));
         return;
+      case "merge":
+        throw new Error("Real agents don't play a merge yet.");
       case "crash":
         return lab.stop(name);
       case "leave":
