@@ -21,7 +21,12 @@ function goneAfter(...readings: readonly (readonly [servers: string, seconds: nu
 it("misses a server that Autopilot has dropped, once a restart can't explain that", () => {
   expect(goneAfter(["1 2 3", 5], ["1 2", 5])).toEqual(["3 left"]);
   expect(goneAfter(["1 2 3", 5], ["1 2 3!", 10], ["1 2", 10])).toEqual(["3 down"]);
-  expect(goneAfter(["1 2 3 4 5", 5], ["1 2 3", 3_600])).toEqual(["4 down", "5 down"]);
+  expect(goneAfter(["1 2 3 4 5", 5], ["1 2 3", 590])).toEqual(["4 down", "5 down"]);
+});
+
+it("takes three of five for the new size after ten minutes, but never two of three", () => {
+  expect(goneAfter(["1 2 3 4 5", 5], ["1 2 3", 620])).toEqual([]);
+  expect(goneAfter(["1 2 3", 5], ["1 2", 3_600])).toEqual(["3 down"]);
 });
 
 it("doesn't wait for one that had failed before the first reading", () => {
