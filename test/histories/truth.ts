@@ -132,7 +132,8 @@ export class Truth {
 
       const isPruned =
         server.removal === "prune" &&
-        home.raft.servers.filter(({ removal }) => removal !== "prune").length >= home.expected;
+        home.raft.servers.filter((each) => each.removal !== "prune" && !hasGoneHome(each)).length >=
+          home.expected;
       if (isRetired || (isPruned && this.sawRemoval(server, home.lan))) return [];
 
       // A check can't tell a finished replacement from a loss.
