@@ -1,7 +1,8 @@
 /**
  * Groups the members of a cluster by datacenter, for the side bar and the terminal, and names a federation after its
- * datacenters, such as "ams and fra". The input is a `WholeCluster`, which joins all observed pools into one member
- * list.
+ * datacenters, such as "ams and fra". The input is a `WholeCluster`, which joins all gossip pools that Lanekeeper reads
+ * into one member list. A "row" is a member's index in that list, and a "view" is the data of one pool. `whole.own` is
+ * the main pool, from which the others were found.
  */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { listed, series, textOf } from "../../base/message.ts";
@@ -25,6 +26,7 @@ const idsByDatacenter = memoize((view: PoolView) => {
 /** The cluster's datacenters: first the one that it is observed from, then the others by name. */
 export function datacentersOf(whole: WholeCluster): Datacenter[] {
   const lans = whole.pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
+  // The datacenter's LAN pool if we read it, or else a view made from what another datacenter's API says about it.
   const ownViewOf = (name: string): PoolView | undefined =>
     lans.find((lan) => ownDatacenter(lan) === name) ?? whole.forwarded.find(({ info }) => info.name === name);
   return ownFirst(whole, idsByDatacenter(whole.view)).map(([name, rows]) => {
@@ -38,7 +40,7 @@ function ownFirst(whole: WholeCluster, rows: ReadonlyMap<string, MemberId[]>): [
   return [...rows].sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));
 }
 
-/** How many characters fit beside the verdict in the sidebar. */
+/** How many characters fit beside the cluster's health status in the side bar. */
 const NAME_LENGTH_MAX = 20;
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Builds a `PoolView` for a Consul datacenter whose gossip pool Lanekeeper doesn't read, so that screens can show it
- * like any other pool. `wholeCluster.ts` adds its members to the cluster's list.
+ * Builds a `PoolView` (the member table and state of one pool) for a Consul datacenter whose gossip pool Lanekeeper
+ * doesn't read, so that screens can show it like any other pool. `wholeCluster.ts` adds its members to the cluster's
+ * list.
  *
  * For example, Lanekeeper reads the API of an agent in fra, which forwards requests to ams. The view of ams then has
  * the servers that Autopilot lists there, and the clients that the catalog has as failed. It has no healthy clients.
@@ -19,6 +20,7 @@ import type { ServerSummary } from "../pool/raft.ts";
 import { withoutDatacenter } from "../kinds/subject.ts";
 import { NO_TRAFFIC, stateCode, type MemberState, type PoolView } from "../pool/poolView.ts";
 
+/** One member of the view that is being built. */
 interface Row {
   readonly name: string;
   readonly state: MemberState;
@@ -52,6 +54,7 @@ export function forwardedView(
     findings: [],
     problems: [],
     traffic: NO_TRAFFIC,
+    // `unread` says why the last attempt to read the datacenter failed. Its Raft data is then outdated, so omit it.
     ...(unread === undefined && {
       raft: [{ reporter: source.info.name, readAtMs: source.atMs, peers }],
       servers: [summaryOf(datacenter, inWan)],

@@ -1,9 +1,13 @@
 /**
- * Gathers from a live pool what `refuseForceLeave` needs to know. Above all it picks the member lists that count. If srv-1
- * lists web-7 as failed and srv-2 lists it as alive, the list of srv-2 stops the force-leave, unless it is older than the
- * failure, or srv-2 is on the side of web-7 in a separation.
+ * Gathers from a live pool what `refuseForceLeave` needs to decide whether a member may be force-left. Above all, it
+ * picks the member lists that count. If srv-1 lists web-7 as failed and srv-2 lists it as alive, the list of srv-2
+ * stops the force-leave, unless that list is older than the failure.
  *
- * A "reporter" is an agent that Lanekeeper has asked for its member list, together with its latest answer.
+ * There is one more exception. In a "separation", two pools that merged by mistake (the "sides") are blocked from each
+ * other, and each side force-leaves the other's members. Lists from web-7's own side then don't count.
+ *
+ * A "reporter" is an agent that Lanekeeper has asked for its member list, together with its latest answer. A "place"
+ * (`MemberRef`) is a member's entry in one pool.
  */
 import { joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, raftProductOf } from "../../base/products.ts";
@@ -50,8 +54,9 @@ export function factsOfMember(place: MemberRef, whole?: WholeCluster): LeaveFact
 }
 
 /**
- * The facts about each member that a script removes. `asking` is the side on which it runs. Lists of the other side don't
- * count, since its members see each other as alive however well they are isolated.
+ * For a script that force-leaves many members: the facts about each. `asking` has the members of the side on which the
+ * script runs. Lists of the other side don't count, since its members see each other as alive however well they are
+ * isolated.
  */
 export function factsForScript(view: PoolView, asking: ReadonlySet<MemberId>): (id: MemberId) => LeaveFacts {
   const isOfOtherSide = (states: Uint8Array): boolean => {
@@ -90,7 +95,7 @@ export function whyNoForceLeave(view: PoolView, members: readonly MemberId[], wh
   return withCopyNotice(view, first.refusal, refusalText(who, refusalWords(first.refusal, length)));
 }
 
-/** Adds to a refusal's text what is more urgent than any force-leave while Raft is shared. */
+/** If the refusal is because two clusters may share Raft, appends the more urgent advice to copy Raft's data. */
 export function withCopyNotice(view: PoolView, { kind }: LeaveRefusal, text: string): string {
   return textOf(joinMessages([text, kind === "sharedRaft" ? copyNotice(view) : ""]));
 }
@@ -100,7 +105,8 @@ function reasonOf(refusal: LeaveRefusal): string {
 }
 
 /**
- * The members of the side that `id` is on, if a merge has been cut and we see that whole side as gone. Empty otherwise.
+ * The members of the side that `id` is on, if two merged pools have been blocked from each other and we see that whole
+ * side as gone. Empty otherwise.
  */
 export function farSideWith({ view, id }: MemberRef): readonly MemberId[] {
   const side = view.census?.proposed?.find(({ ids }) => ids.includes(id))?.ids ?? [];
@@ -117,7 +123,10 @@ function factsIn({ view, id }: MemberRef, listings: readonly ListedAs[]): LeaveF
   };
 }
 
-/** In a separation, a member of the far side is rightly alive in that side's own pool. */
+/**
+ * The member's entries in the cluster's other pools. For a member of the blocked-off side, pools of the same type are
+ * skipped, because it is rightly alive in that side's own pool.
+ */
 function otherEntries(place: MemberRef, whole: WholeCluster): MemberRef[] {
   if (farSideWith(place).length > 0) return whole.otherPlaces(place);
   const row = whole.rowOf(place);
@@ -158,7 +167,10 @@ function isBehind({ answeredAtMs, states, incarnations }: Reporter, { view, id }
   );
 }
 
-/** The old name of a rebuilt server does harm even after it has left, where Raft drops its successor for it. */
+/**
+ * Whether a new server runs at this server's address, in a product that removes Raft peers by address (Nomad). The old
+ * name then does harm even after it has left, because Raft drops the new server in its place.
+ */
 function isInSuccessorsWay({ view, id }: MemberRef): boolean {
   if (raftProductOf(view.info.kind).raft.removesByAddress !== true || !isServer(view, id)) return false;
   return idsWith(view, view.columns.state, stateCode("alive")).some(

@@ -2,8 +2,9 @@
  * Relates the two kinds of gossip pool in Consul: the LAN pool of each datacenter, and the WAN pool of all servers. A
  * server is in both, for example as srv-1 at 10.1.0.4:8301 and as srv-1.fra at 10.1.0.4:8302.
  *
- * Given the view of one pool, these functions find the addresses of the other pools, and tell whether two observed
- * pools belong to one cluster. That is how `observe/cluster` gets from one address to a whole federation.
+ * Given the view of one pool (its member table), these functions find the addresses of the other pools, and tell
+ * whether two observed pools belong to one cluster. That is how `observe/cluster` gets from one address to a whole
+ * federation.
  */
 import type { Address } from "../../base/address.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
@@ -41,6 +42,7 @@ export function wanAddressesOf(view: PoolView): Address[] {
   return servers.flatMap((server) => wanAddressOf(server, Number(server.tags["wan_join_port"])) ?? []);
 }
 
+/** A server's WAN gossip address. Undefined if it isn't alive, or if `wanPort` is invalid or is its LAN port. */
 export function wanAddressOf(
   { state, ip, port }: Pick<MemberRow, "state" | "ip" | "port">,
   wanPort: number,

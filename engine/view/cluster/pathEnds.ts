@@ -5,6 +5,9 @@
  *
  * The report, the firewall rules that open a path, and the check whether those rules have worked all use this file, so
  * they agree on who is meant.
+ *
+ * A "row" is a member's index in `WholeCluster`'s combined list of all pools. `placesOf(row)` gives that member's entry
+ * in each pool. The name `HERE` stands for the machine that Lanekeeper runs on.
  */
 import { msg, t, textOf } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
@@ -51,6 +54,7 @@ export function endsOf(path: ClosedPath, whole: WholeCluster): Result<Ends, stri
   const far =
     path.to.length === 0 ? peersOf(near, rows, path.traffic, whole).filter(hasAddress) : named(path.to);
 
+  // A WAN path that needs rules at both ends can't be opened if we know no server at the far end.
   const lacksFarEnd = path.traffic === "wan" && path.at.length > 0 && far.length === 0 && !isOneWay(path);
   return near.length === 0 || lacksFarEnd || ![...near, ...far].every(hasAddress)
     ? fail(textOf(LACKS_AN_END))
@@ -81,6 +85,8 @@ function peersOf(
   const { view } = whole;
   const { kind } = view.info;
   const homes = new Set(near.map((row) => shownDatacenter(view, row)));
+  // WAN traffic, and gossip in Nomad, pass between the servers of all datacenters. Other traffic stays within a
+  // datacenter, or within the pool if the product has no Raft.
   const isOfAllServers = traffic === "wan" || (traffic !== "rpc" && PRODUCTS[kind].onlyServersGossip);
   const isPeer = (row: MemberId): boolean =>
     isOfAllServers ? isAnyServer(row, whole) : !hasRaft(kind) || homes.has(shownDatacenter(view, row));
@@ -108,6 +114,8 @@ function hasLeftInOrder(row: MemberId, { view }: WholeCluster): boolean {
 function isAddressKnown(row: MemberId, traffic: PathTraffic, whole: WholeCluster): boolean {
   return whole.placesOf(row).some(({ view, id }) => {
     const { kind, poolType } = view.info;
+    // In Consul, WAN traffic uses the address in the WAN pool, and LAN gossip that in the LAN pool. For RPC, either
+    // will do.
     const carries = traffic === "rpc" || !hasWanPool(kind) || (poolType === "wan") === (traffic === "wan");
     return carries && addressOf(view, id) !== "";
   });

@@ -4,8 +4,8 @@
  *
  *     db-2: suspected by web-1 at 09:12:03, failed 4 s later, came back after 5 s
  *
- * The input is the event logs of a cluster's pools. The result is for display only: it is no part of the report, and
- * changes no headline and no alarm.
+ * The input is the event logs of a cluster's pools. The result is for display only: it doesn't affect the cluster's
+ * health report or its alarms.
  */
 import { t } from "../../base/message.ts";
 import type { EventLog, PoolEvent } from "../pool/event.ts";
@@ -48,6 +48,7 @@ export function recentSuspicions(
 
   // `whole.pools` has the LAN pools first, so a suspicion there wins over one in the WAN pool.
   for (const { view, nowMs, isStale } of whole.pools) {
+    // Show an ongoing suspicion only while the pool's list is up to date, and a finished one for a minute.
     const courses = [...coursesIn(logOf(view.info.id)?.events ?? [], nowMs)].filter(
       ([, { outcome, lastMs }]) => (outcome === "open" ? !isStale : nowMs - lastMs < SHOWN_MS),
     );
@@ -116,6 +117,8 @@ function courseAfter(course: Course | undefined, event: PoolEvent): Course | und
     return course?.outcome === "failed" ? { ...course, outcome: "back", lastMs } : undefined;
   if (kind === "memberCorrected") return undefined;
 
+  // The member leaves or is removed. That ends an ongoing suspicion, but doesn't replace the outcome "failed" or
+  // "left".
   const isGone = kind === "memberLeaving" || kind === "memberLeft" || kind === "memberReaped";
   if (!isGone || course?.outcome === "failed" || course?.outcome === "left") return course;
   return open && kind !== "memberReaped" ? { ...open, outcome: "left", lastMs } : undefined;
@@ -148,7 +151,7 @@ export function suspicionText(suspicion: RecentSuspicion): string {
   }[outcome];
 }
 
-/** `db-2 failed and came back`: the outcome, for a row that may be cut off. */
+/** `db-2 failed and came back`: the short form, for a line of the side bar that may be truncated. */
 export function outcomeText({ name, outcome }: RecentSuspicion): string {
   return {
     open: t`${name} is suspect`,

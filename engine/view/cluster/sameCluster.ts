@@ -6,8 +6,9 @@
  * Names and addresses prove nothing: staging and production may both be dc1, with a srv-1 at 10.0.0.4. So the node id
  * (the tag `id`) is compared too.
  *
- * Throughout, `api` is the view that was read from an API, and `view` is the pool that it is compared with. An API is
- * "Raft only" while it gives no member list, as in an outage, but servers still say who leads.
+ * Throughout, `api` is the view that was read from an API, and `view` is the pool that it is compared with.
+ * `api.reporters[0]` describes the agent that answers at that API. An API is "Raft only" while it gives no member list,
+ * as in an outage, but servers still say who leads.
  */
 import type { RingReadings } from "../pool/ringCopy.ts";
 import { formatAddress } from "../../base/address.ts";
@@ -84,8 +85,10 @@ export function isStrangerTo(view: PoolView, api: PoolView): boolean {
 }
 
 /**
- * Whether `api` belongs to the view's cluster. False if its agent still answers after the pool lost it: it may be in a
- * cluster that was separated from this pool. An agent without a node id counts only if both views were read from it.
+ * Whether `api` belongs to the view's cluster. Its agent must be a member of the pool, with two further conditions:
+ * - If the agent has no node id, `view` must have been read from that same agent.
+ * - If the pool lists the agent as gone, the API must not have answered since. Otherwise the agent may be running in a
+ *   cluster that was separated from this pool.
  */
 export function isApiOf(view: PoolView, api: PoolView): boolean {
   const agent = agentIn(view, api);
@@ -122,9 +125,11 @@ export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
   for (const api of apis) {
     const agent = agentIn(view, api);
     if (agent?.tags["id"] === undefined) continue;
+    // Without a member list, the API's answers about Raft count even if its own agent is gone.
     if (isRaftOnly(api) && isApiOf(view, api)) answers.push(...(api.raftAnswers ?? []));
     if (!isActive(agent.state) || !isAnswering(api)) continue;
 
+    // Keep only the Raft configurations that are at least as new as the API's latest member list.
     const answeredAtMs = api.reporters[0]?.answeredAtMs ?? 0;
     configurations.push(...(api.raft ?? []).filter(({ readAtMs }) => readAtMs >= answeredAtMs));
     answers.push(...(api.raftAnswers ?? []));

@@ -2,9 +2,9 @@
  * A survey says what Lanekeeper has read of a cluster, and what it has counted there. For example: "the LAN pool of fra
  * and the WAN pool were read; 41 members are alive and web-7 is failed; srv-2 leads fra; no logs were given".
  *
- * Findings say what is wrong. The report needs the survey to tell "healthy" from "not checked".
- * `judge/gather/surveyPools.ts` makes the survey of a live cluster, and `diagnose/examine/examine.ts` that of pasted
- * text or of a health check's pings.
+ * The diagnosis finds only what is wrong. The cluster's health report also needs the survey to tell "healthy" from "not
+ * checked". `judge/gather/surveyPools.ts` makes the survey of a live cluster, and `diagnose/examine/examine.ts` that of
+ * pasted text or of a health check's pings.
  *
  * In field names, a `cluster` is one datacenter of Consul or one region of Nomad. A "watch" is a run that keeps reading
  * a live cluster. To "accept" something is the user's way to say that it is known and needs no alarm. A "leftover" is a
@@ -49,8 +49,8 @@ export interface Survey {
   /** The names of the failed clients that are covered by an acceptance such as `leftovers=20`. */
   readonly acceptedLeftovers?: readonly string[];
   /**
-   * Set if the `acceptedLeftovers` are so many that they would be an error, and a single check can't show that they
-   * failed long ago. They may be a fresh mass failure (a "wave").
+   * Set if the `acceptedLeftovers` are so many that they would be an error, and a one-time check can't tell when they
+   * failed. They may really be a fresh mass failure (a "wave").
    */
   readonly isWaveAccepted?: boolean;
   /** The datacenters that are left out, because their absence is accepted. */
@@ -67,7 +67,10 @@ export interface Survey {
   readonly mayHavePartitions?: boolean;
   /** The ring has one ingester, and the replication factor is unknown. */
   readonly hasLoneIngester?: boolean | undefined;
-  /** Servers that have left, and with which there would be two whole sets. */
+  /**
+   * Servers that have left, if counting them would give a datacenter two full sets of servers, such as 3 old and 3 new.
+   * They were either replaced, or belonged to a second cluster that merged with this one.
+   */
   readonly leftOfTwoSets?: readonly string[] | undefined;
   /** The input is a pasted member table without tags, such as `consul members` prints without `-detailed`. */
   readonly lacksTags?: boolean;
@@ -179,6 +182,7 @@ export function leadershipOf(cluster: string, { servers }: Survey): Leadership {
     running = 0,
     gone = [],
   } = counts.find((each) => each?.running || each?.gone?.length) ?? counts[0] ?? {};
+  // `proof` is the outcome of a test request to the leader. If such a request failed in any entry, keep that failure.
   const { proof, failure } = all.find((each) => each.failure !== undefined) ?? {};
   const failed = { ...(proof && { proof }), ...(failure !== undefined && { failure }) };
   return { cluster, leader: undefined, areFollowersRead: false, ...best, ...failed, size, running, gone };
@@ -212,6 +216,8 @@ export function isKnownClient(
   survey: Survey,
 ): boolean {
   const isFederated = survey.federated?.datacenters.some(({ name }) => name === datacenter) === true;
+  // We know clients only in datacenters whose members were listed, or as tagged clients from another datacenter's
+  // catalog.
   if (isServer || !(survey.clusters.includes(datacenter) || (isFederated && isClient === true))) return false;
   if (isClient === true) return true;
 

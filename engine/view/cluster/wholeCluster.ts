@@ -1,14 +1,18 @@
 /**
- * Joins the observed pools of one cluster into one combined member list, which the report and every screen use.
+ * Joins the observed pools of one cluster into one combined member list, which the cluster's health report and every
+ * screen use.
  *
  * For example, Lanekeeper observes the LAN pool of fra and the WAN pool. The server that they list as srv-1 and
  * srv-1.fra becomes one row, and the servers of ams, which only the WAN pool lists, are appended. If pools disagree
  * about a member's state, its own LAN pool wins (see `RANKS`).
  *
+ * - A "view" (`PoolView`) is the member table and state of one pool.
  * - A "row" is a member's id in the combined list.
  * - A "place" (`MemberRef`) is the same member in the view of one pool. Firewall rules, runbooks and commands are made
  *   from the view of one pool, which `placeOf` finds for a row.
  * - `own` is the cluster's main pool, from which the others were found.
+ * - A "forwarded" view stands for a datacenter that we know only from the API of an agent in another datacenter.
+ * - A "finding" is a conclusion of the diagnosis, such as "Quorum lost".
  */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
@@ -50,7 +54,7 @@ export interface ObservedPool {
   readonly nowMs?: number;
   /** The pool is no longer asked, or a problem keeps the observer from asking. */
   readonly isFailing?: boolean;
-  /** The merges and questions that the user has answered with "they are meant to be one pool". */
+  /** The groups of members that look like two merged pools, but that the user has declared to be one pool on purpose. */
   readonly meant?: readonly MeantPool[];
   /** Findings that come from comparing this pool with other observed pools, such as that two of them are really one. */
   readonly compared?: readonly FindingRow[];
@@ -75,7 +79,10 @@ export interface PoolFinding {
   readonly shown: FindingRow;
 }
 
-/** Ranks pools by how reliably they know a member's state; the lowest rank wins. */
+/**
+ * Ranks pools by how reliably they know a member's state; the lowest rank wins. `otherLan` is a LAN pool in which the
+ * member doesn't belong, and `silent` is any pool whose list is out of date.
+ */
 const RANKS = { ownLan: 0, wan: 1, otherLan: 2, forwarded: 3, silent: 4 } as const;
 
 /** A WAN pool can take this much longer than a LAN pool to notice a failure. */
@@ -216,8 +223,8 @@ export class WholeCluster {
   }
 
   /**
-   * The WAN pool's state changes, without those that only echo a change of the same server in `told` (see
-   * `WAN_LAG_MS`).
+   * The WAN pool's state changes that the LAN pools haven't shown. `told` has the LAN pools' events. A WAN event is
+   * dropped as an echo if `told` has a change of the same server within `WAN_LAG_MS`.
    */
   private onlyInWan(told: readonly PoolEvent[], logs: Readonly<Record<string, EventLog>>): EventUpdate {
     const view = this.pools.slice(1).find((pool) => pool.view.info.poolType === "wan")?.view;
@@ -252,6 +259,7 @@ export class WholeCluster {
       for (const { id, fullName } of listedIn(view)) {
         const place = { view, id };
         const twin = byName.get(fullName);
+        // An earlier pool has already listed this member, so reuse its row.
         if (twin !== undefined && mayBeSame(place, this.placeOf(twin))) {
           rows[id] = twin;
           const decidesState = this.addPlace(twin, place);
@@ -429,6 +437,7 @@ function keepsValue(
 
   const fact = FACTS.find((each) => each === column);
   if (fact === undefined) return !decidesState;
+  // Keep an address, tag or the like that the row has, unless the copy decides the state and has that value too.
   return !lacks(view, row, fact) && (!decidesState || lacks(other, id, fact));
 }
 

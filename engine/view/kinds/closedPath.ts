@@ -29,8 +29,8 @@ export interface ClosedPath {
 export const HERE = "this-machine";
 
 /**
- * The two sides that the user keeps apart on purpose with saved firewall rules. We don't offer to open a path between
- * them.
+ * Two groups of hosts, `a` and `b`, that the user keeps apart on purpose with saved firewall rules. We don't offer to
+ * open a path between them.
  */
 export type SavedBlock = readonly [a: readonly Blocked[], b: readonly Blocked[]];
 

@@ -1,13 +1,16 @@
 /**
- * The table of all kinds of finding. A finding is a detector's conclusion about a cluster, such as "Quorum lost". Each
- * entry gives the title, the row of the report in which the finding is shown (`check`), its category (`nature`), and
- * the name of its first step: the advice on what to do first. `kindRow.ts` explains all fields.
+ * The table of all kinds of finding. A finding is a conclusion of the diagnosis about a cluster, such as "Quorum lost",
+ * and a detector is the code that looks for it. Each entry gives the title, the row of the health report in which the
+ * finding is shown (`check`), its category (`nature`), and the name of its first step: the advice on what to do first.
+ * `kindRow.ts` explains all fields.
  *
- * A detector reports a kind and its `StepFacts`. For `udpBlocked` with `platform: "kubernetes"`, the entry's `when`
- * selects the step `checkPolicies`; if nothing in `when` matches, the step is `openUdp`. `diagnose/steps/firstStep.ts`
- * does this lookup, and `diagnose/steps/steps.ts` has the text of each step.
+ * A detector reports a kind and its circumstances (`StepFacts`). For `udpBlocked` with `platform: "kubernetes"`, the
+ * entry's `when` selects the step `checkPolicies`; if nothing in `when` matches, the step is `openUdp`.
+ * `diagnose/steps/firstStep.ts` does this lookup, and `diagnose/steps/steps.ts` has the text of each step.
  *
- * A "merge" means that pools which should be separate have joined. A "ring" is a hash ring of Loki, Mimir or Tempo.
+ * A "merge" means that pools which should be separate have joined; its "sides" are those pools, a "cut" blocks them
+ * from each other with firewall rules, and a "runbook" is the guided procedure that separates them. A "ring" is a hash
+ * ring of Loki, Mimir or Tempo.
  */
 import { msg, type Message } from "../../base/message.ts";
 import type { KindRow } from "./kindRow.ts";
@@ -26,6 +29,7 @@ const RAFT_AT_RISK = [
   { raft: "split", step: "saveRaft" },
 ] as const;
 
+/** This and the next three constants are fields that several entries share. */
 const HEALTH = { nature: "fault", isAboutHealth: true } as const;
 const ABSENCE = { ...HEALTH, nature: "absence" } as const;
 const WRITES_FAIL = { ...HEALTH, check: "leader", nature: "outage", endsAtOnce: true } as const;
@@ -46,6 +50,7 @@ const MISSING_SERVERS = [
   { missing: "stopped", step: "startUnlessRecovered" },
 ] as const;
 
+/** This and the next five constants are `when` cases that several entries share. `StepFacts` explains their fields. */
 const CHECK_LIVE = { isListed: true, step: "checkLive" } as const;
 const FIX_OWN_ERROR = { hasOwnError: true, step: "fixOwnError" } as const;
 const RECONNECT_RING = { isApart: true, step: "reconnectSides" } as const;
@@ -382,7 +387,7 @@ export const KINDS = {
     step: "checkThisMachine",
   },
   alone: { title: msg`No peers`, check: "members", nature: "hint", step: "findPeers" },
-  /** No member answers any more, so everything else is out of date. No detector reports this kind, but alarms name it. */
+  /** No member answers any more, so everything else is out of date. No detector reports this kind; only alarms use it. */
   silent: {
     title: msg`No member answers`,
     nature: "gap",

@@ -1,11 +1,13 @@
 /**
- * The fields of one entry ("row") in the tables `problemKinds.ts` and `findingKinds.ts`. A finding is a detector's
- * conclusion, such as "UDP blocked". A problem is anything that a report lists: a finding, a member's state, or
- * something that wasn't read.
+ * The fields of one entry ("row") in the tables `problemKinds.ts` and `findingKinds.ts`. A finding is a conclusion of
+ * the diagnosis, such as "UDP blocked", and a detector is the code that looks for it. A problem is anything that the
+ * cluster's health report lists: a finding, a member's state, or something that wasn't read.
  *
  * A kind of finding also chooses its "first step", the advice on what to do first, from the `StepFacts` that the
  * detector reports. For example, `when: [{ platform: "kubernetes", step: "checkPolicies" }], step: "openUdp"` gives the
  * step `checkPolicies` in Kubernetes, and `openUdp` elsewhere.
+ *
+ * A "merge" means that two gossip pools which should be separate have joined. Its "sides" are those two pools.
  */
 import type { Mark } from "../../base/document.ts";
 import type { Sentence } from "../../base/message.ts";
@@ -32,7 +34,10 @@ export interface ProblemRow {
   readonly nature: Nature;
   /** The row of the report in which the problem is shown, such as "servers". */
   readonly check: Check;
-  /** The problem's status. If absent, it is an error, unless its finding is only "possible" or a hint. */
+  /**
+   * The problem's severity, such as "warning". If absent, it is an error, unless its finding is only "possible" or a
+   * hint.
+   */
   readonly status?: Mark;
   /**
    * Set if members or datacenters are missing. Even as a warning, such a problem is shown in the color for trouble.
@@ -47,7 +52,10 @@ export interface ProblemRow {
   readonly rankInDoubt?: number;
   /** The problem's `kind` in JSON. If absent, `releasedKind` in `publicNames.ts` derives it from nature and certainty. */
   readonly released?: ReleasedKind;
-  /** The problem's kind in stored incidents, if that differs from the name in JSON. */
+  /**
+   * The problem's kind in incidents that are saved to disk, if that differs from the name in JSON. "Leftovers" are
+   * clients that failed long ago and are still listed.
+   */
   readonly stored?: "leftovers" | "peering";
   /** Every alarm names a kind of finding. This is the one to name if the problem has no finding. */
   readonly alarm?: "noLeader" | "wanUnreachable" | "clientsDown" | "raft";
@@ -103,7 +111,10 @@ export interface StepFacts {
   readonly areOthersUnasked?: true;
   /** Why requests don't reach a leader. */
   readonly fault?: PathFault;
-  /** Set if the page of a hash ring (Loki, Mimir, Tempo) was compared with the pods, which show what is safe to forget. */
+  /**
+   * Set if a hash ring (Loki, Mimir, Tempo) was compared with the Kubernetes pods. That shows which ring entries have
+   * no pod any more, and so are safe to remove.
+   */
   readonly isOfPods?: true;
   /** Set if the hash ring was read, but not the pods. */
   readonly isOfRing?: true;
@@ -141,11 +152,14 @@ export interface KindRow<Step extends string = string> extends ProblemRow {
   /** Set if the finding counts a datacenter's running servers, and names the missing ones. */
   readonly countsServers?: true;
   /**
-   * Set if a live watch drops the finding as soon as it is no longer detected, as when a server is back. Other findings
-   * stay on screen for a while, in case they recur.
+   * Set if continuous monitoring drops the finding as soon as it is no longer detected, as when a server is back. Other
+   * findings stay on screen for a while, in case they recur.
    */
   readonly endsAtOnce?: true;
-  /** Only for merges: the title of the runbook, and what helps a user to choose it. */
+  /**
+   * Only for merges: the title of its runbook (the guided procedure that separates the pools), and a hint for choosing
+   * it.
+   */
   readonly runbook?: { readonly title: Sentence; readonly detail: Sentence };
   /** Firewall rules or a force-leave make this merge worse. */
   readonly forbidsCut?: true;

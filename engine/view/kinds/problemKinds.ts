@@ -1,11 +1,15 @@
 /**
- * The table of all kinds of problem. A problem is anything that a cluster's report lists as wrong or unknown: a finding
- * (a detector's conclusion, such as "Quorum lost"), a member's state (web-7 is failed), or a gap (something that wasn't
- * read). `engine/judge` looks up a problem's kind here to rate and order it.
+ * The table of all kinds of problem. A problem is anything that a cluster's health report lists as wrong or unknown: a
+ * finding (a conclusion of the diagnosis, such as "Quorum lost"), a member's state (web-7 is failed), or a gap
+ * (something that wasn't read). `engine/judge` looks up a problem's kind here to rate and order it.
  *
  * The table has all kinds of finding from `findingKinds.ts`, and adds the rest. `kindRow.ts` explains the fields. For
  * example, `election` is an outage, is shown in the report's "leader" row, and is called `noLeader` in alarms.
  * `publicNames.ts` maps a kind to its name in JSON and in stored incidents.
+ *
+ * A "merge" means that two pools which should be separate have joined. "Leftovers" are clients that failed long ago and
+ * are still listed. A "source" is a gossip address or API that we read. In an entry, `nature` is the broad category,
+ * `check` the row of the report, `rank` the sort order (lowest first), and `released` the name in JSON.
  */
 import { KINDS, type Certainty } from "./findingKinds.ts";
 import type { Nature, ProblemRow } from "./kindRow.ts";
@@ -74,7 +78,7 @@ const ROWS = {
   failed: { ...LISTED_DOWN, rank: 6, released: "failed", alarm: "clientsDown" },
   /**
    * Clients that failed long ago, as autoscaling leaves them behind: we didn't see them fail in the last ten minutes,
-   * and they aren't part of a mass failure that is still an open incident.
+   * and they aren't part of a mass failure that is still being reported.
    */
   leftovers: { ...LISTED_DOWN, rank: 6, released: "failed", stored: "leftovers" },
   suspect: { ...LISTED_DOWN, rank: 7, released: "suspect" },
@@ -99,7 +103,7 @@ const ROWS = {
   earlierCheck: { ...MEMBERS_WARNING, nature: "hint", rank: 9, released: "doubt" },
   /** One running member and the rest of the pool list each other as failed. Another problem usually explains why. */
   oneApart: { nature: "absence", check: "network", status: "warning", rank: 9, released: "doubt" },
-  /** Only the user knows whether some groups of members are meant to be one pool. */
+  /** The members form groups that could each be a cluster. Only the user knows whether they are meant to be one pool. */
   question: {
     nature: "question",
     check: "merges",

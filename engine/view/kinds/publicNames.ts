@@ -4,6 +4,9 @@
  *
  * Public names have been released and never change. All code that reads or writes such data must translate with these
  * functions.
+ *
+ * A "finding" is a conclusion of the diagnosis, such as "Quorum lost". A "problem" is anything that the health report
+ * lists, whether or not a finding is behind it. A "merge" is a finding that two separate gossip pools have joined.
  */
 import type { Mark } from "../../base/document.ts";
 import { MERGE_KINDS, type Certainty, type MergeKind } from "./findingKinds.ts";
@@ -116,7 +119,10 @@ export function fromStoredKind(text: string): StoredKind {
   return text as StoredKind;
 }
 
-/** The approximate reverse of `storedKind`. It can't be exact, because several kinds are stored under one name. */
+/**
+ * The approximate reverse of `storedKind`. It can't be exact, because several kinds are stored under one name.
+ * `subject` says what the problem is about: some members, a datacenter, or a link.
+ */
 export function problemKindOf({
   kind,
   subject,
@@ -128,7 +134,10 @@ export function problemKindOf({
   return isProblemKind(kind) ? kind : "unknownFinding";
 }
 
-/** Every alarm names a kind of finding. This chooses one for a problem that has no finding: `election` gives `noLeader`. */
+/**
+ * The kind that an alarm states, which is always a kind of finding. For a problem without a finding, this chooses one:
+ * `election` gives `noLeader`.
+ */
 export function alarmKind(problem: Named & { readonly status: Mark }): string {
   const { alarm } = PROBLEMS[problem.kind];
   if (problem.status === "unchecked") return "silent";

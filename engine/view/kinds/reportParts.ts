@@ -1,9 +1,10 @@
 /**
- * The small types from which a cluster's report is built. The diagnosis fills them in for each finding, and
- * `engine/judge` assembles the report.
+ * The small types from which a cluster's health report is built. The diagnosis fills them in for each finding (a
+ * conclusion such as "Quorum lost"), and `engine/judge` assembles the report.
  *
  * - A "check" is one row of the report, such as "servers" or "leader".
  * - A "step" is the advice on what to do first, such as "Start srv-2 again:" followed by a command.
+ * - A "problem" is anything that the report lists as wrong or unknown.
  */
 import type { Mark } from "../../base/document.ts";
 import type { Message } from "../../base/message.ts";
@@ -70,8 +71,8 @@ export interface StepPart {
    */
   readonly offersForceLeave?: boolean;
   /**
-   * Set if this part undoes a fault in a test cluster. It lists the agents that the fault may have stopped. A dashboard
-   * that controls the test cluster shows a button instead of the text.
+   * Set if this part undoes a fault that the user has injected into a local test cluster. It lists the agents that the
+   * fault may have stopped. A dashboard that controls the test cluster shows a button instead of the text.
    */
   readonly revives?: readonly string[];
   /** Set if the command writes firewall rules that open this path. The dashboard shows a button instead of the command. */

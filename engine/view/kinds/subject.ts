@@ -1,7 +1,7 @@
 /**
- * The subject of a finding or a problem: which members, datacenter or link it is about. The detector that makes a
- * finding sets its subject, and the report uses it to show the trouble in the right place. The subject doesn't depend
- * on where the evidence was read: if a server in fra logs that ams has no leader, the subject is ams.
+ * The subject of a finding (a conclusion of the diagnosis, such as "Quorum lost") says which members, datacenter or
+ * link it is about. The health report uses it to show the trouble in the right place. The subject doesn't depend on
+ * where the evidence was read: if a server in fra logs that ams has no leader, the subject is ams.
  *
  * "Datacenter" also means a Nomad region. A pool without datacenters, such as Loki's, uses the name "".
  */

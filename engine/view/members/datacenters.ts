@@ -3,7 +3,8 @@
  * datacenter that all screens use, such as `3 of 3 servers · 12 clients, 1 failed · leader srv-1 · 1 server to spare`.
  *
  * Both decisions need fallbacks, because gossip forgets the tags and the address of a member that failed long ago. An
- * "observer" is a Lanekeeper that has joined the pool as a member.
+ * "observer" is a Lanekeeper that has joined the pool as a member. A "finding" is a conclusion of the diagnosis, such
+ * as "Server down". In `view.servers`, `cluster` is the name of a datacenter.
  */
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
@@ -28,7 +29,9 @@ import {
 /** The datacenter that the pool is observed from; "" if its members have none. */
 export function ownDatacenter(view: PoolView): string {
   const { edges, reporters, info, columns } = view;
+  // An edge records that members of another datacenter are in this pool. Its `from` is the pool's own datacenter.
   if (info.poolType === "lan" && edges[0] !== undefined) return edges[0].from;
+  // Otherwise use the datacenter of a running member that we have asked for its list, or else of any running member.
   const isAgent = (id: MemberId): boolean => isActive(stateOf(columns.state[id])) && !isObserver(view, id);
   const asked = reporters.find(({ member = -1 }) => isAgent(member))?.member;
   const first = columns.state.findIndex((_, id) => isAgent(id));
@@ -41,9 +44,11 @@ export function ownDatacenter(view: PoolView): string {
  */
 export function shownDatacenter(view: PoolView, id: MemberId): string {
   const tagged = memberDatacenter(view, id);
-  // An Alertmanager that has just started is listed before its product is known.
+  // For Alertmanager, the product's name serves as the datacenter. One that has just started is listed before its
+  // product is known, so go by its random name.
   if (tagged === "" && isRandomName(memberName(view, id)) && ownDatacenter(view) === ALERTMANAGER)
     return ALERTMANAGER;
+  // A member that still has its address has lost no tags, so even an empty datacenter is the truth.
   if (tagged !== "" || (addressOf(view, id) !== "" && !isObserver(view, id))) return tagged;
 
   const [, suffix = ""] = /\.([^.]+)$/.exec(memberName(view, id)) ?? [];
@@ -78,8 +83,8 @@ export function isServer(view: PoolView, id: MemberId): boolean {
  * members has lost its tags.
  */
 function mayHoldServer({ view, ids }: MemberGroup): boolean {
-  // Ignore other datacenters with no running server listed: we know them only from a forwarded answer, which lists
-  // none.
+  // Ignore other datacenters with no running server listed: we know them only from a request that our agent forwarded
+  // there, whose answer lists none.
   const listed = view.servers?.filter(
     ({ cluster, running }) => running > 0 || cluster === ownDatacenter(view),
   );
@@ -135,7 +140,8 @@ export function datacenterParts(
   const clients = ids.filter((id) => !isServer(view, id) && !isObserver(view, id));
   const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
   // Prefer the counts of the `ServerSummary`, which has only voters. But if it has more running servers than this group
-  // does, it is out of date or covers more than the group (such as both sides of a merge), so don't use it.
+  // does, it is out of date or covers more than the group (such as the servers of two merged clusters), so don't use
+  // it.
   const name = shownDatacenter(view, servers[0] ?? 0);
   const summary = view.servers?.find((each) => each.cluster === name && each.running <= seen);
   const { running = seen, size = sizeOf({ ...group, ids: servers }), leader, mayFail } = summary ?? {};
@@ -170,7 +176,10 @@ function spareText(mayFail: number | undefined): string {
   return mayFail === 0 ? t`no server to spare` : t`${mayFail}{1 server|# servers} to spare`;
 }
 
-/** How many servers there should be: those that are listed or missed, or the highest `bootstrap_expect` if that is more. */
+/**
+ * How many servers there should be: those that are listed or reported missing, or the highest `bootstrap_expect` if
+ * that is more.
+ */
 function sizeOf({ view, ids, states = view.columns.state }: MemberGroup): number {
   const listed = ids.filter((id) => !hasLeft(stateOf(states[id])) || isMissed(view, id));
   return Math.max(listed.length, ...listed.map((id) => Number(tagRecord(view, id)["expect"]) || 0));

@@ -33,7 +33,14 @@ export interface MemberFilter {
 
 type Test = (view: PoolView, id: MemberId) => boolean;
 
-/** The possible values of `is:`. */
+/**
+ * The possible values of `is:`, and the members that they match:
+ * - `foreign`: it is in this pool, but belongs to another datacenter.
+ * - `found`: the diagnosis names it.
+ * - `disputed`: the members that we asked disagree about its state.
+ * - `accused`: another member suspects it.
+ * - `leader`, `peer`: it is Raft's leader, or any Raft peer.
+ */
 export const ODDITIES: Readonly<Record<string, Test>> = {
   foreign: isForeign,
   found: isInFinding,

@@ -13,8 +13,8 @@ import { memberRow, type MemberRow, type PoolProblem, type PoolView } from "../p
 export const RESTART_MS = { unannounced: 60_000, announced: 300_000 } as const;
 
 /**
- * Whether a failed request means that this member refuses our label or our gossip key. Undefined for other failures,
- * and if most members refuse the key, since then our key is the wrong one.
+ * Whether a failed request means that this member refuses our memberlist label or our gossip key. Undefined for other
+ * failures, and if most members refuse the key, since then our key is the wrong one.
  */
 export function refusedIn(problem: PoolProblem | undefined): Refused | undefined {
   if (problem === undefined || problem.cause === "ownKey") return undefined;
@@ -35,7 +35,7 @@ export const rowsOf = memoize((view: PoolView) =>
 
 export const runningPeers = memoize((view: PoolView) => rowsOf(view).filter(({ state }) => takesPart(state)));
 
-/** The running members at the address that the user gave. There are none if it is a balancer's or a tunnel's. */
+/** The running members at the address that the user gave. Empty if that is the address of a load balancer or a tunnel. */
 export function namedPeers(view: PoolView): MemberRow[] {
   const { addresses = [] } = view.named ?? {};
   const there = runningPeers(view).filter(({ ip }) => addresses.some((each) => each.ip === ip));

@@ -1,6 +1,6 @@
 /**
- * Small questions about the view of one pool, which the report and the screens share: does the pool answer, is its
- * member list complete, who has just left or come back.
+ * Small questions about the view of one pool (its member table and state), which the health report and the screens
+ * share: does the pool answer, is its member list complete, who has just left or come back.
  *
  * A "reporter" is a member or API that we asked for its member list. A "finding" is a conclusion of the diagnosis. A
  * "merge" means that two pools which should be separate have joined.
@@ -42,9 +42,9 @@ export function leadershipIn(view: PoolView): readonly Leadership[] {
 }
 
 /**
- * Whether the member is a server whose state changed so recently that no finding can report it as missing yet. A
- * finding takes `SETTLED_MS` plus the time to notice, which grows by 1 ms per member in a very large pool. The caller
- * checks the state.
+ * Whether the member is a server whose state changed so recently that the diagnosis can't have reported it as missing
+ * yet. The diagnosis waits for `SETTLED_MS`, and also needs time to notice: 15 s, or 1 ms per member in a very large
+ * pool. The caller must check which state the server is in.
  */
 export function hasServerJustLeft(view: PoolView, id: MemberId, nowMs: number): boolean {
   const forMs = nowMs - (view.columns.stateSinceMs[id] || -Infinity);
@@ -102,6 +102,7 @@ export function accusedReporters({ reporters, columns }: PoolView, nowMs: number
     if (member === undefined || problem !== undefined || nowMs - answeredAtMs >= OLD_AFTER_MS) return [];
 
     const state = stateOf(columns.state[member]);
+    // A failed member must have been suspect for some seconds first, so the accusation is older than its state.
     const accusedAtMs = (columns.stateSinceMs[member] ?? 0) - (state === "failed" ? SUSPICION_MS_MIN : 0);
     return isDown(state) && answeredAtMs > accusedAtMs ? member : [];
   });
@@ -132,8 +133,8 @@ export function isSeenWhole(view: PoolView): boolean {
 }
 
 /**
- * Whether a merge has ended because all members of the other pool are gone. Only for the kind `pools`: if the Raft
- * clusters merged too, the damage outlasts those members.
+ * Whether a merge has ended because all members of the other pool are gone. Only for the kind `pools`, where just the
+ * gossip merged: if the Raft clusters merged too, the damage outlasts those members.
  */
 export function isOver({ columns }: PoolView, { kind, members }: FindingRow): boolean {
   return kind === "pools" && members.length > 0 && members.every((id) => isGone(stateOf(columns.state[id])));
@@ -205,13 +206,19 @@ export function distinctProblems(view: PoolView | undefined): PoolProblem[] {
   return [...new Map(view?.problems.map((each) => [keyOf(each), each])).values()];
 }
 
-/** The datacenters that have merged, the pool's own first; empty if they are unknown. */
+/**
+ * The datacenters that have merged, the pool's own first; empty if they are unknown. An edge is a contact between two
+ * datacenters, and every contact but a WAN link between servers is unexpected.
+ */
 export function mergedSides({ edges }: PoolView): string[] {
   const ends = edges.filter(({ expected }) => !expected).flatMap(({ from, to }) => [from, to]);
   return [...new Set(ends.filter((name) => name !== ""))];
 }
 
-/** Whether the view has a finding of a merge, or asks the user whether its members belong together. */
+/**
+ * Whether the view has a finding of a merge, or its `census` (the members grouped by tags, names or networks) has
+ * groups about which the user is asked whether they belong together.
+ */
 export function looksMerged({ findings, census }: PoolView): boolean {
   return findings.some(isMerge) || census?.question !== undefined;
 }

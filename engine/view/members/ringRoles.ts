@@ -5,6 +5,8 @@
  * heartbeats. A member with a heartbeat under the key `collectors/index-gateway` has the role `index-gateway`, and its
  * product ("system") must be Loki, since no other has that key. Members' names give further hints, as in
  * `mimir-compactor-0`.
+ *
+ * The member table's column `rings` has, for each member, a bit set of the rings that it is in.
  */
 import { PRODUCTS, RING_PRODUCTS, type ProductId } from "../../base/products.ts";
 import { isRandomName } from "../pool/peerName.ts";

@@ -3,7 +3,8 @@
  * comes from the member's tags (Consul's `role=consul` means `server`), from Raft (`leader`), or from the hash rings of
  * Loki, Mimir or Tempo (`ingester`).
  *
- * A "reporter" is a member or API that we asked for its member list. An "edge" is a contact between two datacenters.
+ * A "reporter" is a member or API that we asked for its member list. An "edge" is a contact between two datacenters; it
+ * is `expected` only between servers over the WAN. A "finding" is a conclusion of the diagnosis.
  */
 import { memoize } from "../../base/collections.ts";
 import { productOfRole, raftProductOf } from "../../base/products.ts";
@@ -66,6 +67,7 @@ export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
   );
   if (listed.length === 0) return undefined;
   const hasNoLeader = view.servers?.some(({ leader }) => leader === "") === true;
+  // A peer list may be outdated, so its leader flag doesn't count if some servers say that they have no leader.
   if (!hasNoLeader && listed.some(({ leader }) => leader)) return "leader";
   return listed.some(({ voter }) => voter) ? "voter" : "nonvoter";
 }
@@ -94,7 +96,7 @@ const idsInFindings = memoize(
   (findings: PoolView["findings"]) => new Set(findings.flatMap(({ members }) => members)),
 );
 
-/** Whether a finding names the member, such as a bridge between two pools. */
+/** Whether a finding names the member, for example as the agent that connects two pools. */
 export function isInFinding({ findings }: PoolView, id: MemberId): boolean {
   return idsInFindings(findings).has(id);
 }

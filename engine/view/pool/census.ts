@@ -14,17 +14,20 @@ export interface CensusView {
   readonly groups: readonly CensusGroup[];
   /** Present if several groups could each be a cluster, and the user hasn't said that they are one pool. */
   readonly question?: CensusQuestion;
-  /** Servers that have left, and with which there would be two whole sets. They were replaced, or died after a merge. */
-  readonly leftOfTwoSets?: readonly string[];
   /**
-   * The two sides that we propose to separate with firewall rules or a runbook. Only for an observed pool that has
-   * merged.
+   * Servers that have left, if counting them would give a datacenter two full sets of servers, such as 3 old and 3 new.
+   * They were either replaced, or belonged to a second cluster that merged with this one.
    */
+  readonly leftOfTwoSets?: readonly string[];
+  /** If a live pool is really two pools that have merged: the two groups of members that we propose to separate. */
   readonly proposed?: readonly { readonly label: Message; readonly ids: readonly number[] }[];
 }
 
 export interface CensusGroup {
-  /** The value that selects this group in `--lane`, `--a` or `--b`; "" for the members that are in no other group. */
+  /**
+   * The text, such as `prod-*` or `10.1.0.0/24`, by which a user selects this group in the command-line options that
+   * take a group of members (`--lane`, `--a`, `--b`). It is "" for the members that are in no other group.
+   */
   readonly selector: string;
   readonly label: Message;
   readonly members: number;
@@ -40,11 +43,11 @@ export interface CensusQuestion {
   readonly sentence: Message;
   /** The selectors of the groups that could each be a cluster. Empty if only the number of servers is in question. */
   readonly sides: readonly string[];
-  /** The names of a second whole set of servers that arrived while we watched. Only such a question pages. */
+  /** The names of a second full set of servers that arrived while we watched. Only such a question raises an alarm. */
   readonly arrived?: readonly string[];
   /** What the user should know before answering "no"; "" if there is nothing. */
   readonly caution: Message;
-  /** The advice that the report gives while the question is unanswered. */
+  /** The advice that the health report gives while the question is unanswered. */
   readonly step?: Step;
 }
 

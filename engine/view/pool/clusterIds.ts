@@ -1,8 +1,10 @@
 /**
- * What tells two clusters with one name apart: the ID that each keeps in its Raft data.
+ * The ID that a Consul or Nomad cluster keeps in its Raft data. It tells two clusters apart that have the same name,
+ * such as a staging and a production dc1, and so reveals that they have merged or that a cluster's data was replaced.
  *
- * Only a difference proves something. The loser of a merge soon has the winner's ID, and so has a cluster that was
- * restored from another's snapshot. IDs are compared only within one datacenter or region.
+ * Different IDs prove that there are two clusters, but equal IDs don't prove that there is one. After two Raft clusters
+ * merge, the overwritten one soon has the other's ID, and so has a cluster that was restored from another's snapshot.
+ * IDs are compared only within one datacenter or region; fields named `cluster` hold its name.
  */
 
 /** Consul's trust domain, or the IDs of Nomad's keys. Nomad rotates its keys, so it may have several. Never empty. */
@@ -13,7 +15,7 @@ export interface IdReading {
   readonly cluster: string;
   /** What the agent itself answers. A client gives that of one of its servers. */
   readonly own: ClusterId | undefined;
-  /** The running servers. One without an ID wasn't tested. */
+  /** The running servers. `id` is undefined for a server whose ID wasn't read. */
   readonly servers: readonly { readonly name: string; readonly id: ClusterId | undefined }[];
 }
 
@@ -24,9 +26,13 @@ export interface EarlierCluster {
   readonly nodeIds: readonly string[];
 }
 
-/** How a datacenter or region differs from what is remembered of it. */
+/**
+ * How a datacenter or region differs from when Lanekeeper saw it earlier: it has another ID, or members of other
+ * clusters.
+ */
 export interface Surprise {
   readonly cluster: string;
+  /** What is remembered of this datacenter or region. */
   readonly own: EarlierCluster;
   /** The other clusters whose members run here. */
   readonly others: readonly EarlierCluster[];

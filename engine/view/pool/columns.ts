@@ -1,9 +1,9 @@
 /**
- * The typed arrays in which a `PoolView` stores its members: one array per field, indexed by the member's id. For
- * example, `columns.port[3]` is the gossip port of member 3.
+ * The typed arrays in which a `PoolView` (the state of one gossip pool) stores its members: one array per field,
+ * indexed by the member's id. For example, `columns.port[3]` is the gossip port of member 3.
  *
- * Types, copies, deltas, the dashboard's validation and the recording format are all derived from `COLUMNS`, so a new
- * column needs one line here and one where it is filled.
+ * Types, copies, incremental updates, the dashboard's validation and the recording format are all derived from
+ * `COLUMNS`, so a new column needs one line here and one where it is filled.
  */
 
 export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float32Array | Float64Array;
@@ -58,8 +58,8 @@ export const COLUMNS = {
 } as const satisfies Record<string, ColumnKind>;
 
 /**
- * Where a member came from, which tells the two sides apart after two pools have merged. Recordings store the position,
- * so add new values at the end.
+ * Where a member came from, which tells the members of two pools apart after those have merged by mistake. Recordings
+ * store the position, so add new values at the end.
  * - `here`: it joined this pool.
  * - `elsewhere`: it was in another pool, which merged with this one.
  * - `unheard`: it has just appeared, and the next answer will show when it joined.

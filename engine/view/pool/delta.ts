@@ -1,6 +1,7 @@
 /**
- * A delta is what changed between two revisions of a `PoolView`. If web-7 becomes suspect, the delta has that member's
- * row and none of the unchanged ones, so it is small enough to post between threads a few times a second.
+ * A delta is what changed between two revisions of a `PoolView`, the member table and state of one gossip pool. If
+ * web-7 becomes suspect, the delta has that member's row and none of the unchanged ones, so it is small enough to post
+ * between threads a few times a second.
  *
  * A receiver gets a whole view (a snapshot) first, and then the deltas in order. If it misses a `revision`, it must ask
  * for a new snapshot; `poolMirror.ts` does that.

@@ -1,7 +1,7 @@
 /**
- * The events of a pool, such as "web-3 was suspected by srv-1", and `EventRing`, which keeps the latest ones. The
- * observer emits them, and the dashboard's timeline and the terminal show them. They are plain data, so that worker,
- * extension and webview can share them.
+ * The events of a pool, such as "web-3 was suspected by srv-1", and `EventRing`, which keeps the latest ones. The code
+ * that observes the pool emits them, and the dashboard's timeline and the terminal show them. They are plain data, so
+ * that worker, extension and webview can share them.
  */
 import { unreachable } from "../../base/assert.ts";
 import type { Message } from "../../base/message.ts";
@@ -12,9 +12,9 @@ import { memberName, stateOf, type MemberState, type PoolView } from "./poolView
  * - `userEvent`: a Serf user event. We see it only if we have joined the pool, and don't learn who sent it.
  * - `poolSilent`, `poolAnswers`: none of the asked members answers any more, or one answers again.
  * - `memberCorrected`: the member is shown as alive again, although it has neither refuted nor rejoined.
- * - `mixFound`: a merge with another pool was found.
+ * - `mixFound`: the diagnosis has found that this pool has merged with another one.
  * - `fault`: a fault was injected into a test cluster, or undone.
- * - `healthFound`, `healthEnded`: a finding about the pool's health begins or ends.
+ * - `healthFound`, `healthEnded`: a finding (a conclusion of the diagnosis, such as "UDP blocked") begins or ends.
  */
 export const EVENT_KINDS = [
   "memberJoined",

@@ -19,8 +19,8 @@ export interface FederatedDatacenter {
   readonly unread?: WhyUnread;
   readonly servers: readonly FederatedServer[];
   /**
-   * How many voters it should have. Its `bootstrap_expect` can't be read remotely, so this is an estimate, and always
-   * odd.
+   * How many voters it should have. The datacenter's `bootstrap_expect` can't be read remotely, so this is an estimate,
+   * and always odd.
    */
   readonly size: number;
   /** How many more servers may fail before the quorum is lost, according to Autopilot. */

@@ -1,10 +1,11 @@
 /**
- * A local copy of a pool's view, events and traffic counters, kept current by updates from the code that observes the
- * pool. The extension, the dashboard, the dashboard's server and the metrics exporter each have one.
+ * A local copy of a pool's view (its member table and state), events and traffic counters, kept current by updates from
+ * the code that observes the pool. The extension, the dashboard, the dashboard's server and the metrics exporter each
+ * have one.
  *
- * A whole view comes first, and then numbered deltas. If the mirror is at revision 7 and gets delta 9, it drops the
- * delta and asks for a whole view again. Mirrors can be chained: `handle` returns the update to pass on to the next
- * one.
+ * A whole view comes first, and then numbered deltas, each with the changes since the one before. If the mirror is at
+ * revision 7 and gets delta 9, it drops the delta and asks for a whole view again. Mirrors can be chained: `handle`
+ * returns the update to pass on to the next one.
  */
 import { groupBy } from "../../base/collections.ts";
 import { applyDelta, follows, type ViewDelta } from "./delta.ts";

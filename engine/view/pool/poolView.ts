@@ -1,7 +1,7 @@
 /**
- * `PoolView`: everything that is known about one gossip pool at one moment, with functions to read it. The observer
- * builds it, and screens, reports and recordings read it. It is structured-clone safe, so that worker, extension and
- * webview hold the same data.
+ * `PoolView`: everything that is known about one gossip pool at one moment, with functions to read it. The "observer"
+ * (the code that watches a pool) builds it, and screens, reports and recordings read it. It is structured-clone safe,
+ * so that worker, extension and webview hold the same data.
  *
  * Members are stored in columns, with one row per member, and each string is stored once: the name of member 3 is
  * `view.strings[view.columns.name[3]]`. A member's id is its row, and is stable while the pool is observed. Rows are
@@ -11,6 +11,8 @@
  * - A "guest" is Lanekeeper speaking the gossip protocol to members without joining their pool.
  * - A "finding" is a conclusion of the diagnosis, such as "Quorum lost".
  * - A "ring" is a hash ring that Loki, Mimir or Tempo keep in their pool.
+ * - A "merge" means that two pools which should be separate have joined. Its "sides" are those pools.
+ * - A "recording" is a file with a pool's history, which the user can play back.
  */
 import { withPort } from "../../base/hostPort.ts";
 import type { Message } from "../../base/message.ts";
@@ -90,7 +92,10 @@ export interface Reporter {
   readonly incarnations: Uint32Array;
   /** Why its list may be incomplete, such as an ACL filter: members that are not in it may still be there. */
   readonly partial?: Message;
-  /** `strays` and `partitions` are present only if the answer included the rings. Recordings leave both out. */
+  /**
+   * `strays` (ring entries without a running member) and `partitions` are present only if the answer included the
+   * rings. Recordings leave both out.
+   */
   readonly strays?: readonly StrayInstance[];
   readonly partitions?: readonly OwnedPartition[];
 }
@@ -205,10 +210,14 @@ export interface PoolProblem {
     | "tooLarge"
     | "stalled"
     | "udpBlocked"
+    /** The address that the user gave seems to be a tunnel, since no member has it. */
     | "tunnel"
+    /** Like `tunnel`, and no member can be reached at its own address. */
     | "tunnelOnly"
+    /** We connect through an SSH bastion or a proxy, which carries no UDP. */
     | "via"
     | "login"
+    /** We have stopped asking this address, for example because it now leads to another pool. */
     | "quarantined"
     | "refused"
     | "overLimit"
@@ -225,6 +234,7 @@ export interface PoolProblem {
     /** Several agents answer at one URL, as behind a load balancer, and they don't all follow the same leader. */
     | "severalAgents"
     | "kubectl"
+    /** Kubernetes denies us a permission. */
     | "rights"
     | "unlistedPods"
     | "internal";
@@ -267,9 +277,12 @@ export interface FindingRow {
   readonly needsLanes?: true;
   /** Set if the first step is to cut the sides apart with firewall rules. */
   readonly mayCut?: true;
-  /** Set if it rests on what is remembered of a cluster, and ends if the user accepts the change. Not in recordings. */
+  /**
+   * Set if the finding is that the cluster differs from when we saw it earlier, such as by a new cluster ID. It ends if
+   * the user accepts the change. Absent in recordings.
+   */
   readonly mayAccept?: true;
-  /** The first safe step. */
+  /** The advice on what to do first. */
   readonly firstStep: Message;
   /** Absent in older recordings. */
   readonly subject?: Subject;
@@ -302,19 +315,29 @@ export interface PoolView {
   readonly observers?: readonly JoinedObserver[];
   /** True from the event `poolSilent` until `poolAnswers`. */
   readonly isSilent?: boolean;
-  /** ms since 1970 from which the view is out of date, as after a sleep. Absent in recordings and test clusters. */
+  /**
+   * ms since 1970 from which the view is out of date, as after this machine has slept. Absent in recordings and test
+   * clusters.
+   */
   readonly overdueAtMs?: number;
   readonly edges: readonly EdgeRow[];
   readonly findings: readonly FindingRow[];
-  /** Absent before the first answer, and in recordings. */
+  /**
+   * The members grouped by tags, names or networks, to spot a merge. Absent before the first answer, and in recordings.
+   */
   readonly census?: CensusView;
   readonly problems: readonly PoolProblem[];
   readonly traffic: OwnTraffic;
-  /** Absent if the source does not count messages: an API, pasted output, a recording. */
+  /**
+   * Counters of gossip messages and round trips. Absent if there are none to count: an API, pasted output, a recording.
+   */
   readonly vitals?: Vitals;
-  /** One entry per API that was asked, including APIs that are read alongside gossip. Absent or empty with gossip alone. */
+  /**
+   * Raft's configuration: one entry per API that was asked, including APIs that are read alongside gossip. Absent or
+   * empty with gossip alone.
+   */
   readonly raft?: readonly ReportedRaft[];
-  /** Only for an API of Consul that reads the other datacenters. Absent in recordings. */
+  /** What a Consul agent's API says about the other datacenters, if it is asked about them. Absent in recordings. */
   readonly federated?: Federated | undefined;
   /** What the servers and APIs last said about Raft. Absent in recordings. */
   readonly raftAnswers?: readonly RaftAnswer[];

@@ -4,6 +4,8 @@
  * of 3 servers run, srv-1 leads, none to spare", which reports and screens use.
  *
  * A "proof" is a request that only the leader can answer. If it succeeds, the leader is not just named but reachable.
+ *
+ * Fields named `cluster` hold the name of a Consul datacenter or a Nomad region.
  */
 import { msg, type Message } from "../../base/message.ts";
 import { raftProductOf, type PoolKind } from "../../base/products.ts";
@@ -64,7 +66,7 @@ export interface RaftAnswer {
   readonly peerings?: readonly Peering[] | undefined;
   /** The ID of Consul's service mesh. It is stored in Raft, and federated datacenters share it. */
   readonly clusterId?: string | undefined;
-  /** The cluster's ID as the agent and each server have it now. Only in a watch's answer from an API. */
+  /** The cluster's ID as the agent and each server have it now. Only in an API's answer during continuous monitoring. */
   readonly ids?: IdReading | undefined;
 }
 
@@ -84,7 +86,13 @@ export interface Peering {
   readonly state: (typeof PEERING_STATES)[number];
 }
 
-/** `unchecked`: refused or absent. `broken`: it keeps failing on the way from the agent to the leader. */
+/**
+ * What can become of a request that only the leader can answer:
+ * - `broken`: it keeps failing on the way from the agent to the leader.
+ * - `failed`: it has failed, but doesn't count as `broken` yet.
+ * - `reached`: the leader has answered.
+ * - `unchecked`: the agent refused the request, or has no such route.
+ */
 export const PROOF_OUTCOMES = ["broken", "failed", "reached", "unchecked"] as const;
 
 /** What became of a request that only the leader can answer. */
@@ -131,7 +139,7 @@ export type WrongEntry =
 /** The servers of one datacenter of Consul, or one region of Nomad. */
 export interface ServerSummary {
   readonly cluster: string;
-  /** How many servers there should be and how many run, as the findings count them. */
+  /** How many servers there should be and how many run, as the diagnosis counts them. */
   readonly size: number;
   readonly running: number;
   /** The names of the servers that have failed or left. Gossip may have forgotten their tags. */
@@ -153,8 +161,8 @@ export interface ServerSummary {
   /** Running servers that the quorum can't count on. Absent if there are none. */
   readonly unready?: readonly UnreadyServer[];
   /**
-   * Servers that were replaced under a new name. Absent if there are none, or if Raft isn't known to be whole without
-   * them.
+   * Servers that were replaced under a new name. Absent if there are none, or if we don't know that Raft has all its
+   * servers without them.
    */
   readonly rebuilt?: readonly RebuiltServer[];
   /** The worst outcome of the requests that only the leader can answer. Absent if no API was sent one. */

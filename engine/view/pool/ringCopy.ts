@@ -63,7 +63,7 @@ export interface RingEntry {
   readonly isReadOnly?: true;
 }
 
-/** What one or more sources know of a cluster's rings. */
+/** The copies of a cluster's rings from all the addresses that were asked. */
 export interface RingReadings {
   readonly ringCopies: readonly RingCopy[];
   /** The hosts that were asked, and gave no copy. `runs` is true if one is known to be up, as when it refuses our key. */

@@ -53,7 +53,10 @@ export function entryAddresses(real: RealAgents): string[] {
   return [`${SHARED_IP}:${ports.lan}`, url];
 }
 
-/** The fields of an `AttachRequest` that keep the observer from contacting anything outside the test cluster. */
+/**
+ * The connection options (fields of an `AttachRequest`) that keep Lanekeeper from contacting anything outside the test
+ * cluster.
+ */
 export function accessTo(testCluster: TestClusterInfo) {
   // Built-in members advertise an RPC port, but don't listen on it. On 127.0.0.1, the user's own server might, so don't
   // ask.
@@ -64,6 +67,6 @@ export function accessTo(testCluster: TestClusterInfo) {
 
 /** Such as `lanekeeper cluster restart dc1-server-2 --name test`. No name in a test cluster needs quotes. */
 export function clusterCommand({ name }: Pick<TestClusterInfo, "name">, ...words: readonly string[]): string {
-  // Stays English: it is a command.
+  // Stays English: this is a shell command, which must not be translated.
   return `lanekeeper cluster ${words.join(" ")} --name ${name}`;
 }

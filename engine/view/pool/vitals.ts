@@ -23,7 +23,9 @@ export type MessageKind = (typeof MESSAGE_KINDS)[number];
 /** One count per kind, in the order of `MESSAGE_KINDS`. */
 export type MessageCounts = readonly number[];
 
-/** Lifeguard's health scores of the members that Lanekeeper itself runs: 0 is healthy, 7 the worst. */
+/**
+ * memberlist's local health scores ("Lifeguard") of the members that Lanekeeper itself runs: 0 is healthy, 7 the worst.
+ */
 export interface HealthScores {
   readonly members: number;
   readonly worst: number;

@@ -1,6 +1,7 @@
 /**
- * The "background" is what is already known about a cluster. `makeReport` takes it as an input, to tell new trouble
- * from old. It comes from the user's `--accept` options and from the open incidents (`incidents/track.ts`).
+ * The "background" is what is already known about a cluster. `makeReport`, which rates the cluster's health, takes it
+ * as an input to tell new trouble from old. It comes from the user's `--accept` options and from the open incidents:
+ * troubles that were reported earlier and haven't ended (`incidents/track.ts`).
  *
  * - To "accept" a condition is to say that it is known and needs no alarm, as in `--accept web-7`.
  * - A "leftover" is a client that failed over ten minutes ago, or at an unknown time, and is still listed. Autoscaling
@@ -21,11 +22,11 @@ export interface Background {
    */
   readonly inWaves: readonly string[];
   /**
-   * Those of `inWaves` that are only a sample of their wave: it was restored from an alert, which keeps only the first
-   * names.
+   * Those of `inWaves` whose wave has more clients than we can name. That happens if the incident was restored from an
+   * alert, which keeps only the first few names.
    */
   readonly samples?: readonly string[];
-  /** The merges that earlier reports had, and those that a runbook is separating. */
+  /** The known cases of two pools having joined by mistake: those reported earlier, and those being separated now. */
   readonly merges?: readonly KnownMerge[];
 }
 
@@ -40,7 +41,7 @@ export type Condition =
   /** `ams:nyc`: two datacenters don't reach each other. */
   | { readonly kind: "link"; readonly between: readonly [string, string] };
 
-/** A failure counts as new for this long. An accepted absence also expires once its subject has been back for this long. */
+/** A failure counts as new for this long. Also, `--accept web-7` expires once web-7 has been back for this long. */
 export const NEWS_MS = 600_000;
 
 const WAVE_CLIENTS_MIN = 5;

@@ -1,9 +1,14 @@
 /**
- * Finds what has answered on a path that was closed. Only an answer by the path's own protocol, between its own hosts,
- * proves that it is open. If `udp:web-2` was closed, a ping from another member proves it. A ping from this machine
- * doesn't, because a firewall can admit one host and drop the next.
+ * After the user has applied firewall rules to unblock some traffic, this file works out what evidence there is that
+ * the traffic passes, and what is still untested. The blocked traffic is a "closed path" (`ClosedPath`), such as
+ * `udp:web-2` for UDP gossip to web-2. Its "near" end is `path.at`, here web-2, and its "far" end is the hosts that
+ * talk to it.
  *
- * The "near" end of a path is its `at`, here web-2.
+ * Only an answer by the path's own protocol, between its own hosts, proves that it is open. For `udp:web-2`, a ping
+ * from another member proves it. A ping from this machine doesn't, because a firewall can admit one host and drop the
+ * next.
+ *
+ * A "row" is a member's index in `WholeCluster`'s combined list of all pools. `HERE` stands for this machine.
  */
 import { t, type Message } from "../../base/message.ts";
 import { endsOf, type Ends } from "../cluster/pathEnds.ts";
@@ -18,11 +23,11 @@ import { areFollowersKnown } from "../pool/raft.ts";
 import { linkMark } from "./linkMarks.ts";
 import { isOnlyMissedHere, type Report } from "./report.ts";
 
-/** The near end while the path was closed, so that an answer from before doesn't count. */
+/** A snapshot of the near end from when the path was still blocked, so that an answer from before doesn't count. */
 export interface WhileClosed {
   readonly atMs: number;
   readonly gone: readonly MemberId[];
-  /** A view has no time for its last ping, but each answer changes the round trip. */
+  /** Each member's last round-trip time. Pings have no timestamp, so a changed value is how we detect a new answer. */
   readonly roundTrips: ReadonlyMap<MemberId, number>;
 }
 
@@ -70,7 +75,7 @@ const ANSWERS: Readonly<Record<PathTraffic, (facts: PathFacts) => PathAnswer>> =
   }),
 
   gossip: (facts) => {
-    // Between two members, the others pass pings on, so both stay alive.
+    // If only the path between two members is blocked, the others relay their pings, so "alive" proves nothing.
     if (facts.path.to.length > 0)
       return { seen: listedAlive(facts), untested: t`The direct path between the two wasn't tested.` };
     if (arePingedByMembers(facts)) return { seen: t`the members' pings reach ${facts.whom}` };
@@ -97,14 +102,15 @@ function fromThisMachine(facts: PathFacts): PathAnswer {
   return { seen: tcp ?? listedAlive(facts), untested: t`No ping from this machine has been answered yet.` };
 }
 
-/** A link has two ports: pings and gossip cross one, and requests the other. */
+/** For a WAN path. Datacenters talk on two ports, and both must be seen to work: WAN gossip, and RPC for requests. */
 function acrossLinks(facts: PathFacts): PathAnswer {
   const { path, near, far, whom, whole, report } = facts;
   const datacentersOf = (rows: readonly MemberId[]): string[] => [
     ...new Set(rows.map((row) => shownDatacenter(whole.view, row))),
   ];
   const homes = datacentersOf(near);
-  // What crosses a link may go to any server of the datacenter, so it proves nothing about a single one.
+  // The path names single servers rather than whole datacenters. Traffic between datacenters may go to any server of
+  // the datacenter, so it proves nothing about a single one.
   if (!path.at.every((name) => homes.includes(name)))
     return haveReturned(facts)
       ? { seen: t`the other servers reach ${whom} again` }
@@ -135,7 +141,7 @@ function ownPings({ near, whom, whole, before }: PathFacts): string | undefined 
   return near.every(hasAnswered) ? t`this machine's pings reach ${whom}` : undefined;
 }
 
-/** We read a member's list over TCP. */
+/** Says that TCP works, if we have fetched each near member's list since the snapshot. That fetch uses TCP. */
 function ownConnections({ near, whom, whole, before }: PathFacts): string | undefined {
   const wasRead = ({ view, id }: MemberRef): boolean =>
     view.reporters.some(
@@ -156,7 +162,10 @@ function inGossip(row: MemberId, whole: WholeCluster): MemberRef[] {
   return whole.placesOf(row).filter(({ view }) => isByGossip(view) && !whole.isOutdated(view));
 }
 
-/** The report notes it when other members, at our request, have pinged one that this machine can't reach. */
+/**
+ * Whether other members, at our request, have successfully pinged the near end. The health report records that as a
+ * harmless remark (in `notes`) that only this machine can't reach the member.
+ */
 function arePingedByMembers({ path: { at }, report }: PathFacts): boolean {
   const reached = report.notes.filter(isOnlyMissedHere).flatMap(({ closed }) => closed?.at ?? []);
   return at.length > 0 && at.every((name) => reached.includes(name));
@@ -174,8 +183,10 @@ function haveReturned({ path, near, whole, before }: PathFacts): boolean {
 }
 
 /**
- * The leader calls a follower on its RPC port. Nobody need call the leader's own, and a client's path is tried only if we
- * ask that very client.
+ * Whether RPC between this member and the leader was seen to work:
+ * - For a follower, yes if we know that it follows, since the leader calls it on its RPC port.
+ * - For the leader itself, never: nobody has to call its RPC port.
+ * - For a client, only if we sent a request through that very client's API, and it reached the leader.
  */
 function talksToLeader(row: MemberId, { whole, report }: PathFacts): boolean {
   const servers = leadershipOf(shownDatacenter(whole.view, row), report.survey);

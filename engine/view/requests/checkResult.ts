@@ -22,7 +22,7 @@ export interface CheckResult {
   readonly blocks: readonly PageBlock[];
 }
 
-/** The result of pinging one pool's members. `examined` has the findings, which go into the cluster's report. */
+/** The result of pinging one pool's members. `examined` has the diagnosis, for the cluster's health report. */
 export interface PingResult extends CheckResult {
   readonly examined: Examined;
 }

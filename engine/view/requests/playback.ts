@@ -12,6 +12,7 @@ export interface Playback {
   readonly atMs: number;
   /** Multiple of real time; 0 while it is paused. */
   readonly speed: number;
+  /** Whether the recording has pseudonyms instead of names, addresses and tags. */
   readonly isRedacted: boolean;
   /** What is wrong with a file that can still be shown; "" if nothing is. */
   readonly report: string;
@@ -21,8 +22,8 @@ export interface Playback {
   readonly hasEarlier: boolean;
   readonly hasLater: boolean;
   /**
-   * Number of events in each of `DENSITY_PARTS` equal parts of the time span; `trouble` counts only
-   * suspicions, failures and merges.
+   * Number of events in each of `DENSITY_PARTS` equal parts of the time span; `trouble` counts only suspicions,
+   * failures, and merges with another pool.
    */
   readonly density: readonly number[];
   readonly trouble: readonly number[];

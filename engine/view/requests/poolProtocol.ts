@@ -1,9 +1,11 @@
 /**
  * The messages between the extension and the worker thread that observes one pool. The central type is `AttachRequest`,
  * which says how to reach the pool; the command line uses it too. To "attach" is to begin observing: the extension
- * sends `attach`, and gets a `snapshot`, then `delta` and `events` messages, until it sends `detach`.
+ * sends `attach`, and gets a `snapshot` of the pool's state (its "view"), then `delta` (changes to the view) and
+ * `events` messages, until it sends `detach`.
  *
- * A pool is read through an agent's API, as a "guest" (speaking the gossip protocol without joining), or as a member.
+ * A pool is read through an agent's API, as a "guest" (speaking the gossip protocol without joining), or as a member. A
+ * "merge" means that two pools which should be separate have joined; its "sides" are those pools.
  *
  * A worker has only one pool, so no message can name a second one. All messages are structured-clone safe. Keys travel
  * as bytes, and only to the worker.
@@ -163,7 +165,7 @@ export interface AttachRequest {
   readonly memory?: PoolMemory | undefined;
   /** If `seed` is a tunnel: the name of the member that the user says is behind it. A ping verifies that. */
   readonly seedMember?: string | undefined;
-  /** What all TCP connections go through. With it, no UDP is sent, and the far end resolves host names. */
+  /** The SSH bastion or proxy for all TCP connections. With it, no UDP is sent, and the far end resolves host names. */
   readonly via?: Via;
   /** The control socket of an `SshLogin` that the caller keeps open; if absent, the process logs in itself. */
   readonly sshSocket?: string;
@@ -191,8 +193,8 @@ export interface AttachRequest {
    */
   readonly watch?: "alone" | "besideGossip" | "listOnly" | undefined;
   /**
-   * Set to read the other datacenters too, with Consul's API. Their failed clients are only `named`, or `counted` as
-   * problems.
+   * Set to read the other datacenters too, with Consul's API. `named`: the report only mentions their failed clients.
+   * `counted`: it treats them as problems.
    */
   readonly otherClients?: "named" | "counted" | undefined;
   /** The most deltas per second, 1 to 10. */
@@ -258,7 +260,7 @@ export type WorkerCommand =
   | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
   /** The user has agreed: joins as the last plan says, and watches as a member. */
   | { readonly kind: "join" }
-  /** Passes on to a guest what the APIs of its cluster, which other workers read, say about Raft. */
+  /** Gossip doesn't show who leads. This passes on what other workers have read about Raft from the cluster's APIs. */
   | { readonly kind: "raft"; readonly raft: SharedRaft }
   /** Asks for a whole view again, after a delta was missed. */
   | { readonly kind: "snapshot" }

@@ -24,7 +24,10 @@ export interface CommandGroup {
   /** How many lines at the end of `lines` change nothing, and only check the result. */
   readonly checkLength?: number;
   readonly undo?: readonly string[];
-  /** The force-leave that `lines` describe, as data. A page that controls a test cluster can carry it out directly. */
+  /**
+   * The force-leave that `lines` describe, as data. A dashboard that controls a local test cluster can carry it out
+   * directly.
+   */
   readonly forceLeave?: { readonly agent: string; readonly members: readonly string[] };
   /** Set if this group is needed only when the groups before it don't help. */
   readonly isFallback?: true;
@@ -48,7 +51,7 @@ export type AllowFormat = (typeof ALLOW_FORMATS)[number];
 export interface PortsRequest {
   /** Whom the rules admit besides the running members: names of failed members, and `HERE` for Lanekeeper's machine. */
   readonly members: readonly string[];
-  /** The one path to open, such as UDP gossip to web-2. If absent, the rules are for the whole cluster. */
+  /** The only traffic to let through, such as UDP gossip to web-2. If absent, the rules are for the whole cluster. */
   readonly only?: ClosedPath;
   /** Defaults to the format that the user chose last. */
   readonly format?: AllowFormat;

@@ -3,7 +3,8 @@
  *
  * For example, a pool has the members blue-1 to blue-5 and green-1 to green-5. Lanekeeper either reports a possible
  * merge, or its census (the members grouped by tags, names or networks) asks "one pool or two?". Once the user has
- * answered "one pool", the functions here hide that finding or question from the report and the screens.
+ * answered "one pool", the functions here hide that finding (the diagnosis "Merged pools") or question from the health
+ * report and the screens. In names, "meant" is short for "meant to be one pool", and the "sides" are the two groups.
  */
 import type { CensusQuestion } from "../pool/census.ts";
 import { isMerge } from "../kinds/findingKinds.ts";
@@ -31,7 +32,10 @@ export function unansweredQuestion(
   return meant.some(answers) ? undefined : question;
 }
 
-/** Whether the pool's owners can dismiss a merge as intended. A certain merge can't be dismissed. */
+/**
+ * Whether the pool's owners can dismiss a merge as intended. A certain merge can't be dismissed. `needsLanes` means
+ * that only the owners can settle the finding, by saying which members belong together.
+ */
 export function mayBeOnePool({
   kind,
   certainty,
@@ -40,7 +44,10 @@ export function mayBeOnePool({
   return kind === "pools" && certainty !== "certain" && needsLanes === true;
 }
 
-/** The view's findings and edges, without the merges with these ids, which the user marked as intended. */
+/**
+ * The view's findings and edges (contacts between datacenters), without those of the merges with these ids, which the
+ * user marked as intended. An edge stays if another merge is about it too.
+ */
 export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolView, "findings" | "edges"> {
   const meant = view.findings.filter((finding) => mayBeOnePool(finding) && ids.includes(finding.id));
   const findings = view.findings.filter((finding) => !meant.includes(finding));
@@ -50,8 +57,9 @@ export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolV
 }
 
 /**
- * The view without its census question and dismissible merges, for when the user says that it is all one pool. That
- * also answers "Has another cluster joined?", but says nothing about servers that arrive later.
+ * The view for when the user says that it is all one pool: without the census question, the dismissible merges, and a
+ * merely possible merge of Raft clusters. A question about a second set of servers that arrived while we watched is
+ * kept, because the user's statement doesn't cover those.
  */
 export function asOnePool(view: PoolView): PoolView {
   const { by = [], groups = [], question } = view.census ?? {};

@@ -1,6 +1,6 @@
 /**
- * The data for the dashboard's preview of firewall rules that cut two merged pools apart. The two groups of members are
- * the "sides", `a` and `b`.
+ * The data for the dashboard's preview of firewall rules that separate two gossip pools which have joined by mistake.
+ * The two groups of members are the "sides", `a` and `b`.
  *
  * `remediate/firewall/rulesView.ts` makes the preview, and `RulesPreview.svelte` shows it. If safe rules can't be
  * written yet, the preview has a question instead of a file, such as "Choose the side of web-7". The page then asks for
@@ -27,7 +27,9 @@ export interface RulesView {
   /** The firewall formats that the user can choose from. */
   readonly formats: readonly { readonly id: string; readonly title: string; readonly isTested: boolean }[];
   readonly scope: RuleScope;
-  /** What the user must do before applying the rules; "" if cutting the sides apart is the next step. */
+  /**
+   * What the user must do before applying the rules, such as saving Raft's data; "" if they can be applied right away.
+   */
   readonly caution: string;
   readonly warnings: readonly string[];
   /** The file to apply; absent if there is a `refusal`. `bare` has only the rules, without the script around them. */

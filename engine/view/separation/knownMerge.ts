@@ -1,9 +1,13 @@
 /**
- * A merge that is remembered until it is undone.
+ * A merge (two gossip pools that joined by mistake, its "sides") that is remembered until it is undone.
  *
- * A detector sees a merge only while it shows. Once a firewall blocks the two sides, queue-1 and queue-2 are just two
- * failed members of the pool cache. But cache still tries to reach them, and the pools merge again as soon as the
- * rules are removed. So a watch keeps the two sides, and `separationOf` says how far apart they are by now.
+ * The diagnosis sees a merge only while both sides gossip. Say the pools "cache" and "queue" have merged. Once a
+ * firewall blocks them from each other, queue-1 and queue-2 just look like two failed members of cache. But cache still
+ * tries to reach them, and the pools merge again as soon as the rules are removed. So Lanekeeper keeps the names of
+ * both sides, and `separationOf` says how far apart they are by now.
+ *
+ * A "runbook" is the guided procedure that separates the sides. A "view" is the member table of one pool, and its
+ * `reporters` are the agents that we asked for their member lists.
  */
 import type { Message } from "../../base/message.ts";
 import { withoutDatacenter } from "../kinds/subject.ts";
@@ -30,9 +34,12 @@ export interface KnownMerge {
   readonly sinceMs: number;
   /** When it is forgotten, even if it wasn't seen to end. */
   readonly untilMs: number;
-  /** Since when both sides have been read clean. */
+  /** Since when neither side's member lists have had a member of the other side as alive or failed (see `isClean`). */
   readonly cleanSinceMs?: number | undefined;
-  /** What the detector said of it. Absent if only the user knows of the merge, and has begun to separate the sides. */
+  /**
+   * What the diagnosis said about the merge. Absent if only the user knows of the merge, and has begun to separate the
+   * sides.
+   */
   readonly finding?: Omit<FindingRow, "members" | "sinceMs"> | undefined;
   /** Set while a runbook separates the sides. It comes from that runbook, and isn't stored with the merge. */
   readonly cure?: Cure | undefined;
@@ -47,7 +54,7 @@ export interface KnownSide {
 export interface Cure {
   /** The id of the runbook. */
   readonly runbook: string;
-  /** The title of its open step, such as `Force-leave`. */
+  /** The title of its current step, such as `Force-leave`. */
   readonly nextStep: Message;
   /** Why the runbook has stopped; "" if it hasn't. */
   readonly alarm: Message;
@@ -65,7 +72,7 @@ export interface Separation {
 }
 
 export interface SideState extends KnownSide {
-  /** Whether a whole member list of one of its agents was read. */
+  /** Whether we have read a complete member list from one of this side's agents. */
   readonly isRead: boolean;
   /** The members of the other side that its agents still list as alive or failed, and so still try to reach. */
   readonly stillLists: readonly string[];
@@ -118,7 +125,10 @@ export function hasLostMembers(merge: KnownMerge, view: PoolView): boolean {
     .some((id) => !isActive(stateOf(state[id])) && (stateSinceMs[id] ?? 0) >= merge.sinceMs);
 }
 
-/** `views` are the sources of the merged pool, the main one first. The lists of those in `stale` prove nothing. */
+/**
+ * `views` show the merged pool as read from different addresses or APIs, the main one first. Those in `stale` are out
+ * of date, so their member lists are ignored.
+ */
 export function separationOf(
   merge: KnownMerge,
   views: readonly PoolView[],
@@ -136,6 +146,7 @@ export function separationOf(
     };
   };
 
+  // Use the views that are up to date, or all of them if none is.
   const current = readings.filter(({ view }) => !stale.includes(view) || stale.length === views.length);
   const near = current[0]?.near ?? 0;
   return {
@@ -151,7 +162,7 @@ function otherThan(side: SideIndex): SideIndex {
   return side === 0 ? 1 : 0;
 }
 
-/** What one source shows of the two sides: in its combined states, and in the list of each agent that answers. */
+/** What one view shows of the two sides: in its combined states, and in the list of each agent that answers. */
 function readSides(merge: KnownMerge, view: PoolView) {
   const rows = rowsOfSides(merge, view);
   const namesOf = (ids: readonly MemberId[]): string[] => ids.map((id) => memberName(view, id));
@@ -178,6 +189,8 @@ function readSides(merge: KnownMerge, view: PoolView) {
 
   const [runsA, runsB] = rows.map((ids) => ids.some((id) => isActive(stateOf(view.columns.state[id]))));
   const running: SideIndex = runsA === true ? 0 : 1;
+  // If only one side is listed as running, we are reading through that side. Otherwise go by the first agent that
+  // answers.
   const near = runsA === runsB ? (lists[0]?.side ?? 0) : running;
   return { view, lists, near, isMixed: runsA === true && runsB === true };
 }

@@ -1,7 +1,8 @@
 /**
- * Answers "may this member be force-left?" for the dashboard's button, the command for one member, the cleanup of failed
- * clients, and the scripts for a side. They gather the facts (for a live pool, with `../cluster/leaveFacts.ts`), and show the words
- * of `REFUSALS`:
+ * Answers "may this member be force-left?" for every feature that offers a force-leave: the dashboard's button, the
+ * command for one member, the cleanup of failed clients, and the scripts that separate two pools which merged by
+ * mistake. The caller gathers the facts (for a live pool, with `../cluster/leaveFacts.ts`). If the answer is no, it
+ * shows a text from `REFUSALS`:
  *
  *     web-7 can't be force-left: srv-2 still lists it as alive. Check the network, or wait until …
  */
@@ -19,16 +20,22 @@ export interface ListedAs {
 }
 
 export interface LeaveFacts {
-  /** Only the lists that count: in a separation, those of the side that removes the member. */
+  /**
+   * The member lists that count. When two merged pools are being separated, those are only the lists of the pool that
+   * removes the member.
+   */
   readonly listings: readonly ListedAs[];
   readonly isServer: boolean;
-  /** Whether its name also means another member. */
+  /** Whether another member has the same name. */
   readonly hasNamesake: boolean;
   /** Whether the servers of two merged pools may share one Raft cluster. */
   readonly mayShareRaft: boolean;
   /** Whether a force-leave is of use even after it has left, such as to prune its name. */
   readonly mayHaveLeft: boolean;
-  /** Set if nobody chose this member by name, as with `force-leave --failed`. Only plain clients pass then. */
+  /**
+   * Set if nobody chose this member by name, as with `force-leave --failed`. Then only a member that is known to be a
+   * client, and has no other trouble, may be force-left.
+   */
   readonly inBulk?: BulkFacts;
 }
 
@@ -80,6 +87,7 @@ export interface RefusalWords {
   readonly advice: Message;
 }
 
+/** The values that are filled into the texts of `REFUSALS`. In those, `${n}{it is|they are}` picks the form by `n`. */
 interface Blanks {
   /** The number of members that are refused for this reason. */
   readonly n: number;

@@ -6,7 +6,9 @@
  *     Joined through: probably stage-1
  *     Members of the other side: 5 at the peak, 0 alive in this pool now
  *
- * "The other side" are the members that came from the other pool, which the merge's finding lists.
+ * "The other side" are the members that came from the other pool, which the "finding" (the diagnosis of the merge)
+ * lists. A "view" is the state of the pool at one moment. A "runbook" is the guided procedure that separates the pools;
+ * its `now` is set while it is under way.
  */
 import { literal, section, subtitle, title, type Document } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";

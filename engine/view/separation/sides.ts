@@ -7,7 +7,8 @@
  *   cluster, and the user hasn't said whether they belong together.
  *
  * An "edge" of a view records that members of one datacenter are in the pool of another. Its `from` and `to` are equal
- * if two pools with the same datacenter name have merged.
+ * if two pools with the same datacenter name have merged. A "finding" is a conclusion of the diagnosis, such as "Merged
+ * pools". A "reporter" is a member that we asked for its member list.
  */
 import { t, textOf } from "../../base/message.ts";
 import { ORIGINS } from "../pool/columns.ts";
@@ -77,7 +78,12 @@ export function sidesOfFinding(view: PoolView, finding: FindingRow): KnownMerge[
   return a?.members.length && b?.members.length ? [a, b] : undefined;
 }
 
-/** Two datacenters, or the sides that the picture has for one datacenter, or else the finding's members and the rest. */
+/**
+ * The two sides of a merge. The first of these that applies is used:
+ * - The merge is between two datacenters, such as fra and ams: each is a side.
+ * - It is the view's first merge, and the picture divides the datacenter in two: those are the sides.
+ * - Otherwise, the finding's members are one side, and the datacenter's other members are the other.
+ */
 function shownSidesOf(view: PoolView, finding: FindingRow): ShownSide[] {
   const all = [...Array(view.count).keys()];
   const { from = ownDatacenter(view), to = from } = edgeOfFinding(view, finding) ?? {};
@@ -96,7 +102,7 @@ function shownSidesOf(view: PoolView, finding: FindingRow): ShownSide[] {
   return named(view, endsOf(view, { members: finding.members, to: from }));
 }
 
-/** The sides of a remembered merge, for a picture. */
+/** The sides of a merge that was found earlier, and is remembered by its members' names until it is undone. */
 export function knownSides(view: PoolView, merge: KnownMerge): ShownSide[] {
   return rowsOfSides(merge, view).map((ids, at) => ({
     by: "merge",
@@ -113,7 +119,7 @@ function named(view: PoolView, sides: readonly ShownSide[]): ShownSide[] {
   return sides.map((side, at) => ({ ...side, title: names[at] ?? side.title }));
 }
 
-/** The sides that firewall rules and runbooks propose for a merge. The side of the member that we asked comes first. */
+/** The sides that Lanekeeper proposes to separate after a merge. The side of the member that we asked comes first. */
 function proposedSides({ census, reporters }: PoolView): ShownSide[] | undefined {
   const asked = reporters[0]?.member ?? -1;
   return census?.proposed
@@ -127,6 +133,7 @@ function proposedSides({ census, reporters }: PoolView): ShownSide[] | undefined
  */
 function endsOf(view: PoolView, { members, to }: Pick<EdgeRow, "members" | "to">): ShownSide[] {
   const came = new Set(members);
+  // The origin `either` means that the member joined after the merge, and `unheard` that it has only just appeared.
   const isPlaced = (id: MemberId): boolean =>
     !["either", "unheard"].includes(ORIGINS[view.columns.origin[id] ?? 0] ?? "");
   const own = [...Array(view.count).keys()].filter(

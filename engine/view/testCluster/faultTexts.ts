@@ -1,6 +1,8 @@
 /**
  * The texts for a fault that is injected into a test cluster: what it does ("UDP to web-2 is blocked"), and what the
  * user should then see ("Expect a warning about UDP, but no failure, …"). The terminal and the editor share them.
+ *
+ * A test cluster runs on this machine, for practice. In `msg` texts, `${count}{is|are}` picks the form by `count`.
  */
 import { unreachable } from "../../base/assert.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
@@ -34,7 +36,7 @@ export function expectedOf({ kind }: Fault): Message {
   return EXPECTED[kind];
 }
 
-/** Describes a fault, the same on every surface: `dc1 is cut off from dc2`. */
+/** Describes a fault, the same in the terminal and the editor: `dc1 is cut off from dc2`. */
 export function faultText(fault: Fault): Message {
   return "targets" in fault ? memberFaultText(fault) : networkFaultText(fault);
 }

@@ -153,6 +153,7 @@ export interface ClusterPoolStatus {
   readonly name: string;
 }
 
+/** The progress of a guided scenario: a scripted lesson that injects faults step by step, and explains their effects. */
 export interface ScenarioStatus {
   readonly id: string;
   readonly title: string;
@@ -202,7 +203,7 @@ export type ClusterCommand =
    * everywhere, or until all members agree.
    */
   | { readonly kind: "runUntil"; readonly what: "suspect" | "failed" | "converged" }
-  /** Plays the rest of a scenario's step as fast as possible. */
+  /** Plays the rest of a guided scenario's current step as fast as possible. */
   | { readonly kind: "nextStep" }
   | { readonly kind: "cancel" }
   /** Plays the next suspicion of this member slowly. */

@@ -1,11 +1,13 @@
 /**
- * Replaces the advice (the "step") of a finding if the pool belongs to a test cluster. The usual advice is about hosts
- * and firewalls, and its commands would go to whichever agent the user's shell points at, which may be a production
- * one. In a test cluster, the advice for a failed server is instead "Start dc1-server-2 again:", with a
- * `lanekeeper cluster restart` command.
+ * Replaces the advice (the "step") of a finding, such as "Server down", if the pool belongs to a test cluster: one that
+ * runs on this machine, so that the user can inject faults for practice. The usual advice is about hosts and firewalls,
+ * and its commands would go to whichever agent the user's shell points at, which may be a production one. In a test
+ * cluster, the advice for a failed server is instead "Start dc1-server-2 again:", with a `lanekeeper cluster restart`
+ * command.
  *
- * Findings about merged pools keep their advice, because the runbooks that separate pools work on test clusters too.
- * "Built-in" members are Lanekeeper's own implementation of gossip; "real" ones are `consul` processes.
+ * Findings about merged pools keep their advice, because the guided procedures ("runbooks") that separate pools work on
+ * test clusters too. "Built-in" members are Lanekeeper's own implementation of gossip; "real" ones are `consul`
+ * processes.
  */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI, withValues } from "../text/commandWords.ts";
@@ -23,7 +25,7 @@ interface Trouble {
   readonly names: readonly string[];
 }
 
-/** The kinds whose `names` are of members that have stopped. */
+/** The kinds of problem whose `names` are of members that have stopped. "Leftovers" are clients that failed long ago. */
 const ABOUT_STOPPED = [
   "quorumLost",
   "serversDown",
@@ -39,8 +41,8 @@ const ABOUT_STOPPED = [
 export const NO_RAFT = msg`Built-in members have no Raft. To practice a recovery, run ${CLI.startReal}.`;
 
 /**
- * Whether a finding keeps its usual advice. All merges do, except for a stray member (`bridge`): that fault can be
- * undone.
+ * Whether a finding keeps its usual advice. All findings of merged pools do, except for a single stray member
+ * (`bridge`), because that is an injected fault which can simply be undone.
  */
 function needsRunbook(kind: string): boolean {
   return kind !== "bridge" && isMerge({ kind });

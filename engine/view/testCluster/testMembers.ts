@@ -1,7 +1,7 @@
 /**
- * Which actions the user can take on a member of a test cluster: a running agent can be stopped or paused, and a
- * stopped one can be started. The side bar, the dashboard's menus and the buttons in a report all ask here, so they
- * offer the same.
+ * Which actions the user can take on a member of a test cluster, which runs on this machine for practice: a running
+ * agent can be stopped or paused, and a stopped one can be started. The side bar, the dashboard's menus and the buttons
+ * in a report all ask here, so they offer the same.
  */
 import type { AgentStatus, ClusterStatus } from "./testCluster.ts";
 
@@ -47,8 +47,8 @@ export function actionsOn({ runs, stopped }: TestMembers, agent: string): readon
 type Server = Pick<AgentStatus, "datacenter" | "role" | "state">;
 
 /**
- * Whether the fault `loseQuorum` makes sense: a majority of the servers runs, and there are several, so that one can
- * survive.
+ * Whether to offer the fault `loseQuorum`, which kills servers until the quorum is lost. It makes sense if a majority
+ * of the servers runs, and there are several, so that one can survive.
  */
 export function canLoseQuorum(agents: readonly Server[], datacenter: string): boolean {
   const servers = agents.filter((agent) => agent.datacenter === datacenter && agent.role === "server");

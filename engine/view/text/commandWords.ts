@@ -3,8 +3,8 @@
  * the editor has no flags, and has commands of its own.
  *
  * So advice embeds a fragment of `CLI`, and the editor replaces that fragment through the translation mechanism. For
- * example, `CLI.checkPool` reads `lanekeeper check-pool` in a terminal, and “Check Pool Health” in the editor.
- * The terminal's fragments stay English.
+ * example, `CLI.checkPool` reads `lanekeeper check-pool` in a terminal, and “Check Pool Health” in the editor. The
+ * terminal's fragments stay English, because the user has to type them.
  */
 import { msg, t, term, type Bundle, type Message, type Sentence } from "../../base/message.ts";
 import type { PoolProblem } from "../pool/poolView.ts";
@@ -102,7 +102,10 @@ export function editorWords(): Bundle {
   };
 }
 
-/** The advice for the command line, which names a flag where the editor would offer a button. */
+/**
+ * The advice for a connection error, for the command line. If an SSH bastion may help, it adds the flag for that,
+ * `--via`. The editor offers a button instead.
+ */
 export function adviceWithFlags({ advice, mayNeedVia }: PoolProblem): Message {
   return mayNeedVia ? msg`${advice}${CLI.via}` : advice;
 }

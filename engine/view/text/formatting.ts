@@ -1,6 +1,7 @@
 /**
- * Formats counts, durations, times, sizes and the titles of findings, so that the terminal, the editor and the
- * dashboard show them alike. It also re-exports the text helpers of `engine/base`.
+ * Formats counts, durations, times, sizes and the titles of findings (conclusions of the diagnosis, such as "Quorum
+ * lost"), so that the terminal, the editor and the dashboard show them alike. It also re-exports the text helpers of
+ * `engine/base`.
  */
 import { msg, type Message, t } from "../../base/message.ts";
 import { titleOf } from "../kinds/findingKinds.ts";
@@ -73,10 +74,13 @@ export function findingTitle({
   return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }
 
-/** The most names that a row or the status bar has room for. */
+/** The most member names that a line of the side bar or the status bar has room for. */
 export const NAMED_MAX = 2;
 
-/** A label such as `likely merged with dc2`. An undefined `certainty` means that the merge is over. */
+/**
+ * The label of a pool that has joined another one by mistake, such as `likely merged with dc2`. An undefined
+ * `certainty` means that the merge is over.
+ */
 export function mergeLabel(certainty: FindingRow["certainty"] | undefined, others = ""): string {
   const labels = { certain: t`merged`, likely: t`likely merged`, possible: t`possibly merged` };
   const label = certainty === undefined ? t`was merged` : labels[certainty];

@@ -1,7 +1,7 @@
 /**
- * Finds short names for groups of members, from what the members' names have in common. Reports and runbooks use them
- * for the two sides of a merged or split pool: prod-s1 and prod-web1 against stage-s1 and stage-web1 become `prod-*`
- * and `stage-*`, or just `prod` and `stage`.
+ * Finds short names for groups of members, from what the members' names have in common. They label the "sides": two
+ * pools that have merged by mistake, or the halves of a pool that has split. For example, prod-s1 and prod-web1 against
+ * stage-s1 and stage-web1 become `prod-*` and `stage-*`, or just `prod` and `stage`.
  */
 import { compareNames } from "../members/nameOrder.ts";
 
@@ -22,16 +22,18 @@ export function groupNames(groups: readonly Names[]): string[] | undefined {
 const NO_NAME = /[*?,:]|^\d+\.\d+\./;
 const ADDRESS = /:|^\d+\.\d+\./;
 const FIRST_AND_MORE = / and \d+ more$/;
-/** Runbooks and firewall rules cut a longer name short. */
+/** The generated firewall rules and separation instructions truncate a longer name. */
 const NAME_MAX = 40;
 
 /**
- * One name for each side, in the order of `--a` and `--b`. `selector` is what picks the side's members, such as `dc1`
- * or `10.1.0.0/24`.
+ * One name for each side, in the given order. `selector` is the text that picks the side's members, such as `dc1` or
+ * `10.1.0.0/24`. The first rule that applies decides:
+ * - A selector that is a name already, such as `dc1`, is kept.
+ * - A side with one member gets that member's name.
+ * - A side whose members share a word gets that word: `prod` for prod-1 and prod-2.
+ * - A single pattern or range is kept, and a list of hosts becomes "side A (node-1 and 3 more)".
  *
- * A selector that is a name already is kept. Any other gives way to the members' common word (`prod` for prod-1 and
- * prod-2), or to the name of the only member. If there is no such word, or two sides would get one name, a single
- * pattern or range stays, and a list becomes "side A (node-1 and 3 more)".
+ * If two sides would get the same name, all sides fall back to the last rule.
  */
 export function nameSides(
   sides: readonly { readonly selector: string; readonly members: Names }[],
@@ -47,7 +49,7 @@ export function nameSides(
   return new Set(names).size === names.length ? names : plain;
 }
 
-/** Whether the selector lists addresses or members, or sums such a list up. `dc1,dc2` doesn't. */
+/** Whether the selector is a list of hosts (`web-1,web-2`) or its summary (`web-1 and 3 more`). False for `dc1,dc2`. */
 export function isListOf(selector: string, members: Names): boolean {
   const terms = selector.split(selector.includes(",") ? "," : " ").map((term) => term.trim());
   const names = new Set(members);
@@ -56,7 +58,10 @@ export function isListOf(selector: string, members: Names): boolean {
   return members.length > 0 && (isList || FIRST_AND_MORE.test(selector));
 }
 
-/** `node-1 and 3 more`. Stays English, like the next: the id of a rule set follows from the names of its sides. */
+/**
+ * `node-1 and 3 more`. Stays English, as does `lettered` below: the id of a set of firewall rules is derived from the
+ * names of its sides, and must not change with the user's language.
+ */
 export function firstAndMore(members: Names): string {
   const [first = "", ...others] = [...new Set(members)].sort(compareNames);
   const host = first.replace(/(?<=[a-z].*)\..*/i, "");

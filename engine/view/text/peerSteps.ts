@@ -32,7 +32,7 @@ export function reconnectPeers(product: ProductId, who: Message, port = 0): Step
   return [{ text }, ...keepMembers(product)];
 }
 
-/** For a peer that refuses the gossip key or the label that the other peers accept. */
+/** For a peer that refuses the gossip key or the memberlist label that the other peers accept. */
 export function compareSecret(product: ProductId, who: Message, refuses: Refused): Step {
   const { label } = PRODUCTS[product].settings;
   const setting = label === undefined ? msg`label` : msg`\`${label}\``;
@@ -43,7 +43,10 @@ export function compareSecret(product: ProductId, who: Message, refuses: Refused
   ];
 }
 
-/** A caution not to remove members that look dead, but are running. */
+/**
+ * A caution not to remove members that look dead, but are running. Loki, Mimir and Tempo have no force-leave; there,
+ * one removes ("forgets") an instance from the hash ring.
+ */
 function keepMembers(product: ProductId): Step {
   if (hasForceLeave(product))
     return [{ text: msg`Don't force-leave the failed members: they are running.`, caution: "always" }];
