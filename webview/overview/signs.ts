@@ -4,7 +4,12 @@
  */
 import type { Tone } from "../../engine/view/report/report.ts";
 
-/** The signs are for readers who can't tell the colours apart. `separated`: a merge whose sides no longer gossip. */
+/**
+ * The signs are for readers who can't tell the colours apart.
+ * - `known`: trouble that is old, or that the user has accepted.
+ * - `merge`: two pools have joined by mistake.
+ * - `separated`: two such pools no longer gossip with each other.
+ */
 export const KIND_SIGNS = {
   well: "✓",
   known: "i",
@@ -18,7 +23,7 @@ export const KIND_SIGNS = {
 
 export type SignKind = keyof typeof KIND_SIGNS;
 
-/** The sign and colour for each tone, which is the class of severity that the report gives to a problem. */
+/** The sign and colour for each tone, which is the class of severity that the health report gives to a problem. */
 export const TONE_KINDS: Readonly<Record<Tone, SignKind>> = {
   merge: "merge",
   outage: "broken",

@@ -1,8 +1,9 @@
 <script lang="ts">
   /**
-   * Draws the crowd of a card (the box of one datacenter): the members for whose names there is no room, as a grid of
-   * small dots. There can be thousands, so they are a few SVG paths inside a single button. The button acts for the
-   * member that the mouse or the arrow keys point at: its tooltip reads "web-7: alive", and a click selects web-7.
+   * The dashboard draws each datacenter as a box, called a card. This draws a card's "crowd": the members for whose
+   * names there is no room, as a grid of small dots. There can be thousands, so they are a few SVG paths inside a
+   * single button. The button acts for the member that the mouse or the arrow keys point at: its tooltip reads "web-7:
+   * alive", and a click selects web-7.
    */
   import { shownName, type MemberId } from "../../../engine/view/pool/poolView.ts";
   import { memberMenu } from "../../members/memberMenu.ts";
@@ -16,6 +17,7 @@
   let { card, size }: { card: Card; size: Size } = $props();
 
   let pointedAt = $state(0);
+  // `view` is the pool's member table, and `crowd` has ids in it. `marks` has a status word for each member in trouble.
   const { view, crowd, marks } = $derived(card);
   const { filter } = $derived(dashboard.filter);
   const grid = $derived(gridFor(crowd.length, size.widthPx, size.heightPx));

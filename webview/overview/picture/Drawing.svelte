@@ -1,8 +1,9 @@
 <script lang="ts">
   /**
-   * Draws a picture (see `picture.ts`) of up to four groups of members, usually datacenters: a box for each group, a
-   * labelled line for each link between two groups, and an arrow from a member to one that it suspects. CSS places
-   * the boxes; they are then measured, and the lines are drawn in an SVG. `Matrix.svelte` takes over for more groups.
+   * Draws the diagram of the cluster (the "picture" of `picture.ts`) if it has up to four groups of members, usually
+   * datacenters: a box ("card") for each group, a labelled line for each link between two groups, and an arrow from a
+   * member to one that it suspects. CSS places the boxes; they are then measured, and the lines are drawn in an SVG.
+   * `Matrix.svelte` takes over for more groups.
    *
    * `onrules` is called when the user asks for firewall rules that block a link.
    */
@@ -46,6 +47,7 @@
   // No direct call of `measure` is needed: a ResizeObserver also fires once initially, after the browser's next
   // layout.
   $effect(() => {
+    // There is nothing to measure before the first layout, or for a single box without arrows.
     if (widthPx === 0 || (cards.length === 1 && suspicions.length === 0)) return undefined;
 
     const observer = new ResizeObserver(measure);

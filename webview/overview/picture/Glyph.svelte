@@ -1,8 +1,8 @@
 <script lang="ts">
   /**
-   * The icon of one member in the picture and its legend. The shape shows the member's look (how the report rates
-   * it), such as a circle for alive or a cross for failed. A server has a frame, coloured by its state in the WAN
-   * pool, and the Raft leader has a star.
+   * The icon of one member in the dashboard's diagram of the cluster, and in its legend. The shape shows `look`, the
+   * member's health status, such as a circle for alive or a cross for failed. A server has a frame, coloured by its
+   * state in the WAN pool, and the Raft leader has a star.
    */
   import type { Look } from "../../../engine/view/report/memberMarks.ts";
   import { LEADERS, type Dot } from "./dots.ts";

@@ -1,8 +1,14 @@
 <script lang="ts">
   /**
-   * The box of one group in the picture: a datacenter, or one side of a merged or split pool. `picture.ts` computes
-   * the `card`. Below the title and the counts ("3 of 3 servers · 12 clients") come the named servers and clients,
-   * the missing peers that no list has any more, the remaining members as small dots, and Lanekeeper's own observers.
+   * The box ("card") of one group of members in the dashboard's diagram of the cluster. A group is a datacenter, or a
+   * part of one if two pools have merged or a pool has split. `picture.ts` computes the `card`.
+   *
+   * Below the title and the counts ("3 of 3 servers · 12 clients") come:
+   * - `dots`: the servers and clients that are drawn with their names. Each has a `look` (its health status, which
+   *   selects the icon) and a `word` for it, such as "cut off".
+   * - `forgotten`: peers that should be there, but that no member list has any more.
+   * - `crowd`: the remaining members, as small dots without names.
+   * - `observers`: Lanekeeper itself, if it has joined the pool.
    *
    * The named members are a single tab stop, and the arrow keys move between them.
    */
@@ -26,6 +32,7 @@
   const { filter } = $derived(dashboard.filter);
   const counts = $derived(countsText(card));
   const kind = $derived(TONE_KINDS[card.tone]);
+  // A healthy group gets no status sign, and neither does one whose trouble is old or accepted by the user (`known`).
   const isQuiet = $derived(kind === "well" || kind === "known");
 
   let element: HTMLElement;

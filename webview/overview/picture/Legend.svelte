@@ -2,6 +2,9 @@
   /**
    * The legend below the picture of the cluster. It lists only the symbols that the picture currently contains: the
    * cross for "failed", for example, appears only while a member has failed.
+   *
+   * A "card" is the box of one datacenter in the picture. A member's "mark" is its health status: a `look`, which
+   * selects the icon, and a `word` such as "cut off".
    */
   import { t } from "../../l10n.ts";
   import { ALIVE_MARK, LEADERS, wanText } from "./dots.ts";
@@ -16,6 +19,7 @@
   const marks = $derived([
     // Members that are alive and well have no entry in a card's `marks`.
     ...(cards.some(({ ids, marks }) => marks.size < ids.length) ? [ALIVE_MARK] : []),
+    // `forgotten` are the missing peers that no member list has any more.
     ...cards.flatMap(({ marks, forgotten }) => [...marks.values(), ...forgotten]),
   ]);
   const servers = $derived(cards.flatMap(({ dots }) => dots.filter(({ isServer }) => isServer)));

@@ -1,7 +1,10 @@
 <script lang="ts">
   /**
-   * The label of a link between two groups of members, on the link's line or in the table: "✓ 8 ms", "✕ broken" or "⇄
-   * merged". A click opens the link's details. The label of a merge also has a button for separating the two sides.
+   * The label of a link between two groups of members, usually datacenters, in the dashboard's diagram of the cluster
+   * or in its table form: "✓ 8 ms", "✕ broken" or "⇄ merged". A click opens the link's details.
+   *
+   * "Merged" means that two pools which should be separate have joined. That label also has a button for separating
+   * them, which calls `onrules` to ask for firewall rules.
    */
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS } from "../signs.ts";

@@ -1,8 +1,9 @@
 <script lang="ts">
   /**
-   * Draws a picture (see `picture.ts`) of more than four groups of members, where lines between boxes would be
-   * unreadable. Each group, usually a datacenter, gets a row and a column. The cell in the row of fra and the column
-   * of ams shows the round-trip time of their link, or the sign of its state.
+   * Draws the diagram of the cluster (the "picture" of `picture.ts`) if it has more than four groups of members
+   * ("cards"), where lines between boxes would be unreadable. Each group, usually a datacenter, gets a row and a
+   * column. The cell in the row of fra and the column of ams shows the round-trip time of their link, or the sign of
+   * its state.
    *
    * The cells are a single tab stop, and the arrow keys move between them.
    */

@@ -1,7 +1,11 @@
 <script lang="ts">
   /**
-   * The picture of the cluster (see `picture.ts`) as two tables, for screen readers and for copying: one of the
-   * groups of members, usually datacenters, and one of the links between them. "Show as Table" switches to it.
+   * The picture of the cluster (see `picture.ts`) as two tables, for screen readers and for copying: one of the groups
+   * of members, usually datacenters, and one of the links between them. "Show as Table" switches to it.
+   *
+   * A "card" is one group. Its `dots` are the members that the picture shows by name, each with its health status
+   * (`look`). Its `forgotten` are missing peers that no member list has any more. `onrules` is called when the user
+   * asks for firewall rules that block a link.
    */
   import Button from "../../controls/Button.svelte";
   import Table from "../../controls/Table.svelte";

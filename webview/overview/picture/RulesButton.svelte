@@ -1,8 +1,11 @@
 <script lang="ts">
   /**
-   * Offers firewall rules that block a link of the picture, by calling `onrules`. A link between two merged pools
-   * gets the button "Block Traffic…", or "How to Separate" if rules are unsafe or unsuitable. A WAN link between
-   * federated datacenters is usually intended, so there the offer is tucked into a menu. A past moment gets neither.
+   * Offers firewall rules that block the traffic between two groups of members, which the dashboard's diagram shows as
+   * a link. A click calls `onrules`.
+   * - If the groups are two pools that have merged by mistake, the button is "Block Traffic…", or "How to Separate" if
+   *   rules are unsafe or unsuitable.
+   * - A WAN link between federated datacenters is usually intended, so there the offer is tucked into a menu.
+   * - While the dashboard shows a past moment, nothing is offered.
    */
   import { offersRules } from "../../../engine/view/separation/safeRemedies.ts";
   import Button from "../../controls/Button.svelte";

@@ -1,11 +1,12 @@
 <script lang="ts">
   /**
-   * The details panel beside the picture of the cluster. It shows what the user has clicked: a member, a card (the
-   * box of a datacenter or side), or a link between two cards. Cards and links are the picture's "parts";
+   * The details panel beside the picture of the cluster. It shows what the user has clicked: a member, a card (the box
+   * of a datacenter, or of a part of one), or a link between two cards. Cards and links are the picture's "parts";
    * `details.ts` computes their texts.
    *
    * For a failed client, the panel offers a force-leave, provided that the failure is its only problem and nothing
-   * suggests a merge.
+   * suggests that two pools have merged by mistake. `onrules` is called when the user asks for firewall rules that
+   * block a link.
    */
   import type { Snippet } from "svelte";
   import { isServer } from "../../../engine/view/members/datacenters.ts";

@@ -1,9 +1,10 @@
 /**
- * Computes the texts that `Selected.svelte` shows when the user clicks a card (the box of a datacenter or side) or a
- * link in the picture: member counts, the Raft leader, ports, and what each reporter says. A reporter is a member or
- * API that Lanekeeper has asked for its member list.
+ * Computes the texts that `Selected.svelte` shows when the user clicks a card (the box of a datacenter, or of a part of
+ * one) or a link between two cards in the dashboard's picture of the cluster: member counts, the Raft leader, ports,
+ * and what each reporter says. A reporter is a member or API that Lanekeeper has asked for its member list.
  *
- * These are only facts. What is wrong and what to do about it is shown above the picture. Pure.
+ * These are only facts. What is wrong and what to do about it is shown above the picture. The functions have no side
+ * effects.
  */
 import { datacenterTexts } from "../../../engine/view/members/datacenters.ts";
 import { listed, momentText } from "../../../engine/view/text/formatting.ts";
@@ -46,6 +47,7 @@ export function cardDetails(card: Card): PartDetails {
   };
 }
 
+/** The kinds of traffic that were seen to cross a link, and so prove that it works. */
 const PROOFS = { pings: t`pings`, requests: t`requests`, gossip: t`gossip` };
 
 export function linkDetails({
@@ -63,6 +65,7 @@ export function linkDetails({
     const accounts = accountsOf(other, asked);
     return accounts.length > 0 ? accounts : [t`Lanekeeper has no current member list from ${end.title}.`];
   };
+  // An ordinary WAN link, as opposed to one between clusters that may have joined by mistake.
   const isFederated = to.view.info.poolType === "wan" && !problems.some(({ check }) => check === "merges");
   return {
     reasons: problems.flatMap(reasonsFor),
@@ -79,8 +82,8 @@ export function linkDetails({
 }
 
 /**
- * For a finding of a live pool, its evidence. Any other problem begins with its sentence, because the sentence of one
- * from an earlier health check says when that check ran.
+ * The lines that explain a problem. If it was diagnosed in a pool that is being observed (`live`), its evidence is
+ * enough. Otherwise its sentence comes first, because for an earlier health check, that says when the check ran.
  */
 function reasonsFor({ live, finding, sentence }: Problem): readonly Message[] {
   const evidence = finding?.evidence ?? [];

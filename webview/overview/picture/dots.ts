@@ -1,9 +1,10 @@
 /**
- * Chooses the members of a group (a datacenter or side) that the picture draws with their names, and words their
- * tooltips, such as "server, suspect 3 s, suspected by web-1". A named member is a `Dot`; the others form the group's
- * crowd of small, unnamed dots. `picture.ts` calls this for each group.
+ * Chooses the members of a group (a datacenter, or a part of one) that the dashboard's picture of the cluster draws
+ * with their names, and words their tooltips, such as "server, suspect 3 s, suspected by web-1". A named member is a
+ * `Dot`; the others form the group's crowd of small, unnamed dots. `picture.ts` calls this for each group.
  *
- * A member's mark comes from the report: a look, which selects its shape and colour, and a word such as "cut off".
+ * A member's "mark" is its status in the cluster's health report: a `look`, which selects its shape and colour, and a
+ * `word` such as "cut off". A `Tone` is a level of severity, such as "well" or "trouble".
  */
 import { suspectingIds } from "../../../engine/view/members/beliefs.ts";
 import { durationText } from "../../../engine/view/text/formatting.ts";
@@ -73,7 +74,8 @@ function shortName(view: PoolView, id: MemberId): string {
 
 /**
  * The members to draw with their names: servers first, then by name. A small group names all. A large group, or one
- * that is a row of the matrix (`isRow`), names only those that `notable` picks.
+ * that is only a row of the matrix that replaces the boxes when there are many groups (`isRow`), names only those that
+ * `notable` picks.
  */
 export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
   const { view, ids, marks, wan, recent } = group;
@@ -94,6 +96,7 @@ export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
         leader: isRunning ? leaderOf(view, id) : undefined,
         accusers: isRunning ? accusersOf(view, id) : [],
         suspicion: suspicion === undefined ? "" : suspicionText(suspicion),
+        // The start time is that of the gossip state, so it applies only if the mark shows that state.
         sinceMs: mark.look === stateOf(view.columns.state[id]) ? (view.columns.stateSinceMs[id] ?? 0) : 0,
       };
     })
@@ -133,8 +136,8 @@ function notable(group: MarkedGroup): MemberId[] {
 }
 
 /**
- * The members that suspect `id`, according to the suspect messages that were heard in gossip. Only for a built-in
- * test cluster does it fall back to each member's own list, since those are read from memory and so are fresh enough.
+ * The members that suspect `id`, according to the suspect messages that were heard in gossip. In a test cluster that
+ * runs inside Lanekeeper, it falls back to each member's own list. Only there are those lists fresh enough.
  */
 function accusersOf(view: PoolView, id: MemberId): MemberId[] {
   const isSuspect = stateOf(view.columns.state[id]) === "suspect";

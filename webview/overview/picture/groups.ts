@@ -1,10 +1,10 @@
 /**
- * Divides the members of one pool into groups, each of which the picture draws as a box. Normally there is one group
- * per datacenter. A datacenter is divided further into sides if it holds two clusters that have (or may have) merged,
- * or if it has split into halves that can't reach each other.
+ * Divides the members of one pool into groups, each of which the dashboard's picture of the cluster draws as a box.
+ * Normally there is one group per datacenter. A datacenter is divided further into "sides" if it holds two clusters
+ * that have (or may have) merged, or if it has split into halves that can't reach each other.
  *
- * For example, a WAN pool gives the groups fra and ams, while a LAN pool in which two clusters that are both named
- * dc1 have merged gives the groups prod and dev. `picture.ts` combines the groups of all pools of a cluster.
+ * For example, a WAN pool gives the groups fra and ams, while a LAN pool in which two clusters that are both named dc1
+ * have merged gives the groups prod and dev. `picture.ts` combines the groups of all pools of a cluster.
  */
 import { isServer, ownDatacenter, shownDatacenter } from "../../../engine/view/members/datacenters.ts";
 import { compareNames } from "../../../engine/view/members/nameOrder.ts";
@@ -49,9 +49,9 @@ const LEFT = stateCode("left");
 const REAPED = stateCode("reaped");
 
 /**
- * The pool's groups: its own datacenter first, then the others by name. With a `report`, a datacenter is divided into
- * sides only if the report mentions a split or a merge. Without one, it is divided whenever the member lists suggest
- * sides. `meant` has the merges that the user has declared to be intended.
+ * The pool's groups: its own datacenter first, then the others by name. With a `report` (the cluster's health report),
+ * a datacenter is divided into sides only if the report mentions a split or a merge. Without one, it is divided
+ * whenever the member lists suggest sides. `meant` has the merges that the user has declared to be intended.
  */
 export function groupsOf(
   { view, meant }: Pick<ClusterPool, "view" | "meant">,
@@ -60,6 +60,7 @@ export function groupsOf(
   const { datacenters, observers } = datacentersOf(view);
   return datacenters.flatMap(([datacenter, ids], at) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
+    // A merge that was found earlier keeps its remembered sides, even once a firewall hides it from the member lists.
     const merge = report && knownMergesIn(report).find((each) => isPoolOf(each, view));
     const reported = (
       merge === undefined ? sidesIn(view, datacenter, meant) : knownSides(view, merge)
@@ -77,6 +78,7 @@ export function groupsOf(
   });
 }
 
+/** Whether the report mentions this kind of division at all, as a problem or as a harmless remark (`notes`). */
 function isReported({ by }: ShownSide, view: PoolView, report: Report): boolean {
   if (by === "split") return splitsIn(report, view).length > 0;
   return [...report.problems, ...report.notes].some(({ check }) => check === "merges");

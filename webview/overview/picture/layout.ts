@@ -1,13 +1,13 @@
 /**
  * Computes the sizes in the picture of the cluster from the available width. Each group of members, usually a
- * datacenter, is a box. `Drawing.svelte` arranges up to four boxes so that a straight line can join each pair:
+ * datacenter, is a box ("card"). `Drawing.svelte` arranges up to four boxes so that a straight line can join each pair:
  *
  *     [a]──[b]        [a]         [a]──[b]
  *                    ╱   ╲         │ ╳  │
  *                  [b]───[c]      [c]──[d]
  *
- * With more, `Matrix.svelte` makes each box a row of a matrix. A box's crowd is its grid of small dots, for the
- * members whose names aren't shown.
+ * With more, `Matrix.svelte` makes each box a row of a matrix. A box's crowd is its grid of small dots, for the members
+ * whose names aren't shown.
  */
 import type { DrawnGroup } from "./groups.ts";
 

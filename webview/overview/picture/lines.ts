@@ -1,7 +1,7 @@
 /**
- * The geometry for `Drawing.svelte`, which measures its elements on screen and gets SVG path data back: a straight
- * line for each link between two boxes (datacenters or sides), and an arrow from a member to one that it suspects.
- * Coordinates are in px from the picture's top left corner.
+ * The geometry for `Drawing.svelte`, which measures its elements on screen and gets SVG path data back: a straight line
+ * for each link between two boxes ("cards", usually datacenters) in the dashboard's picture of the cluster, and an
+ * arrow from a member to one that it suspects. Coordinates are in px from the picture's top left corner.
  */
 import { linksByPair, pairKey, type GroupLink } from "./links.ts";
 import type { Picture } from "./picture.ts";
@@ -93,9 +93,10 @@ export interface Seat {
 const LANE_PX = 10;
 
 /**
- * The path of an arrow between two members, by the most direct route that crosses no name. That is an arc if the
- * target shows no name. If the target's name is below its icon, it is an arc within a row, and a straight line
- * between rows that are apart. Otherwise the arrow runs along the edges of the buttons.
+ * The path of an arrow between two members, by the most direct route that crosses no name:
+ * - If the target shows no name, an arc.
+ * - If the target's name is below its icon, an arc within a row, or a straight line between rows that are apart.
+ * - Otherwise, a line along the edges of the buttons.
  */
 export function arrowPath(from: Seat, to: Seat): string {
   const { dot, glyph } = to;

@@ -1,10 +1,15 @@
 /**
- * Works out which groups of the picture (datacenters, or the sides of a merge or split) are joined by a link, and
- * labels each link from the report: "good" or "broken" between the datacenters fra and ams, "merged" between two
- * clusters that share a pool, "split" between two halves of one. `picture.ts` calls `linksOf` for each pool.
+ * The dashboard's picture of the cluster has a box for each group of members: a datacenter, or one "side" of a
+ * datacenter in which two clusters have merged or a pool has split. This file works out which groups are joined by a
+ * link, and labels each link from the cluster's health report: "good" or "broken" between the datacenters fra and ams,
+ * "merged" between two clusters that share a pool, "split" between two halves of one. `picture.ts` calls `linksOf` for
+ * each pool.
  *
  * An edge (`view.edges`) is the engine's record of a contact between datacenters, such as members of ams in the LAN
  * pool of fra. Its ends are equal if two clusters with the same datacenter name have merged.
+ *
+ * A `Problem` is an entry of the report. Its `finding` is the diagnosis behind it, `live` is that finding with the
+ * observed pool that it was made in, and `merge` has the remembered members of both sides of a merge.
  */
 import { clockText, mergeLabel } from "../../../engine/view/text/formatting.ts";
 import { hasTwoSides } from "../../../engine/view/kinds/findingKinds.ts";
@@ -50,6 +55,7 @@ type Described = Omit<GroupLink, "key">;
  */
 export function linksOf(view: PoolView, groups: readonly DrawnGroup[], report: Report): GroupLink[] {
   const linked = groups.filter((group) => group.by !== "unplaced" && !hasLeft(group));
+  // A datacenter's first group has the datacenter's name as its key, and represents it.
   const datacenters = linked.filter(({ key, datacenter }) => key === datacenter);
 
   const links = linked.flatMap((to) => {
@@ -165,6 +171,7 @@ function mergeAbout({ view, ids, datacenter }: DrawnGroup, merges: readonly Prob
   const hasOneOf = (named: readonly number[]): boolean => named.some((id) => members.has(id));
 
   return merges.find(({ live, subject, merge }) => {
+    // A merge that is only remembered, and no longer detected: compare the remembered members.
     if (merge !== undefined && live === undefined)
       return isPoolOf(merge, view) && hasOneOf(rowsOfSides(merge, view).flat());
     if (live === undefined || live.finding.members.length === 0)
@@ -194,8 +201,8 @@ function lanLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
 }
 
 /**
- * The link between two groups that no reported merge is about. It asks "one pool?" if the report's Merges check has
- * any problem or note, and is an ordinary link otherwise.
+ * The link between two groups that no reported merge is about. It asks "one pool?" if the report has any problem or
+ * remark about merges, and is an ordinary link otherwise.
  */
 function unmergedLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const isOpen = [...report.problems, ...report.notes].some(({ check }) => check === "merges");

@@ -24,8 +24,9 @@ export function isSelected(place: MemberRef): boolean {
 }
 
 /**
- * Opens the Members page with a filter for the group's datacenter, such as `dc:"fra"`. No filter can express one side
- * of a merge or a split, so the members of a side are selected as well.
+ * Opens the Members page with a filter for the group's datacenter, such as `dc:"fra"`. A group can also be just a part
+ * of a datacenter, if two pools have merged or one has split. No filter can express that, so its members are then
+ * selected as well.
  */
 export function openGroup({ view, by, datacenter, ids }: DrawnGroup): void {
   if (by !== "datacenter")

@@ -1,13 +1,13 @@
 /**
- * Builds the model of the Overview page's picture from a cluster's pools and its report: a card (a box) for each
- * group of members, the links between the cards, and the arrows for suspicions. A group is a datacenter, or one side
- * of a merge or a split (`groups.ts`).
+ * Builds the model of the Overview page's picture (a diagram of the cluster) from the cluster's pools and its health
+ * report: a card (a box) for each group of members, the links between the cards, and the arrows for suspicions. A group
+ * is a datacenter, or one "side" of a datacenter in which two clusters have merged or a pool has split (`groups.ts`).
  *
- * A datacenter can appear in several pools, but is drawn once. With the LAN pool of fra and the WAN pool observed,
- * the card fra has the LAN pool's servers and clients, the card ams has the servers that the WAN pool lists, and a
- * link joins the two.
+ * A datacenter can appear in several pools, but is drawn once. With the LAN pool of fra and the WAN pool observed, the
+ * card fra has the LAN pool's servers and clients, the card ams has the servers that the WAN pool lists, and a link
+ * joins the two.
  *
- * Pure, and without positions: `Drawing.svelte`, `Matrix.svelte` and `PictureTable.svelte` render the result.
+ * The model has no positions: `Drawing.svelte`, `Matrix.svelte` and `PictureTable.svelte` render the result.
  */
 import { datacenterTexts } from "../../../engine/view/members/datacenters.ts";
 import { compareNames } from "../../../engine/view/members/nameOrder.ts";
@@ -45,6 +45,7 @@ export interface Card extends MarkedGroup {
   /** Missing peers that the report names, but no member list has any more. Only a datacenter's first card has them. */
   readonly forgotten: readonly ForgottenPeer[];
   readonly problems: readonly Problem[];
+  /** The severity of `problems`, which selects the card's colour. */
   readonly tone: Tone;
   /** The pool from which this card's members come no longer answers. */
   readonly isStale: boolean;
@@ -108,8 +109,9 @@ function cardOf(group: MarkedGroup, whole: WholeCluster, report: Report, isRow: 
 }
 
 /**
- * Adds what the report says about each member of the group. The report's marks and the suspicions in `told` are keyed
- * by row of the cluster's combined member list, and are converted to the member ids of the group's pool.
+ * Adds what the report says about each member of the group. The report's marks (each member's status, such as "cut
+ * off") and the suspicions in `told` are keyed by row of the cluster's combined member list, and are converted to the
+ * member ids of the group's pool.
  */
 function withMarks(
   group: DrawnGroup,
@@ -152,8 +154,9 @@ function chooseLinks(pools: readonly DividedPool[], cards: readonly Card[], repo
 }
 
 /**
- * Whether a merge link between the same two groups makes this link superfluous. That holds for a link of the kind
- * `question`, and for a merge within one datacenter that the WAN pool shows when a LAN pool shows it too.
+ * Whether a link that says "merged" between the same two groups makes this link superfluous. That holds in two cases:
+ * - This link is of the kind `question`, such as "one pool?" or "not checked".
+ * - This link is the WAN pool's version of a merge within one datacenter, and a LAN pool shows that merge too.
  */
 function isRedundant({ kind, from, to }: GroupLink, allMerges: readonly GroupLink[]): boolean {
   const merges = allMerges.filter((link) => link.from.key === from.key && link.to.key === to.key);

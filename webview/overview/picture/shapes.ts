@@ -1,7 +1,7 @@
 /**
- * SVG path data for the members in the picture. Each look (how the report rates a member) has a shape, such as a
- * circle for alive, a cross for failed, or a triangle for a warning. `Glyph.svelte` draws one shape. `Crowd.svelte`
- * draws a crowd: up to thousands of unnamed members on a grid, combined into a few paths.
+ * SVG path data for the members in the dashboard's picture of the cluster. Each `Look` (a member's health status) has a
+ * shape, such as a circle for alive, a cross for failed, or a triangle for a warning. `Glyph.svelte` draws one shape.
+ * `Crowd.svelte` draws a crowd: up to thousands of unnamed members on a grid, combined into a few paths.
  */
 import type { Look } from "../../../engine/view/report/memberMarks.ts";
 import type { MemberId } from "../../../engine/view/pool/poolView.ts";
@@ -21,6 +21,7 @@ function cross(x: number, y: number, r: number): string {
  */
 export function shapePath(look: Look, x: number, y: number, r: number): string {
   if (look === "failed") return cross(x, y, 0.9 * r);
+  // A smaller cross for a failure that isn't news: it is old, or the user has accepted it.
   if (look === "known") return cross(x, y, 0.7 * r);
   if (look === "warned") return `M${x} ${y - r}l${r} ${2 * r}h${-2 * r}z`;
   if (look === "recovering") return `M${x} ${y - r}l${r} ${r}l${-r} ${r}l${-r} ${-r}z`;

@@ -1,9 +1,9 @@
 <script lang="ts">
   /**
-   * The "Accept as Known" button beside a problem of the report. With it the user says, for example, that web-7 is
-   * down on purpose, and the problem then stays out of the headline and the notifications. `Background.svelte` has
-   * the button that undoes this. Nothing is rendered if the problem can't be accepted, or while the page shows a past
-   * moment.
+   * The "Accept as Known" button beside a problem of the cluster's health report. With it the user says, for example,
+   * that web-7 is down on purpose, and the problem then stays out of the headline and the notifications.
+   * `Background.svelte` has the button that undoes this. Nothing is rendered if the problem can't be accepted, or while
+   * the page shows a past moment.
    */
   import { conditionText } from "../../../engine/view/report/background.ts";
   import type { Problem } from "../../../engine/view/report/report.ts";
@@ -13,6 +13,8 @@
 
   let { problem }: { problem: Problem } = $props();
 
+  // What to accept, in the syntax of the command line's `--accept`: a name such as `web-7`, or a link such as
+  // `fra:ams`.
   const conditions = $derived(problem.toAccept?.map(conditionText) ?? []);
 </script>
 

@@ -1,6 +1,7 @@
 <script lang="ts">
   /**
-   * The grey lines below the Overview page's picture, for what the report knows but doesn't treat as news:
+   * The grey lines below the Overview page's picture, for what the cluster's health report lists as old or already
+   * known:
    * - retired servers: the old names of servers that were rebuilt;
    * - leftovers: clients that failed long ago and are still listed, with a button to clean them up;
    * - the conditions that the user has accepted as known, each with a button such as "Stop Accepting web-7".

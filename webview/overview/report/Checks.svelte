@@ -1,8 +1,9 @@
 <script lang="ts">
   /**
-   * The strip of checks on the Overview page, one mark for each row of the report: "✓ Members  ✕ Servers  – Leader".
-   * A click on a mark shows that check's facts and problems below the strip. A check that lacks data can have a
-   * button that would supply it, such as "Add Agent URL…"; `checkMarks.ts` chooses the titles and buttons.
+   * The strip of checks on the Overview page, one mark for each area that the cluster's health report checks: "✓
+   * Members  ✕ Servers  – Leader". A click on a mark shows that check's facts and problems below the strip. A check
+   * that lacks data can have a button that would supply it, such as "Add Agent URL…"; `checkMarks.ts` chooses the
+   * titles and buttons.
    *
    * An extra mark, "Connection", appears if Lanekeeper can't read some of the cluster's members or pools.
    */
@@ -34,7 +35,9 @@
   const statuses = $derived(isLive ? whole.pools.map(({ view }) => dashboard.statusOf(view.info.id)) : []);
   /** The IP ranges in which members are listed, but which Lanekeeper doesn't contact until the user allows it. */
   const ranges = $derived(statuses[0]?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? []);
+  // Errors that keep Lanekeeper from reading a pool, such as a timeout or a wrong key.
   const obstacles = $derived(connectionNotes(whole));
+  // The sentences that the "Connection" mark opens.
   const notes = $derived(
     new Set([
       ...obstacles,
@@ -49,7 +52,10 @@
   let opened = $state("");
   const row = $derived(report.rows.find(({ check }) => check === opened));
 
-  /** Whether to hide an "Add…" button, because a source was already added and its first answer is still awaited. */
+  /**
+   * Whether to hide an "Add…" button, because the user has just added an address or URL, and its first answer is still
+   * awaited.
+   */
   function isAddedAlready(action: CheckAction): boolean {
     const isWayAwaited = report.problems.some(({ kind, check }) => kind === "awaited" && check !== "wan");
     return isWayAwaited && (action === "addApi" || action === "addGossip");

@@ -1,8 +1,9 @@
 <script lang="ts">
   /**
-   * A collapsed "Evidence" section that lists the observations behind some problems of the report. The picture's
-   * details panel uses it. It doesn't repeat what is wrong or what to do, since the page says that elsewhere. Only
-   * problems that are findings of an observed pool contribute lines.
+   * A collapsed "Evidence" section that lists the observations behind some problems of the cluster's health report. The
+   * details panel of a member or a datacenter uses it. It doesn't repeat what is wrong or what to do, since the page
+   * says that elsewhere. Only a problem that was diagnosed in a pool being observed has `live`, and so contributes
+   * lines.
    */
   import type { Problem } from "../../../engine/view/report/report.ts";
   import Sentence from "../../controls/Sentence.svelte";

@@ -1,11 +1,12 @@
 <script lang="ts">
   /**
-   * The buttons for one finding (something that a detector has found, such as a merge of two pools).
+   * The buttons for one finding: a conclusion of the diagnosis, such as that two pools have merged by mistake.
    * `findingActions.ts` chooses the actions and their order; this file gives each its label and its handler.
    *
-   * The first action is the main button, such as "Start Runbook…", and the others go into a menu. "Block Traffic…"
-   * gets a second button if that is the safe next step. Above the buttons of the pool's first merge, the config lines
-   * that joined the two pools are shown, if any were found.
+   * The first action is the main button, and the others go into a menu. For a merge, the main button is usually "Start
+   * Runbook…", the guided procedure that separates the pools. "Block Traffic…" gets a second button if firewall rules
+   * are the safe next step. Above the buttons of the pool's first merge, the config lines that joined the two pools are
+   * shown, if any were found.
    */
   import { isIsolationNext } from "../../../engine/view/separation/safeRemedies.ts";
   import { edgeOfFinding } from "../../../engine/view/separation/mergedPool.ts";
@@ -22,9 +23,13 @@
   import { actionsOf, type FindingAction } from "./findingActions.ts";
 
   let { whole, finding }: { whole: WholeCluster; finding: FindingRow } = $props();
+  // `view` is the combined member list of all the cluster's pools, and `own` is the pool that the dashboard was opened
+  // for.
   const { view, own } = $derived(whole);
 
+  // `remedy` is the state of separating merged pools: the runbook, and the config lines that were found.
   const { pool, remedy, selection } = dashboard;
+  // The first finding of the dashboard's own pool that has an edge, which is the record of a contact with another pool.
   const firstMerge = $derived(
     view.findings.find((each) => own.findings.includes(each) && edgeOfFinding(own, each)),
   );

@@ -1,8 +1,15 @@
 <script lang="ts">
   /**
-   * A list of findings: what the detectors have found in an observed pool, such as a merge or a flapping member. Each
-   * is a card with its certainty and sentence, the members concerned, the first safe step, buttons, and the evidence.
-   * It is used for "Other findings" on the Overview page, under an opened check, and on the Separate page.
+   * A list of findings: conclusions of the diagnosis about an observed pool, such as a flapping member, or a merge (two
+   * pools have joined by mistake). Each is a card with its certainty and sentence, the members concerned, the advice on
+   * what to do first, buttons, and the evidence. While a runbook (the guided procedure that separates merged pools) is
+   * under way, its current step replaces a merge's advice.
+   *
+   * The list is used for "Other findings" on the Overview page, in the details of a check such as "Servers", and on the
+   * Separate page.
+   *
+   * A finding comes in two forms: `live.finding` has the member ids of the pool in which it was made, and `live.shown`
+   * those of the cluster's combined member list (`whole.view`). `own` is the pool that the dashboard was opened for.
    */
   import { firstContact } from "../../../engine/view/separation/mergeSummary.ts";
   import { isAboutHealth, isMerge } from "../../../engine/view/kinds/findingKinds.ts";

@@ -1,8 +1,8 @@
 <script lang="ts">
   /**
-   * The top of the Overview page: the report's headline, such as "Client web-7 of fra has failed; all else is
-   * healthy", with its sign and colour. If there is trouble in a live pool, its time follows: "seen since 14:02:11 ·
-   * 4 min", or, once it is recovering, "began at 14:02:11 · lasted 4 min".
+   * The top of the Overview page: the headline of the cluster's health report, such as "Client web-7 of fra has failed;
+   * all else is healthy", with its sign and colour. If there is trouble in a live pool, its time follows: "seen since
+   * 14:02:11 · 4 min", or, once it is recovering, "began at 14:02:11 · lasted 4 min".
    */
   import { durationText, escapeControlChars, momentText } from "../../../engine/view/text/formatting.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
@@ -16,6 +16,7 @@
 
   const kind = $derived(kindOf(report));
   const time = $derived.by(() => {
+    // `lead` is the trouble that the headline is about. Its `goodSinceMs` is set once it has begun to recover.
     const { lead, leadSinceMs: sinceMs, pool } = dashboard;
     if (sinceMs === undefined || !pool.isLive) return "";
 

@@ -1,7 +1,10 @@
 <script lang="ts">
   /**
-   * The buttons of a remembered merge that a runbook is separating, or that no detector sees any more. They lead on to
-   * the next step, or end the merge on the user's word.
+   * The buttons for a merge (two pools that joined by mistake, its "sides") that is being undone, or that Lanekeeper
+   * remembers but no longer detects, as after a firewall has blocked the sides from each other.
+   *
+   * A runbook is the guided procedure that separates the sides. If one is under way (`merge.cure` is set), the button
+   * leads to its current step. Otherwise the user can start one, or tell Lanekeeper to forget the merge.
    */
   import type { Problem } from "../../../engine/view/report/report.ts";
   import Button from "../../controls/Button.svelte";
@@ -10,8 +13,9 @@
 
   let { merge }: { merge: NonNullable<Problem["merge"]> } = $props();
 
+  // `isMixed`: the sides still gossip with each other. `near` is the side that we read, and `far` is the other one.
   const { isMixed, near, far } = $derived(merge.separation);
-  /** The user's word counts only where no list contradicts it. */
+  /** Whether the user may declare the sides separate: no member list that we read still has members of the other side. */
   const mayBeClean = $derived(!isMixed && near.stillLists.length + far.stillLists.length === 0);
 
   function goOn(runbook: string): void {

@@ -1,12 +1,15 @@
 <script lang="ts">
   /**
-   * The "What to do" section below the Overview page's headline: the one step that the report recommends for its
-   * worst problem. A step consists of sentences, each of which may have shell commands to copy. Where the dashboard
-   * can do the job itself, a button replaces the commands: to restart a test cluster's agents (`revives`), to write
-   * rules that open ports (`opens`), or to show the recovery with peers.json (`needsSource`).
+   * The "What to do" section below the Overview page's headline: the advice ("step") that the cluster's health report
+   * gives for its worst problem. A step consists of sentences, each of which may have shell commands to copy. Where the
+   * dashboard can do the job itself, a button replaces the commands:
+   * - `revives`: restart the agents of a local test cluster.
+   * - `opens`: write firewall rules that open blocked ports.
+   * - `needsSource`: show how to recover a lost quorum with peers.json.
    *
-   * If the worst problem is a merge with a runbook (a guided procedure that separates the pools) under way, the
-   * runbook's current step is shown instead.
+   * If the worst problem is a merge (two pools have joined by mistake), and a runbook (the guided procedure that
+   * separates them) is under way, the runbook's current step is shown instead. "Leftovers" are clients that failed long
+   * ago; `Background.svelte` has their buttons.
    */
   import { hasRaft } from "../../../engine/base/products.ts";
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
@@ -28,10 +31,15 @@
 
   const { step } = $derived(report);
   const worst = $derived(report.problems[0]);
-  /** The finding behind the worst problem; undefined if that problem isn't a finding of an observed pool. */
+  /**
+   * The diagnosis ("finding") behind the worst problem; undefined unless it was made in a pool that is being observed.
+   */
   const lead = $derived(worst?.live?.shown);
   const merge = $derived(worst?.merge);
-  /** A merge with a cure has the runbook's step in its headline. */
+  /**
+   * The runbook's current step. Undefined if the merge has a `cure` (its runbook's progress): the headline then has the
+   * step.
+   */
   const runbookStep = $derived(
     merge?.cure === undefined ? lead && runbookStepFor(lead, whole, dashboard.remedy.runbook) : undefined,
   );

@@ -1,8 +1,8 @@
 <script lang="ts">
   /**
-   * The button beside a problem that a firewall may be causing. It shows the firewall rules that would open the
-   * blocked path, and reads "Admit This Machine…" if that path involves the machine that Lanekeeper runs on. Nothing
-   * is rendered unless the report's step for the problem offers such rules.
+   * The button beside a problem that a firewall may be causing. It shows the firewall rules that would open the blocked
+   * ports, and reads "Admit This Machine…" if the blocked traffic is that of the machine that Lanekeeper runs on.
+   * Nothing is rendered unless the health report's advice for the problem offers such rules.
    */
   import { HERE } from "../../../engine/view/kinds/closedPath.ts";
   import type { Problem } from "../../../engine/view/report/report.ts";
@@ -13,6 +13,7 @@
   let { problem }: { problem: Problem } = $props();
 
   const parts = $derived(dashboard.report.steps.get(problem) ?? []);
+  // The traffic to let through, such as UDP gossip to web-2. The rules open only that.
   const only = $derived(parts.find(({ opens }) => opens !== undefined)?.opens);
 </script>
 

@@ -1,7 +1,8 @@
 <script lang="ts">
   /**
-   * The lines such as "Also: Quorum lost in ams" below the Overview page's next step. The headline covers only the
-   * report's worst problem, so each further error gets a line here.
+   * The lines such as "Also: Quorum lost in ams" below the advice on the Overview page. The headline covers only the
+   * worst problem of the cluster's health report, so each further error gets a line here. "Leftovers" (clients that
+   * failed long ago) are left to `Background.svelte`.
    */
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
@@ -16,11 +17,15 @@
   const OTHERS_MAX = 7;
 
   /**
-   * The headline is about an incident whose source Lanekeeper can no longer read, so that incident may be over.
-   * Lesser trouble then gets a line too, so that an outdated headline doesn't hide it.
+   * Whether the headline is about trouble in a pool that Lanekeeper can no longer read, so that it may be over.
+   * Warnings about missing members (the tone "trouble") then get a line too, so that an outdated headline doesn't hide
+   * them.
    */
   const mayBeOver = $derived(dashboard.lead?.state === "unread");
-  /** A separation has the headline for many minutes, and must not hide a member that fails meanwhile. */
+  /**
+   * Whether the headline is about two pools that merged by mistake. Separating them takes many minutes, so those
+   * warnings get a line then too: the headline must not hide a member that fails meanwhile.
+   */
   const isSeparating = $derived(report.problems[0]?.merge !== undefined);
   const others = $derived(
     report.problems

@@ -1,7 +1,10 @@
 <script lang="ts">
   /**
-   * Lists the problems of the check that the user has opened in `Checks.svelte`. A problem that a detector has found
-   * in an observed pool (it has `live`) gets a full card from `Findings.svelte`. Any other gets just its sentence.
+   * Lists the problems of one check of the cluster's health report, such as "Servers", when the user opens it in
+   * `Checks.svelte`. A problem with `live` was diagnosed in a pool that is being observed, and gets a full card with
+   * advice and evidence from `Findings.svelte`. Any other gets just its sentence.
+   *
+   * `lead` is the problem in the page's headline, whose advice the card doesn't repeat.
    */
   import { liveAmong } from "../../../engine/view/report/places.ts";
   import type { Problem } from "../../../engine/view/report/report.ts";

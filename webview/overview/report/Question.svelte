@@ -1,9 +1,12 @@
 <script lang="ts">
   /**
    * Asks the user what Lanekeeper can't tell by itself. If a pool's members fall into groups that could each be a
-   * cluster, such as prod-1 to prod-9 and dev-1 to dev-3, they may be one pool on purpose, or two that have merged.
-   * The user answers with "They Are Meant to Be One Pool" or "Separate Them…". Earlier answers that groups are one
-   * pool are listed below, each with "Undo".
+   * cluster, such as prod-1 to prod-9 and dev-1 to dev-3, they may be one pool on purpose, or two that have merged. The
+   * user answers with "They Are Meant to Be One Pool" or "Separate Them…". Earlier answers that groups are one pool are
+   * listed below, each with "Undo".
+   *
+   * The groups and the question come from the pool's `census`. "Separate Them…" leads to a runbook: the guided
+   * procedure that separates two pools.
    */
   import { unansweredQuestion } from "../../../engine/view/separation/declaredPools.ts";
   import { hasProblem, shareOf } from "../../../engine/view/report/report.ts";
@@ -37,6 +40,7 @@
   function isAskedAbout(pool: PoolView): boolean {
     const { report } = dashboard;
     if (unansweredQuestion(pool, dashboard.statusOf(pool.info.id)?.meant ?? []) === undefined) return false;
+    // Ask only if the health report raises the question, both for the cluster and in its part about this pool.
     return hasProblem(report, "question") && hasProblem(shareOf(report, pool), "question");
   }
 </script>

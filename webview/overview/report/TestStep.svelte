@@ -1,8 +1,8 @@
 <script lang="ts">
   /**
-   * Replaces the report's advice when the pool is a test cluster that this page controls, since one click can then
-   * repair it. It offers to start the stopped agents ("Start srv-1"), or else to undo the faults that the user has
-   * injected. If there are neither, it says to wait.
+   * Replaces the usual advice for a problem when the pool is a test cluster (one that runs on this machine, for
+   * practice) that this page controls, since one click can then repair it. It offers to start the stopped agents
+   * ("Start srv-1"), or else to undo the faults that the user has injected. If there are neither, it says to wait.
    */
   import { actionsOn } from "../../../engine/view/testCluster/testMembers.ts";
   import Button from "../../controls/Button.svelte";

@@ -1,7 +1,7 @@
 /**
- * Turns the rows of the report (the checks Members, Servers, Leader and so on) into the marks that `Checks.svelte`
- * shows. A mark has a title, a sign with a colour, and perhaps an action that would supply missing data. For example,
- * if the leader couldn't be checked and no agent's API is known, the action `addApi` is offered. Pure.
+ * Turns the rows of the cluster's health report (the checks Members, Servers, Leader and so on) into the marks that
+ * `Checks.svelte` shows. A mark has a title, a sign with a colour, and perhaps an action that would supply missing
+ * data. For example, if the leader couldn't be checked and no agent's API is known, the action `addApi` is offered.
  */
 import { NAMED_MAX } from "../../../engine/view/text/formatting.ts";
 import {
@@ -45,9 +45,12 @@ export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {
 }
 
 /**
- * The check's title, with the datacenters that it covers where the bare title would mislead. A passed check reads
- * "Leader of east" if the cluster also has remote datacenters, which the check doesn't cover. An unchecked one reads
- * "Leader of west" if only that leader is unknown, since the picture shows the leaders of the others.
+ * The check's title, with the datacenters that it covers where the bare title would mislead:
+ * - A passed check reads "Leader of east" if the cluster has other datacenters that the check doesn't cover.
+ * - An unchecked one reads "Leader of west" if only that datacenter's leader is unknown.
+ *
+ * `survey` says what was read: `clusters` are the datacenters whose members were listed, and `remote` are those of
+ * which only the servers are known.
  */
 function titleOf({ check, status }: CheckRow, { survey }: Report): string {
   const { clusters, remote } = survey;
@@ -73,8 +76,10 @@ function actionOf({ check, status }: CheckRow, { own, pools }: WholeCluster): Ch
 
   const apis = pools.filter(({ view }) => view.info.attach === "api");
   const problems = apis.flatMap(({ view }) => view.problems);
+  // The API has refused our ACL token, altogether or for Raft's configuration. `setKey` asks for another token.
   if (problems.some(({ kind }) => kind === "forbidden" || kind === "votersRefused")) return "setKey";
 
+  // Beside gossip, APIs that have all stopped answering are as good as none.
   const lacksApi = canPing(own) ? apis.every(({ isStale }) => isStale) : apis.length === 0;
   return lacksApi && ["servers", "leader", "wan"].includes(check) ? "addApi" : undefined;
 }

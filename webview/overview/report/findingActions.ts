@@ -1,7 +1,8 @@
 /**
- * Decides which actions the dashboard offers for a finding (something that a detector has found), and in which order.
- * A merge of two pools usually leads with `startRunbook`, the guided procedure that separates them; a member that may
- * be unhealthy leads with `checkHealth`. `FindingButtons.svelte` makes the first action the main button. Pure.
+ * Decides which actions the dashboard offers for a finding (a conclusion of the diagnosis), and in which order. For a
+ * merge (two pools have joined by mistake), the first action is usually `startRunbook`, the guided procedure that
+ * separates them. For a member that may be unhealthy, it is `checkHealth`. `FindingButtons.svelte` makes the first
+ * action the main button.
  */
 import { isAboutHealth, isMerge } from "../../../engine/view/kinds/findingKinds.ts";
 import { mayBeOnePool } from "../../../engine/view/separation/declaredPools.ts";
@@ -46,7 +47,10 @@ export function actionsOf(view: PoolView, finding: FindingRow, situation: Action
   return offered.filter((action) => action !== false);
 }
 
-/** Whether the buttons of the report's first finding stand below the step, and not beside the finding. */
+/**
+ * For the finding in the page's headline: whether its buttons go below the advice at the top, rather than on its card.
+ * `mayAccept` marks a change that the user can confirm as intended, such as a new cluster ID.
+ */
 export function leadsWithButtons(finding: FindingRow): boolean {
   return isMerge(finding) || finding.mayAccept === true;
 }
@@ -68,7 +72,8 @@ function ofMerge(
     ({ member }) => member !== undefined && finding.members.includes(member),
   );
   return [
-    // A stray client needs no runbook to be stopped, so accepting it is the main button.
+    // `bridge` is a single agent that doesn't belong here. Stopping it needs no runbook, so accepting it is the main
+    // button.
     finding.kind === "bridge" && accept,
     hasRunbook ? "openRunbook" : "startRunbook",
     offersRules(view, finding) && edgeOfFinding(view, finding) !== undefined && "rules",
@@ -96,9 +101,11 @@ export function canPing({ info }: PoolView): boolean {
 }
 
 /**
- * The text that replaces a merge's advice while a runbook is under way: the runbook's alarm if it has one, or else
- * the title of its current step. Undefined for other findings, and for a merge of another pool whose members aren't
- * all in the dashboard's own pool, since the runbook doesn't cover that.
+ * The text that replaces a merge's advice while a runbook is under way: why the runbook has stopped (`alarm`), or else
+ * the title of its current step.
+ *
+ * Undefined for findings other than merges. Also undefined for a merge that the runbook doesn't cover: one that was
+ * found in another pool, and has members that aren't in the dashboard's own pool.
  */
 export function runbookStepFor(
   finding: FindingRow,
