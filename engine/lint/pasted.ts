@@ -2,7 +2,8 @@
  * Lints the configs that `diagnose` found in pasted text, such as the two in a ticket about two sites. Each is taken
  * for an agent of its own. The command line and the editor hand this function to `diagnose`, which can't import it.
  */
-import type { ConfigMistake, PastedConfig } from "../diagnose/answer/configGaps.ts";
+import type { PastedConfig } from "../diagnose/answer/configGaps.ts";
+import type { ConfigMistake } from "../diagnose/answer/gaps.ts";
 import { filterFindings } from "./config/filterFindings.ts";
 import { SYNTAX } from "./config/ruleNames.ts";
 import { isErrorOrWarning } from "./finding.ts";

@@ -6,21 +6,13 @@ import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { ConfigText } from "../input/parser.ts";
 import type { Ask } from "../model/checks.ts";
-import type { Case, DiagnosisGap, ReadText } from "./gaps.ts";
+import type { Case, ConfigMistake, DiagnosisGap, ReadText } from "./gaps.ts";
 
 export interface PastedConfig extends ConfigText {
   /** The name of the text that has it. */
   readonly from: string;
   /** That text has nothing but config. */
   readonly isWhole: boolean;
-}
-
-/** An error or a warning of the linter, without secrets. `line` counts in the text called `from`. */
-export interface ConfigMistake {
-  readonly from: string;
-  readonly line: number;
-  readonly message: string;
-  readonly isError: boolean;
 }
 
 export type LintConfigs = (configs: readonly PastedConfig[]) => readonly ConfigMistake[];

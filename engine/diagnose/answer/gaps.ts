@@ -25,7 +25,6 @@ import { isOutOfRing } from "../evidence/pods.ts";
 import type { Paste } from "../input/paste.ts";
 import { ASK, askFor, askMembers, type Ask } from "../model/checks.ts";
 import { areTwoViews, counterparts, membersByName, missingFrom } from "../model/comparison.ts";
-import type { ConfigMistake } from "./configGaps.ts";
 import type { LogHistory } from "./history.ts";
 import type { PoolCensus } from "../examine/poolCensus.ts";
 import { grouped, hasOwnList, isComplete, unlistedFailures, type Pool, type Pools } from "../model/pools.ts";
@@ -76,6 +75,14 @@ export interface ReadText extends Paste {
   readonly name: string;
   /** The command-line argument that the text came from, if that differs from `name`. Suggested commands repeat it. */
   readonly argument?: string;
+}
+
+/** An error or a warning of the linter, without secrets. `line` counts in the text called `from`. */
+export interface ConfigMistake {
+  readonly from: string;
+  readonly line: number;
+  readonly message: string;
+  readonly isError: boolean;
 }
 
 /** The input of every check for gaps: the evidence, the texts that it came from, and what was derived from them. */
