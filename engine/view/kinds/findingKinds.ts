@@ -54,8 +54,8 @@ const MISSING_SERVERS = [
 const CHECK_LIVE = { isListed: true, step: "checkLive" } as const;
 const FIX_OWN_ERROR = { hasOwnError: true, step: "fixOwnError" } as const;
 const RECONNECT_RING = { isApart: true, step: "reconnectSides" } as const;
-const MAKE_WRITABLE = { isReadOnly: true, step: "makeWritable" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
+const IN_RING = [{ isReadOnly: true, step: "makeWritable" }, START_PODS, RECONNECT_RING] as const;
 const FIND_PODS = { isEffect: true, isListed: false, platform: "kubernetes", step: "findPods" } as const;
 
 export const KINDS = {
@@ -239,7 +239,7 @@ export const KINDS = {
     title: msg`Unhealthy instances in a ring`,
     check: "rings",
     nature: "absence",
-    when: [MAKE_WRITABLE, START_PODS, RECONNECT_RING],
+    when: IN_RING,
     step: "forgetInstances",
   },
   ringAddress: { title: msg`Odd ring address`, check: "rings", nature: "hint", step: "correctRingAddress" },
@@ -465,9 +465,7 @@ export const KINDS = {
     check: "rings",
     nature: "outage",
     when: [
-      MAKE_WRITABLE,
-      START_PODS,
-      RECONNECT_RING,
+      ...IN_RING,
       { isOfRing: true, step: "forgetInstances" },
       { isListed: true, step: "compareReplicas" },
     ],
