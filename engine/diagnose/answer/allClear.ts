@@ -1,9 +1,10 @@
 /**
- * Decides whether pasted text earns an all-clear, such as "Nothing wrong in these 80 lines." Having no findings isn't
- * enough: the text must also prove each of `CONDITIONS`. Whatever leaves a condition unproved is a "gap", such as a
- * member list that was filtered with `grep`. `diagnosis.ts` calls this file, and passes the result on to `makeReport`.
- *
- * A "lane" is a group of members that the user declares to be one pool, with `--lane`.
+ * Decides whether pasted text earns an all-clear, such as "Nothing wrong in these 80 lines." It isn't enough that no problem
+ * was detected (no "findings"): the text must also prove each of `CONDITIONS`. Whatever leaves a condition unproved is a
+ * "gap", such as a member list that was filtered with `grep`. `diagnosis.ts` calls this file, and passes the result on to
+ * `makeReport`.
+ * A `Case` is the whole parsed input: all member lists, logs and Raft peers. A "lane" is a group of members that the user
+ * declares to be one gossip pool, as with `--lane 10.1.0.0/16`.
  */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI } from "../../view/text/commandWords.ts";
@@ -75,10 +76,12 @@ export function examineText(
   const { findings } = examination;
   const questions = openQuestions(given);
   const unproved = [
-    // A finding, such as a split pool, says more about separate lists than the question does.
+    // Lists without a common member raise the question whether they should be one pool. Skip it if there is a finding, such
+    // as a split pool, which says more.
     ...(findings.length === 0 ? separatePools(given) : []),
     ...CONDITIONS.flatMap((condition) => [...condition(given)]),
   ];
+  // With no finding and no question for the user, the answer may quote the log line that says the most.
   const excerpts = findings.length + questions.length === 0 ? mostTellingLogLine(given, unproved) : [];
 
   const open = gapsToShow([...excerpts, ...unproved]).map((gap) => toReason(gap, findings.length > 0));
@@ -100,7 +103,10 @@ export function examineText(
   };
 }
 
-/** Converts a gap into the report's form, in which `effect` says which row of the report it marks, and how. */
+/**
+ * Converts a gap into the report's form. The report has one status line each for members, servers, leader and so on:
+ * `effect.check` says which of them the gap belongs to, and `effect.status` what that line then shows.
+ */
 function toReason(
   { kind, what, todo = "", step = [], check = "members" }: DiagnosisGap,
   hasFinding: boolean,
@@ -110,8 +116,7 @@ function toReason(
   if (kind === "separate") return { ...reason, effect: { check, status: "warning" } };
   if (kind !== "warning") return { ...reason, effect: { check, status: "unchecked" } };
 
-  // If there is a finding, logged warnings are mostly its consequences. They are still quoted, but leave their row
-  // "ok".
+  // If there is a finding, logged warnings are mostly its consequences. They are still quoted, but the status stays "ok".
   return { ...reason, effect: { check, status: hasFinding ? "ok" : "warning" } };
 }
 
@@ -132,8 +137,9 @@ function headline(given: Case, failed: number): Message {
   return joinMessages([answer, areSeparate(given), lanes.length > 0 ? "" : federationIn(pools)]);
 }
 
-/** Says so if the lists are of several pools; else "". */
+/** The sentence that the member lists are of separate pools; "" if they aren't. */
 function areSeparate(given: Case): Message {
+  // `allBut` marks the lane of "all other members" that a single `--lane` implies, so this counts the user's own lanes.
   if (given.lanes.filter(({ allBut }) => allBut === undefined).length > 1)
     return msg`The lanes are separate: no list has members of two.`;
   return unrelatedLists(given).length > 0

@@ -1,6 +1,8 @@
 /**
- * Reports what the linter says of the agents' configs in pasted text. The core can't import the linter, so an entry
- * point passes it in as `LintConfigs`. A config is a gap even without a mistake: its agent may have more files.
+ * Reports what the config linter finds in agent configs that were pasted into `lanekeeper diagnose`. This folder may not
+ * import the linter, so the command or the editor passes it in as `LintConfigs`.
+ * The results are "gaps": reasons why the diagnosis can't say that all is well. Even a config without a mistake is one,
+ * because its agent may have more files that weren't pasted.
  */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -9,9 +11,9 @@ import type { Ask } from "../model/checks.ts";
 import type { Case, ConfigMistake, DiagnosisGap, ReadText } from "./gaps.ts";
 
 export interface PastedConfig extends ConfigText {
-  /** The name of the text that has it. */
+  /** The name of the pasted input, such as a file, that contains the config. */
   readonly from: string;
-  /** That text has nothing but config. */
+  /** Whether that input contains nothing but config. */
   readonly isWhole: boolean;
 }
 
@@ -26,8 +28,9 @@ export function configsIn(texts: readonly ReadText[]): PastedConfig[] {
 const WARNINGS_MAX = 5;
 
 /**
- * A gap for each error. Without any, a gap for each text that has a config, which quotes the linter's warnings. Those
- * come last, since a missing gossip key is rarely why somebody asks.
+ * If any config has an error, returns one gap for each error. Otherwise returns one gap for each input that has a config,
+ * with the linter's warnings as quotes. Warnings rank this low because a missing gossip key, say, is rarely why somebody
+ * asks for a diagnosis.
  */
 export function gapsInConfigs({ texts, mistakes }: Case): DiagnosisGap[] {
   return texts.flatMap((text): DiagnosisGap[] => {
@@ -57,6 +60,7 @@ function placed({ from, line, message }: ConfigMistake): Message {
   return msg`${from}, line ${line}: ${message}`;
 }
 
+/** The `lanekeeper lint` command to suggest. It names the user's file if that is a config file, and else a placeholder. */
 function askLint({ name, argument = name, config }: ReadText): Ask {
   const isFile = config?.isWhole === true && /\.(?:hcl|json|ya?ml)$/.test(argument);
   return { command: `lanekeeper lint ${isFile ? quoteIfNeeded(argument) : "CONFIG-FOLDER"}`, where: "" };

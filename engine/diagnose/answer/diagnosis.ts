@@ -72,6 +72,7 @@ export interface Diagnosis {
   /** True if no log includes the start of its agent. */
   readonly isExcerpt: boolean;
   readonly warnings: readonly LoggedWarning[];
+  /** Remarks on the input that are neither problems nor gaps (`notes.ts`). */
   readonly notes: readonly Note[];
   readonly gaps: readonly DiagnosisGap[];
   /** What else the user could check. Unlike gaps, these don't prevent an all-clear. */
@@ -168,8 +169,9 @@ export function diagnoseRead(
 }
 
 /**
- * The first census question that names groups for the user to decide on. There is none once a merge is likely or
- * certain: the user's next command is then the runbook that separates the pools.
+ * The question to put to the user: are these groups of members meant to be one pool? It comes from the first census that
+ * found such groups. There is none once it is likely or certain that two pools have merged: the user's next command is then
+ * the runbook that separates them.
  */
 function openQuestion(censuses: readonly PoolCensus[], findings: readonly Finding[]): PoolCensus["question"] {
   const isAnswered = findings.some((finding) => isMerge(finding) && finding.certainty !== "possible");
@@ -181,9 +183,10 @@ function presentIn({ lists }: Evidence): ReadonlySet<string> {
 }
 
 /**
- * Selectors for the two sides of the most certain merge. If the user declared two lanes, those are the sides, unless
- * they would cut through one cluster. Otherwise the sides are the census groups that match the merge. Undefined if a
- * member has no address, or if the two lanes don't divide the members between them.
+ * If two pools have merged by accident, returns a selector for each of them, such as "fra" and "10.2.0.0/16".
+ * - If the user declared two lanes, those are used, unless they would cut through one cluster.
+ * - Otherwise the census groups that match the most certain merge are used.
+ * Undefined if a member has no address, or if the two lanes don't divide the members between them.
  */
 function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
   const merge = surestMerge(findings);

@@ -171,7 +171,10 @@ function mainEvidence(finding: Finding, { warnings }: Diagnosis): readonly Messa
  */
 const PICKED_LINES_MAX = 50;
 
-/** The log lines of the first gap that quotes any: warnings that aren't a finding, because they may be old. */
+/**
+ * The log lines to quote if no finding has any: warnings that didn't become a finding, because they may be old. They come
+ * from the first gap that quotes lines.
+ */
 function openLines({ gaps, warnings, findings, read }: Diagnosis): readonly Message[] | undefined {
   const { quotes, loggedIn } = gaps.find((gap) => gap.quotes !== undefined) ?? {};
   if (quotes === undefined || loggedIn === undefined) return quotes;

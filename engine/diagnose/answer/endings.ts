@@ -14,7 +14,7 @@ import { OF_CONNECTION, OF_TLS, roleOf, type FailedAttempt, type FailureError } 
 import type { LogMessageGroup } from "../input/logs/messageGroups.ts";
 
 /**
- * The endings of a group of like messages, or of a failed attempt such as a connection or a join. Any one of them ends
+ * The endings of a group of similar messages, or of a failed attempt such as a connection or a join. Any one of them ends
  * the trouble. A message that reports a failed attempt gets the endings of that attempt, so that the two end together.
  */
 export function endingsOf(trouble: LogMessageGroup | FailedAttempt): Ending[] {
@@ -45,7 +45,8 @@ function wouldRepeat(group: LogMessageGroup): boolean {
   const { match } = group;
   if (match === undefined) return isSideIssue(group);
 
-  // Silence never ends a line that detectors use as evidence, however old: merged pools stay merged without a new line.
+  // Silence never ends a line from which a problem is detected, however old it is: two pools that merged stay merged without
+  // a new line. It does end complaints about a sender (`from=…`), and lines that only show a failure (`isEffect`).
   const isEvidence = symptomOf(match) !== undefined || (match.of.fact !== undefined && !isRefusal(group));
   const isAboutSender = match.names["from"] !== undefined;
   return !isEvidence && (isAboutSender || match.of.isEffect === true);
@@ -62,6 +63,8 @@ function recoveriesFrom(attempt: FailedAttempt): readonly Ending[] {
   if (purpose === "join" || error === "notJoined") return ["join", "return"];
   if (error === "noPeers" || error === "noLeader") return ["election", "write", "bootstrap"];
 
+  // An error above the connection level ends when the peer (`to`) returns. For a connection error, the endings depend on
+  // whether the call was gossip or RPC.
   const ofRestart = recoveriesFromRestart(error);
   if (!OF_CONNECTION.includes(error)) return to === "" ? ofRestart : ["return", ...ofRestart];
   if (roleOf(attempt) !== "rpc") return CALL_ENDINGS.gossip;

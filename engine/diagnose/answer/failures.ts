@@ -1,9 +1,10 @@
 /**
- * Decides for each failure in a log (a failed connection, join or request) whether it is over. `diagnosis.ts` passes
- * the failures that aren't over to the detectors. For "dial tcp 10.1.0.3:8300: i/o timeout", there are three outcomes:
+ * Decides for each failure in a log (a failed connection, join or request) whether it is over. `diagnosis.ts` passes those
+ * that aren't (the "open" failures) on to the code that detects problems. For "dial tcp 10.1.0.3:8300: i/o timeout", there
+ * are three outcomes:
  * - A later line shows that 10.1.0.3 is back. The failure is over, and is dropped.
- * - The line repeats up to the end of the log. The failure is kept with `isCurrent`, and can become a finding.
- * - The log shows neither. The failure is kept without `isCurrent`, and prevents an all-clear.
+ * - The line repeats up to the end of the log. The failure is kept with `isCurrent`, and can be reported as a problem.
+ * - The log shows neither. The failure is kept without `isCurrent`, and only keeps us from saying that all is well.
  */
 import { ipOf } from "../../base/hostPort.ts";
 import { groupBy } from "../../base/collections.ts";
@@ -22,6 +23,7 @@ export function openFailures(text: Paste, history: LogHistory, evidence: Evidenc
   // Failures that a person mentions in prose, as in a ticket, count only if the text has no real log lines.
   const logged = text.messages.failures.filter(({ isProse }) => !isProse || !hasLogLines(text.messages));
   const open = logged.flatMap((failure) => {
+    // `course` says what became of the failure: whether it has ended, and how many of its lines go on to the log's end.
     const course = history.courseOf(text, failure.key, endingsOf(failure));
     return course.end === undefined ? [{ failure, course }] : [];
   });
@@ -49,6 +51,7 @@ export function openFailures(text: Paste, history: LogHistory, evidence: Evidenc
  */
 function isContradicted({ error }: Failure, log: AgentLog, { raft, lists }: Evidence): boolean {
   const name = ownName(log);
+  // A `reporter` is the host on which a list or a log was taken.
   const isWriter = (other = ""): boolean => other !== "" && [name, log.reporter, log.ip].includes(other);
 
   // For example, srv-1 logs "No cluster leader", but the peers listed on srv-1 have a leader, or srv-1 is the leader.

@@ -1,13 +1,14 @@
 /**
- * Defines the gap, and finds the gaps in member lists and unread input. A "gap" is something that the pasted text
- * leaves unproved. It isn't a finding, but it prevents an all-clear, and it comes with a command that may close it.
- *
+ * Defines the gap, and finds the gaps in member lists and unread input. A "gap" is something that the pasted text leaves
+ * unproved. It isn't a detected problem (a "finding"), but it keeps the diagnosis from saying that all is well (an
+ * "all-clear"). It comes with a command whose output may supply what is missing.
  * For example, the output of `consul members | grep web` gives "Filtered or incomplete: a.txt. Members that are missing
- * there may still be in the pool." `allClear.ts` calls these checks, and those in the files named after other kinds of
- * gap.
- *
- * A `Pool` is one pasted member list, and `from` says where it was found. A "lane" is a group of members that the user
- * declares to be one pool, with `--lane`. A "ring" is the hash ring of Loki, Mimir or Tempo.
+ * there may still be in the pool." `allClear.ts` calls these checks, and those in the other `…Gaps.ts` files.
+ * - A `Pool` is one pasted member list. `from` says where it was found, `reporter` is the host on which it was taken, and
+ *   `present` are its running members.
+ * - A "lane" is a group of members that the user declares to be one pool, with `--lane`.
+ * - A "ring" is the hash ring of Loki, Mimir or Tempo. Their lists have `ring: "instances"` for a ring's status page, and
+ *   `ring: "members"` for the gossip pool's.
  */
 import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
@@ -49,7 +50,7 @@ export interface DiagnosisGap {
   readonly what: Message;
   /** The command whose output may close the gap, and where to run it. */
   readonly ask: Ask;
-  /** The row of the report that the gap belongs to; "members" by default. */
+  /** The report's status line that the gap belongs to, such as "leader"; "members" by default. */
   readonly check?: Check | undefined;
   /** The log lines that the gap is about. */
   readonly quotes?: readonly Message[];
@@ -156,7 +157,7 @@ const POOL_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?=:(?:830[012]|464[78]|7
 const ANY_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d/])/g;
 const POOL_WORDS = /join|raft|peer|voter|leader|member|alive|failed/i;
 
-/** Lines that no reader understood, and that name an address which nothing else in the texts accounts for. */
+/** Lines that no parser understood, and that name an address which appears in no member list, Raft peer or log event. */
 function linesWithUnknownAddress({ texts, evidence }: Case): TextLine[] {
   const known = new Set([
     ...["0.0.0.0", "127.0.0.1"],
@@ -318,7 +319,8 @@ function differenceBetween(pool: Pool, other: Pool): DiagnosisGap["what"] | unde
   if (missing.length > 0 && !isOneJoin)
     return msg`${pool.from} has ${namesOf(missing)}, and ${other.from} doesn't. They may be new, or another cluster.`;
 
-  // The report goes by the worse list, so it says that there is a better one.
+  // One list has a server as down, and the other as alive. The report believes the worse list, so this gap mentions that
+  // there is a better one.
   const isRunningIn = ({ present }: Pool, { name }: Member): boolean =>
     present.some((one) => one.name === name);
   const disputed = pool.members.filter((one) => isServer(one) && !isPresent(one) && isRunningIn(other, one));

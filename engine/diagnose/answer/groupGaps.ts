@@ -1,10 +1,11 @@
 /**
- * Finds the gaps about which members belong together, which often only the user can say. A "gap" is something that
- * pasted text leaves unproved, and that prevents an all-clear; `allClear.ts` collects them.
- *
- * The user declares each intended pool as a "lane": a datacenter, an IP range, or a pattern of names. A "census" groups
- * a pool's members by tags, names or networks, and raises a question if the groups could be separate clusters. The gap
- * for such a question suggests a command like `lanekeeper diagnose --lane 10.1.0.0/24 --lane 10.2.0.0/24 members.txt`.
+ * Finds the gaps about which members belong together, which often only the user can say. A "gap" is something that pasted
+ * text leaves unproved, so that the diagnosis can't say that all is well; `allClear.ts` collects them. Each has a sentence
+ * (`what`), and a command that may settle it (`ask`). A `Case` is the whole parsed input, and `pools` are its member lists.
+ * The user declares each intended pool as a "lane": a datacenter, an IP range, or a pattern of names. A "census" groups a
+ * pool's members by tags, names or networks, and raises a question if the groups (its `sides`) could be separate clusters.
+ * The gap for such a question suggests a command like `lanekeeper diagnose --lane 10.1.0.0/24 --lane 10.2.0.0/24
+ * members.txt`.
  */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { either, joinMessages, msg, textOf } from "../../base/message.ts";
@@ -58,8 +59,9 @@ export function openQuestions({ censuses, evidence, texts }: Case): DiagnosisGap
 }
 
 /**
- * For each kind of list that shows several pools, the members of each pool. Lists with a running member in common are
- * of one pool.
+ * Groups the member lists into pools: lists with a running member in common are of one pool. Only lists of the same kind are
+ * compared, such as Consul's LAN lists. The result is indexed by kind, then pool, then member, and has only the kinds with
+ * more than one pool.
  */
 export const unrelatedLists = memoize(({ pools }: Case): Member[][][] => {
   const lists = pools.filter((pool) => isComplete(pool) && isMemberList(pool) && pool.present.length > 0);
@@ -126,7 +128,10 @@ export function* serversOutsideRaft(given: Case): Generator<DiagnosisGap> {
         };
 }
 
-/** Raft calls a peer "(unknown)" if no member is at its address. A list that has one there may be from before. */
+/**
+ * Gaps for a Raft peer that is shown as "(unknown)", which means that no member is at its address, although a pasted member
+ * list has one there. That list may be out of date.
+ */
 export function* peersOutsideList({ pools, evidence, program }: Case): Generator<DiagnosisGap> {
   for (const { from, peers } of evidence.raft) {
     const unknown = peers.filter(({ node }) => node === UNKNOWN_NODE).map(peerPlace);

@@ -116,6 +116,7 @@ export class LogHistory {
     let end: Message | undefined;
     for (const seen of sightings) {
       const ending = [...endings, "start" as const].find((each) => this.hasEnded(each, seen));
+      // A rejected Raft log stays open if the peer came from another cluster: see `isStranger`.
       if (ending === undefined || (key === "raft-log-rejected" && isStranger(seen))) open.push(seen);
       else end = this.describe(ending, seen.run);
     }
@@ -131,13 +132,11 @@ export class LogHistory {
   }
 
   /**
-   * The logs for the detectors, without evidence that may be out of date.
-   *
-   * If the agent has restarted since, its log is marked `isOutdated` and loses its symptoms, its failed joins, and the
-   * members that it only mentions. Without Raft, it also loses members that were force-left and haven't been seen
-   * since. All other facts stay, because no restart undoes a merge of Raft.
-   *
-   * A log with neither INFO lines nor member events can't show a recovery, so it loses its missed probes and
+   * The logs in which to look for problems, without evidence that may be out of date.
+   * If the agent has restarted since, its log is marked `isOutdated`. It loses its `symptoms` (such as missed probes and
+   * suspicions), its failed joins, and the members that it only mentions. In products without Raft, it also loses members
+   * that were force-left and haven't been seen since. All other facts stay, because no restart undoes a merge of Raft.
+   * A log with neither INFO lines nor joins, leaves and failures can't show a recovery, so it loses its missed probes and
    * suspicions.
    */
   logs(): AgentLog[] {
@@ -285,9 +284,9 @@ export class LogHistory {
 
   /**
    * Whether a Nomad server seems to have a leader. Its followers don't log who leads, so this goes by the absence of
-   * complaints: since it became a follower, the server has logged no timeout, and no lack of peers that is still
-   * unresolved. In addition, a pasted list must name another server as leader, or the log must go on for a while after
-   * the trouble.
+   * complaints. Both must hold:
+   * - Since it became a follower, the server has logged no election timeout, and no lack of peers that is still unresolved.
+   * - A pasted list names another server as leader, or the log goes on for a while after the trouble.
    */
   private followsSilently({ run, atMs = NaN, lastedMs }: Sighting): boolean {
     const start = run.latest.get("following")?.get("");

@@ -1,9 +1,10 @@
 /**
- * Keeps an earlier list from speaking for the present. People paste `consul members` from before and after a fault: if
- * srv-1 first lists srv-2 as alive and then as failed, srv-2 has failed. `diagnosis.ts` calls this before any detector.
- *
- * Two lists are in a known order if both name the same agent, and they have times or stand in one text. Otherwise the
- * worse one counts: `health/fromEvidence.ts` picks it among member lists, and this file among lists of Raft's peers.
+ * Brings older member lists up to date, so that only the latest state counts. People paste `consul members` from before and
+ * after a fault: if srv-1 first lists srv-2 as alive and then as failed, srv-2 has failed. `diagnosis.ts` calls this before
+ * it looks for problems. A "text" is one pasted input, such as a file.
+ * The order of two lists is known only if they were taken on the same agent (`reporter`), and either have timestamps or are
+ * in the same text. If the order is unknown, the list that looks worse counts. `health/fromEvidence.ts` makes that choice
+ * for member lists, and this file for lists of Raft peers.
  */
 import type { Evidence, MemberList, RaftConfiguration } from "../evidence/evidence.ts";
 import { joinEvidence } from "../evidence/evidence.ts";
@@ -11,7 +12,7 @@ import { leaderOf } from "../evidence/raft.ts";
 import { memberKey, membersByName } from "../model/comparison.ts";
 import { isComplete, toPool, type Pool } from "../model/pools.ts";
 
-/** Where a list stands: the number of its text, and its own number among that text's lists. */
+/** The position of a list: the index of its text, and its index (`at`) among that text's lists. */
 interface Place {
   readonly text: number;
   readonly at: number;
@@ -19,7 +20,7 @@ interface Place {
   readonly atMs?: number;
 }
 
-/** Joins the evidence of several texts. */
+/** Combines what was parsed from several texts. Older member lists are updated, and superseded Raft lists dropped. */
 export function withLatestLists(texts: readonly Evidence[]): Evidence {
   const lists = texts.flatMap(({ lists }, text) =>
     lists.map((list, at) => ({ list, ...toPool(list), text, at })),
@@ -44,7 +45,10 @@ function isLater(one: Place, other: Place): boolean {
   return one.text === other.text && one.at > other.at;
 }
 
-/** One shell may ask two clusters in turn, and `consul members | grep alive` says nothing about the others. */
+/**
+ * Whether `later` is a complete list of the same pool. Being from the same shell isn't enough: it may have asked two
+ * clusters in turn, and `consul members | grep alive` says nothing about the members that it leaves out.
+ */
 function listsSamePool(later: Pool, earlier: Pool): boolean {
   if (later.kind !== earlier.kind || later.isLoose || !isComplete(later)) return false;
   const known = new Set(earlier.present.map(memberKey));
@@ -52,8 +56,8 @@ function listsSamePool(later: Pool, earlier: Pool): boolean {
 }
 
 /**
- * The earlier list with the states of the last one. It isn't dropped, because it may have tags that the last one lacks,
- * and shows who has come since. Both can reveal a merge.
+ * The earlier list with the states of the last one. The earlier list isn't dropped, because it may have tags that the last
+ * one lacks, and shows who has joined since. Both can reveal that two pools have merged.
  */
 function updated(earlier: MemberList, last: Pool): MemberList {
   const members = earlier.members.flatMap(({ isLeader, ...member }) => {
@@ -64,7 +68,10 @@ function updated(earlier: MemberList, last: Pool): MemberList {
   return { ...earlier, members, isOutdated: true };
 }
 
-/** Whether `one` counts in place of `other`. It never does if it has a new peer, which may be another cluster's. */
+/**
+ * Whether the Raft list `one` supersedes `other`: it is later, or the order is unknown and it looks worse. It never does if
+ * it has a new peer, which may be another cluster's.
+ */
 function replacesPeers(one: RaftConfiguration & Place, other: RaftConfiguration & Place): boolean {
   const isRead = one.peers.length > 0 && one.coverage.unread.length === 0 && one.hasOnlyAddresses !== true;
   const hasNoNewPeer = one.peers.every((peer) =>
@@ -73,7 +80,7 @@ function replacesPeers(one: RaftConfiguration & Place, other: RaftConfiguration 
   if (!isRead || !hasNoNewPeer || isLater(other, one)) return false;
   if (isLater(one, other)) return true;
 
-  // Two servers may disagree at one moment, which is evidence of its own.
+  // Lists from two different servers are both kept: that they disagree may itself show a problem.
   const areTwoViews = Boolean(one.reporter && other.reporter) && one.reporter !== other.reporter;
   return !areTwoViews && strengthOf(one) < strengthOf(other);
 }

@@ -1,14 +1,13 @@
 /**
- * Finds the gaps in logs: the reasons why they don't prove that a pool is healthy. A gap isn't a finding, but it
- * prevents an all-clear; `allClear.ts` collects them.
- *
- * A log shows who is in the pool only when a member joins, fails or leaves (a "member event"). So it shows the whole
- * pool only if it includes the agent's start. For example, an excerpt with the join of web-1 and "Suspect web-3 has
- * failed" gives "srv-1.log, line 12 names web-3, but the log doesn't show when it joined." The rules demand proof: a
- * line that may be a member event, but wasn't understood, is a gap too.
- *
- * `from` is the name of a pasted text, which may hold several logs. `pools` are the pasted member lists. A "lane" is a
- * group of members that the user declares to be one pool, with `--lane`.
+ * Finds the "gaps" in logs: the reasons why they don't prove that a pool is healthy. A gap isn't a detected problem, but it
+ * keeps the diagnosis from saying that all is well; `allClear.ts` collects them. Each has a sentence (`what`), and a command
+ * that may settle it (`ask`).
+ * A log shows who is in the pool only when a member joins, fails or leaves (a "member event"). So it shows the whole pool
+ * only if it includes the agent's start. For example, an excerpt with the join of web-1 and "Suspect web-3 has failed" gives
+ * "srv-1.log, line 12 names web-3, but the log doesn't show when it joined." When in doubt there is a gap, even for a line
+ * that only may be a member event, but wasn't understood.
+ * A `Case` is the whole parsed input, and `pools` are its member lists. `from` is the name of a pasted text, which may hold
+ * several logs. A "lane" is a group of members that the user declares to be one pool, with `--lane`.
  */
 import { isLoopback, subnetOf } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
@@ -84,7 +83,8 @@ export function* gapsInLogs(given: Case): Generator<DiagnosisGap> {
       yield { kind: "question", check: "merges", what, ask: askFor(programOfLog(log, pools)).raft };
   }
 
-  // A list from before the failure has the member as alive, and a list has no time that would show that.
+  // A log ends with a member as failed, but a list has it as alive. Lists have no timestamps, so the list may be from before
+  // the failure.
   const failed = new Set(failedAtEnd(evidence.logs));
   for (const { from, present } of pools) {
     const disputed = present.filter(({ name }) => failed.has(name));

@@ -38,7 +38,7 @@ export function nextStart(
     (file) => troubleOf({ ...file, members: file.afterLeave }, withOthers(lanes), new Set()) ?? [],
   );
 
-  // "apart" needs proof: every file must have been compared with a member list or with the lanes.
+  // The verdict "apart" (all is well) needs proof: every file must have been compared with a member list or with the lanes.
   const isCompared =
     lanes.length + present.size > 0 &&
     files.every(
@@ -115,7 +115,9 @@ function onePerLane(members: readonly StartMember[], lanes: readonly Lane[]): st
     const found = members.find((member) => isInLane(lane, member));
     return found === undefined
       ? []
-      : [
+      : // A lane with `allBut` is the implied lane of all other members. Its name already reads as a phrase, so it gets no
+        // "of".
+        [
           lane.allBut === undefined
             ? t`${namesOf([found])} of ${lane.name}`
             : t`${namesOf([found])} ${lane.name}`,

@@ -1,9 +1,9 @@
 /**
- * What a diagnosis of pasted text mentions besides its answer, mostly with `--verbose`. Neither kind of remark affects
- * the verdict. `diagnosis.ts` collects them.
+ * What `lanekeeper diagnose` mentions about pasted logs and member lists besides its answer, mostly with `--verbose`.
+ * Neither kind of remark affects the verdict. `diagnosis.ts` collects them.
  * - A note is a fact that is harmless by itself: "Refused once: the datacenters differ."
- * - A caveat is something that the text doesn't cover, with a way to check it: "Raft was not read, so it may be
- *   merged."
+ * - A caveat is something that the input doesn't cover, with a way to check it: "Raft was not read, so it may be merged."
+ *   (Merged: the servers of two clusters have ended up in one Raft configuration.)
  */
 import { listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
@@ -55,10 +55,10 @@ export function* notesOn({ pools, evidence }: Pools): Generator<Note> {
   }
 }
 
-/** Something that the pasted texts don't cover. It doesn't prevent an all-clear, which speaks only of those texts. */
+/** Something that the pasted input doesn't cover. The diagnosis may still say that nothing is wrong in that input. */
 export interface Caveat {
   readonly what: Message;
-  /** How to find out. */
+  /** How to find out: a sentence, or the name of a standard check in `model/checks.ts`, such as "lanes". */
   readonly check: Confirmation;
 }
 
@@ -69,8 +69,8 @@ const DETAILS = [
 ] as const;
 
 /**
- * The caveats, the most useful first. `pools` are the pasted member lists, and `lanes` the pools declared with
- * `--lane`.
+ * The caveats, the most useful first. `pools` are the pasted member lists, and `findings` the detected problems. `lanes` are
+ * the groups of members that the user has declared to be one gossip pool each, with `--lane`.
  */
 export function* unknownsOf(
   { pools, lanes, evidence, program }: Pools,
@@ -91,6 +91,7 @@ export function* unknownsOf(
 
   for (const [product, detailed] of DETAILS) {
     const members = pools.flatMap((pool) => (pool.product === product ? pool.present : []));
+    // `known` is "type" if the list shows only a member's role and datacenter, but not its tags.
     if (members.length > 0 && members.every(({ known }) => known === "type"))
       yield {
         what: msg`Node IDs, and the number of servers that each server waits for, were not given.`,
@@ -104,6 +105,7 @@ export function* unknownsOf(
       };
   }
 
+  // A single member list, without logs, shows the pool as only one agent sees it.
   const [first, ...others] = pools.filter(
     ({ poolType, product }) => poolType === "lan" || PRODUCTS[product].onlyServersGossip,
   );
@@ -113,6 +115,7 @@ export function* unknownsOf(
       check: checkText("members", first.program),
     };
 
+  // Unless the user has declared the pools, or a merge was found, two clusters with alike names would go unnoticed.
   if (lanes.length > 0 || findings.some(isMerge)) return;
   if (program === "consul")
     yield { what: msg`Two clusters can have the same datacenter name.`, check: "lanes" };

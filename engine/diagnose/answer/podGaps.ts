@@ -1,7 +1,9 @@
 /**
- * Finds pasted pod lists, such as the output of `kubectl get pods -o wide`, that couldn't be used: no member list was
- * given, or none of its members runs in those pods. Pods alone don't show who is in a gossip pool, so each such text is
- * a "gap", which prevents an all-clear (`allClear.ts`). The gap comes with a command that fetches the member list.
+ * Finds pasted pod lists, such as the output of `kubectl get pods -o wide`, that couldn't be used: no member list was given,
+ * or none of its members runs in those pods. Pods alone don't show who is in a gossip pool, so each such input is a "gap": a
+ * reason why `lanekeeper diagnose` can't say that all is well (`allClear.ts`). The gap has a sentence (`what`), and a
+ * command that fetches the member list (`ask`).
+ * A `Case` is the whole parsed input: `texts` are the pasted files, and `pools` the member lists found in them.
  */
 import { msg } from "../../base/message.ts";
 import { membersPath, proxyPath, type Pod } from "../evidence/pods.ts";
@@ -9,7 +11,7 @@ import { askFor, type Ask } from "../model/checks.ts";
 import type { Case, DiagnosisGap } from "./gaps.ts";
 
 export function* unusedPods({ texts, pools }: Case): Generator<DiagnosisGap> {
-  // A member has a `release` only if it was matched to a pod. In that case the pods were of use.
+  // A member has a Helm `release` only if it was matched to a pod. In that case the pods were of use.
   if (pools.some(({ members }) => members.some(({ release = "" }) => release !== ""))) return;
   for (const { name, evidence } of texts) {
     const { pods, lists, raft, logs } = evidence;

@@ -1,12 +1,12 @@
 /**
- * Turns logged warnings into gaps. A "gap" is something that pasted text leaves unproved, and that prevents an
- * all-clear; `allClear.ts` collects them. A warning is "open" if nothing shows that it has ended.
- *
- * For example, a single "No cluster leader" is too little for a finding, since it may be long over. But it is open, so
- * it becomes the gap "This agent couldn't find a cluster leader.", with the usual causes and a command that checks it.
- * Such a line is an "effect": it shows that something failed, but not why.
- *
- * The warnings come from `warnings.ts`, the worst first. The "catalog" (`../catalog`) has the known log messages.
+ * Turns logged warnings into "gaps": reasons why `lanekeeper diagnose` can't say that all is well, although it has detected
+ * no definite problem (no "finding"). `allClear.ts` collects them.
+ * For example, a single "No cluster leader" is too little for a finding, since it may be long over. But nothing shows that
+ * it has ended (it is "open"), so it becomes the gap "This agent couldn't find a cluster leader.", with the usual causes and
+ * a command that checks it. Such a line is an "effect": it shows that something failed, but not why.
+ * A `Case` is the whole parsed input, and `pools` are its member lists. The warnings come from `warnings.ts`, the worst
+ * first; the mildest are "notices". The "catalog" (`../catalog`) has the known log messages, with their fix (`todo`) and
+ * their usual causes (`usually`).
  */
 import { joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
@@ -39,7 +39,8 @@ export function openWarnings(given: Case): DiagnosisGap[] {
     return [{ ...gap, what: joinMessages([gap.what, next?.sentence ?? ""]) }];
   }
 
-  // In an excerpt, a mild warning that calls for a fix was picked by somebody. A healthy list beside it repairs nothing.
+  // Third choice: the worst warning. A notice counts too if it has a fix and the logs are only excerpts (none has its
+  // agent's start): somebody chose to paste that line, and a healthy member list beside it doesn't show it to be fixed.
   const isExcerpt = !given.evidence.logs.some(({ hasStart }) => hasStart);
   const isPicked = ({ todo, level }: LoggedWarning): boolean =>
     isExcerpt && todo !== "" && WARNING_LEVEL.test(level);
@@ -146,8 +147,10 @@ function shownByExcerpt(given: Case, { ask }: DiagnosisGap): DiagnosisGap[] {
     return [{ kind: "warning", what: inOwnWords({ first }), ask, quotes, step: [] }];
   }
 
-  // The log is quiet if it has routine gossip lines, such as "[DEBUG] memberlist: Stream connection from=…", no line
-  // that wasn't recognized as a log line, and no symptom other than joins.
+  // The log counts as quiet if all of these hold:
+  // - It has routine gossip lines, such as "[DEBUG] memberlist: Stream connection from=…".
+  // - Every line was recognized as a log line.
+  // - Nothing happens to a member except joins.
   const isQuiet =
     groups.some((group) => group.isAboutPool && isHarmless(group)) &&
     groups.every(({ match, first }) => match !== undefined || first.level !== "") &&

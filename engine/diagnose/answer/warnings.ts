@@ -1,14 +1,13 @@
 /**
- * Rates the messages of pasted logs. It turns each group of like messages that matters into a `LoggedWarning`, which
- * `diagnosis.ts` adds to the evidence for the detectors and for `warningGaps.ts`. There are three severities:
- *
- *     error     needs a person                        "no space left on device"
- *     warning   prevents an all-clear                 a single "failed to heartbeat to"
- *     notice    is only worth knowing, or is over     "No cluster leader", followed by an election
- *
- * The "catalog" (`../catalog`) has the known messages (a group's `match`), and the known reasons inside them
- * (`causes`). A cause is "lasting" if it stays until somebody acts, such as a full disk, and "passing" if it may go
- * away by itself, such as a timeout. A message is "open" if `history.ts` finds nothing that ended it.
+ * Rates the messages of pasted logs. Similar messages arrive as one group, and each group that matters becomes a
+ * `LoggedWarning`, from which `diagnosis.ts` and `warningGaps.ts` work out what is wrong. There are three severities:
+ * - "error" needs a person: "no space left on device".
+ * - "warning" keeps us from saying that all is well: a single "failed to heartbeat to".
+ * - "notice" is only worth knowing, or is over: "No cluster leader", followed by an election.
+ * The "catalog" (`../catalog`) has the known messages (a group's `match`), and the known reasons inside them (`causes`);
+ * `of` is the catalog's entry for either. A cause is "lasting" if it stays until somebody acts, such as a full disk, and
+ * "passing" if it may go away by itself, such as a timeout. A message is "open" if `history.ts` finds nothing that ended it;
+ * its `Course` says so. A "text" is one pasted input, such as a file.
  */
 import { joinMessages } from "../../base/message.ts";
 import { compareNames } from "../../view/members/nameOrder.ts";
@@ -67,7 +66,8 @@ function worstFirst(a: LoggedWarning, b: LoggedWarning): number {
     SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
     Number(b.end === undefined) - Number(a.end === undefined) ||
     Number(b.shows === "cause") - Number(a.shows === "cause") ||
-    // A message with a known reason says the most, and one with any error says more than a bare one.
+    // A message with a known reason says the most (its `topic` is then that reason, and otherwise its own `key`). Next, one
+    // with an `error=` field says more than a bare one.
     Number(b.topic !== b.key) - Number(a.topic !== a.key) ||
     Number(ERROR_FIELD.test(b.first.text)) - Number(ERROR_FIELD.test(a.first.text)) ||
     b.count - a.count ||

@@ -1,10 +1,11 @@
 /**
- * Assembles the evidence of one text from the blocks and log messages that `parser.ts` finds in it. A block is one or
- * more lines that a reader recognized: table rows, a JSON value, a typed command, a heading.
- *
- * The builder remembers the context that a single block lacks, and so decides which rows form one list, and which agent
- * a list or a log comes from. For example, after the line `ops@srv-1:~$ consul members -wan`, the next table becomes a
- * list of the WAN pool with srv-1 as its reporter (the agent that was asked).
+ * Assembles the "evidence" of one pasted text: the member lists, Raft peers, pods and logs in it, which are later checked
+ * for problems. `parser.ts` feeds it log messages and blocks. A block is one or more lines that one of the parser's
+ * functions (a "reader") recognized: table rows, a JSON value, a typed command, a heading. Lines that none recognized are
+ * "unread"; a list's `coverage` has those that may be its rows.
+ * The builder remembers the context that a single block lacks, and so decides which rows form one list, and which agent a
+ * list or a log comes from. For example, after the line `ops@srv-1:~$ consul members -wan`, the next table becomes a list of
+ * the WAN pool with srv-1 as its `reporter` (the agent that was asked).
  */
 import type { RaftPeer } from "../../view/pool/poolView.ts";
 import {
@@ -58,6 +59,7 @@ export class EvidenceBuilder {
   /** The contents of kept lists as JSON, by which `keepIn` recognizes duplicates. */
   private readonly kept = new Set<string>();
   private readonly counts: MemberCount[] = [];
+  // The keys seen in the gossiped key-value store of Loki, Tempo or Mimir.
   private readonly stores: SeenStore[] = [];
   private readonly failures: Failure[] = [];
   private readonly pods: Pod[] = [];
@@ -310,6 +312,7 @@ export class EvidenceBuilder {
 
     const isFirst = this.command !== NO_COMMAND && !this.hasListOfCommand;
     this.hasListOfCommand = true;
+    // Tables with tags (as of `serf members`) may follow each other without a header, so their rows must also line up.
     const isOwn = members.hasHeader && (members.form !== "tags" || members.isAligned);
     const isLoose = members.mayBeSeveral || (!isOwn && !isFirst);
     // Consul prints a header. If it is missing, somebody picked out some of the rows.

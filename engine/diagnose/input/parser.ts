@@ -1,10 +1,10 @@
 /**
- * The last stage of `paste.ts`: walks through the cleaned-up lines of a text, and builds the result, a `Paste`.
- *
+ * The last stage in parsing pasted text (`paste.ts`): walks through its cleaned-up lines, and builds the result, a `Paste`.
  * A line that earlier stages have recognized as a log line is read as a log message. Any other line is offered to the
- * readers in `createReaders`, and the first one that recognizes it returns a block: one or more lines that belong
- * together. For example, `srv-1$ consul members` is a `command` block, and the table below it is a `members` block.
- * `EvidenceBuilder` turns blocks and messages into evidence, and `MessageCounter` counts the messages by kind.
+ * "readers" in `createReaders`, each of which parses one kind of content. The first one that recognizes it returns a
+ * "block": one or more lines that belong together. For example, `srv-1$ consul members` is a `command` block, and the table
+ * below it is a `members` block. `EvidenceBuilder` turns blocks and messages into "evidence" (member lists, Raft peers,
+ * pods, and what the logs say), and `MessageCounter` counts the messages by kind.
  */
 import type { Evidence, TextLine } from "../evidence/evidence.ts";
 import { leaderOf } from "../evidence/raft.ts";
@@ -110,6 +110,7 @@ export class Parser {
     for (let at = 0; at < lines.length;) {
       const cursor = new PartCursor(part, at);
       if (cursor.line.messages.length > 0) at = this.parseLogLine(cursor);
+      // A line that a log viewer added, such as journalctl's `-- Reboot --`, or the header of a CSV export.
       else if (isEnvelopeOnly(cursor.line.text)) {
         this.builder.addBlock({ kind: "ignorable", next: at + 1 }, cursor);
         at += 1;

@@ -1,13 +1,15 @@
 /**
- * Hides secrets in the input lines that a finished result quotes. `paste.ts` calls this last, because a token may
- * appear without a label early in a log, and only a later line such as `CONSUL_HTTP_TOKEN=…` shows that it is a secret.
+ * Hides secrets in the lines that a diagnosis quotes from pasted text. `paste.ts` calls this on its finished result, because
+ * a token may appear without a label early in a log, and only a later line such as `CONSUL_HTTP_TOKEN=…` shows that it is a
+ * secret.
  */
 
 /**
  * Returns the data with `hide` applied to all strings, at any depth, in the fields that hold text from the input:
- * `text` (a quoted line), `more` (its further lines), `to` (the target of a failed call), and the `names` that a
- * catalog pattern captured. Member names and addresses stay as they are, because verdicts depend on them. Unchanged
- * parts keep their identity.
+ * - `text`, a quoted line, and `more`, its further lines;
+ * - `to`, the target of a failed call;
+ * - `names` in a match of a known log message (`{ of, names }`): the groups that its pattern captured.
+ * Member names and addresses stay as they are, because the diagnosis depends on them. Unchanged parts keep their identity.
  */
 export function hideInQuotes<Data>(data: Data, hide: (text: string) => string, isQuote = false): Data {
   if (typeof data === "string") return isQuote ? (hide(data) as Data) : data;

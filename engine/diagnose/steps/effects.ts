@@ -1,11 +1,14 @@
 /**
- * Words the effects in a log. An effect is a line that shows that something failed, but not why: a timeout, a missing
- * leader, an empty ring. So the text says only what the agent saw, and what usually causes that. For example, "dial tcp
- * 10.1.0.3:8300: i/o timeout" becomes "This agent got no answer from 10.1.0.3:8300."
- *
- * `detectors/loggedEffects.ts` turns the result into a finding if the effect is known to go on. `answer/warningGaps.ts`
- * uses the same words for an effect that may be over. A warning or failure is "open" if nothing shows that it has
- * ended. A "text" is one pasted input, such as a file, and `first.from` is its name.
+ * Writes the findings for "effects" in a log. An effect is a line that shows that something failed, but not why: a timeout,
+ * a missing leader, an empty ring (the hash ring of Loki, Mimir or Tempo). So the finding says only what the agent saw, and
+ * what usually causes that. For example, "dial tcp 10.1.0.3:8300: i/o timeout" becomes "This agent got no answer from
+ * 10.1.0.3:8300."
+ * `detectors/loggedEffects.ts` reports an effect that is known to still happen. `answer/warningGaps.ts` uses the same
+ * sentences for one that may be over.
+ * - A warning or failure is "open" if nothing shows that it has ended.
+ * - A "text" is one pasted input, such as a file. `first` is a message's first occurrence, and `first.from` names its text.
+ * - The "catalog" (`../catalog`) is our list of known log messages, with what each means and how to fix it.
+ * - A finding's "first step" is its advice on what to do first.
  */
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
@@ -24,7 +27,7 @@ import { aboutFailure, aboutWarning, quoted, QUOTES_MAX, type Detection } from "
 import { checkOfGossip, checkOfRequests } from "./liveCheck.ts";
 import { byCluster, type Pools } from "../model/pools.ts";
 
-/** All failures of one case, such as all refused connections, summed up in one sentence. */
+/** All failures of one category (`FailureCase`), such as all refused connections, summed up in one sentence. */
 interface Effect {
   readonly kind: FindingKind;
   readonly sentence: Message;
@@ -35,8 +38,8 @@ interface Effect {
 }
 
 /**
- * For each case of failure: the kind of finding, and its sentence. A missing leader stops all writes, so it comes
- * first. The rest go from the lowest layer to the highest: connection, join, ring, request.
+ * For each category of failure: the kind of finding, and its sentence. A missing leader stops all writes, so it comes first.
+ * The rest go from the lowest layer to the highest: connection, join, ring, request.
  */
 const EFFECTS: readonly (readonly [FailureCase, FindingKind, (targets: Message) => Message])[] = [
   ["noPeers", "noLeader", () => msg`This server held no election, because Raft didn't have it as a voter.`],
@@ -56,10 +59,9 @@ const EFFECTS: readonly (readonly [FailureCase, FindingKind, (targets: Message) 
 ];
 
 /**
- * Returns one effect for each case of failure in the evidence. Effects for which an agent logged a reason come first.
- *
- * With "current", only failures that are known to still happen count, such as a timeout that repeats up to the end of
- * the log. With "open", every failure counts that isn't known to be over, such as a single "No cluster leader".
+ * Returns one effect for each category of failure in the input. Effects for which an agent logged a reason come first.
+ * With "current", only failures that are known to still happen count, such as a timeout that repeats up to the end of the
+ * log. With "open", every failure counts that isn't known to be over, such as a single "No cluster leader".
  */
 export function effectsIn(all: Pools, which: "current" | "open"): Effect[] {
   const effects = EFFECTS.flatMap(([of, kind, says]) => {
@@ -86,9 +88,8 @@ export function effectsIn(all: Pools, which: "current" | "open"): Effect[] {
 }
 
 /**
- * For each case of failure, the words that show that another log message is about the same work: an error that mentions
- * "bootstrap" may explain a missing leader. Failed connections have no entry; `isAboutCuts` matches cut ones by
- * address.
+ * For each category of failure, the words that show that another log message is about the same task: an error that mentions
+ * "bootstrap" may explain a missing leader. Failed connections have no entry; `isAboutCuts` matches dropped ones by address.
  */
 const WORK: Readonly<Partial<Record<FailureCase, RegExp>>> = {
   notJoined: /\b(?:discover|join)/i,
@@ -111,6 +112,8 @@ function statedReason(of: FailureCase, failures: readonly Failure[], all: Pools)
   return all.evidence.warnings.find((warning) => {
     const { shows, level, end, first, ownReason } = warning;
     const inSameLog = failures.filter((failure) => failure.first.from === first.from);
+    // A warning has an `end` once it is over, and `shows` if the catalog knows it. `ownReason` is the reason that the line
+    // itself gives, if the catalog doesn't know that reason.
     if (end !== undefined) return false;
     if (ownReason !== "" && inSameLog.some((failure) => failure.first.line === first.line)) return true;
     if (shows !== undefined || level !== "ERROR") return false;
@@ -302,6 +305,7 @@ export function quotesOutside(name: string, warnings: readonly LoggedWarning[]):
   return [...byText].flatMap(([from, own]) => (from === name ? [] : own.slice(0, 1).map(quoted)));
 }
 
+/** Whether the line is worth quoting: it isn't known to be over, isn't at INFO level, and isn't just about a setting. */
 function mayBeClue(warning: LoggedWarning): boolean {
   return warning.end === undefined && warning.level !== "INFO" && !isAboutSetting(warning);
 }

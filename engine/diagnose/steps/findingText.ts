@@ -1,6 +1,6 @@
 /**
- * Lays out one finding for printing: its title, and the rows "Evidence", "Do first" and "Confirm".
- * `lanekeeper diagnose`, `check-pool` and `observe` all print findings this way.
+ * Lays out one finding (a problem that was detected in a cluster) for printing: its title, and the rows "Evidence", "Do
+ * first" and "Confirm". `lanekeeper diagnose`, `check-pool` and `observe` all print findings this way.
  */
 import { rows, title, type Block, type Text } from "../../base/document.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
@@ -24,14 +24,15 @@ export function findingBlocks(finding: PrintedFinding, confirmations: readonly T
   ];
 }
 
-/** The blocks of each finding of a live pool, for `check-pool` and `observe`. */
+/** The printable blocks of each finding in a running cluster, for `check-pool` and `observe`. */
 export function findingParts(findings: readonly Omit<PlainFinding, "members">[]): Block[][] {
   return findings.map((finding) => findingBlocks(finding, [asSentence(howToConfirm(finding))]));
 }
 
 /**
- * How to settle a finding of a live pool that isn't certain. If a merge may be intended, the advice names `--one-pool`,
- * in place of the general advice to name each pool with `diagnose --lane`.
+ * Tells the user how to confirm or dismiss a finding that isn't certain. If the finding is that two clusters seem to share a
+ * gossip pool, and that may be intended, the advice is to say so with `--one-pool`. Otherwise it is the finding's own advice
+ * (`toBeCertain`).
  */
 export function howToConfirm(finding: Omit<PlainFinding, "members">): Message {
   return mayBeOnePool(finding)

@@ -77,12 +77,15 @@ export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
         compareCertainty(a.candidate, b.candidate),
     )
     .map(({ candidate, reason }) => {
+      // `inItsPlace` is another finding that makes this one's usual step dangerous, and whose step is given instead.
       const others = isMerge(candidate) ? [] : candidates.filter((other) => !areElsewhere(other, candidate));
       const inItsPlace = others.find((other) => forbidsRepair(other, candidate));
       const { step, parts: own } = chooseStep(inItsPlace ?? reason);
 
-      // The check "lanes" means that only the user can say whether the two sides are meant to be separate pools.
+      // A finding's `checks` say what would make it certain. "lanes" means that only the user can say (with `--lane`)
+      // whether the two groups of members are meant to be separate pools. The step then begins with that condition.
       const mayBeMeant = SEPARATING.includes(step) && (inItsPlace ?? candidate).checks.includes("lanes");
+      // A health problem beside a merge may be the user's own doing, if they are in the middle of separating the pools.
       const mayBeSeparating =
         inItsPlace === undefined &&
         isAboutHealth(candidate) &&

@@ -1,12 +1,13 @@
 /**
  * The wording of the first steps for health findings: servers that are down, a missing leader, blocked ports, slow
  * members.
- *
  * Each key of `HEALTH_STEPS` is a step that the table in `view/kinds/findingKinds.ts` can choose. Most values are
  * functions of the finding's facts (`StepSituation`), in which `who` names the members concerned, and `others` those at
  * the other end of a broken path. For example, `start` gives "Start srv-2 with its data, or check its network." In a
  * message, `${count}{its|their}` picks the singular or the plural. `stepParts.ts` explains `say`, `caution` and
  * `detail`.
+ * A "first step" is the advice on what to do first about a detected problem. A "ring" is the hash ring of Loki, Mimir or
+ * Tempo, and to "forget" an instance is to remove it from the ring.
  */
 import { msg, term, type Message } from "../../base/message.ts";
 import {

@@ -51,9 +51,11 @@ const UNNAMED_SETTINGS = {
 export const KEEP_SERVERS = caution(msg`Don't force-leave a server or delete its data.`);
 
 /**
- * The last resort for a cluster without a leader: recovery with peers.json. `condition` introduces the command, as in
- * "Only if they are lost for good:". If the datacenter was read through another one, the command gets a placeholder for
- * the URL of one of its own servers. Otherwise `needsSource` asks the report to add the arguments that the user gave.
+ * The last resort for a cluster without a leader: recovery with peers.json. `condition` introduces the command, as in "Only
+ * if they are lost for good:".
+ * The command must be told which cluster to read. If we know the datacenter only through another datacenter's agent
+ * (`isReadFromAfar`), it gets a placeholder for the URL of one of the datacenter's own servers. Otherwise `needsSource`
+ * makes the report append the address or files that the user gave on the command line.
  */
 export function recover(condition: Message, situation: StepSituation): Parts {
   const target = situation.isReadFromAfar ? targetOf(situation) : undefined;
@@ -113,7 +115,7 @@ function checkName({ program, host = "" }: StepSituation): Parts {
   if (host.startsWith("-"))
     return [say(msg`Put ${host} before the addresses. After them, it counts as one.`)];
 
-  // Stays English: it is a command.
+  // Stays English, since a shell command must not be translated.
   return [
     say(msg`Run this where the agent runs:`, `getent hosts ${quoteIfNeeded(host || "NAME")}`),
     say(msg`Correct the name in ${setting(program, "join")}, or the resolver.`),
@@ -148,7 +150,7 @@ export function aboutPlaceholder(command: string): Message {
 }
 
 function curlPage(path: string): string {
-  // Stays English: it is a command.
+  // Stays English, since a shell command must not be translated.
   return `curl http://MEMBER${path}`;
 }
 
@@ -205,7 +207,7 @@ export const LAYER_STEPS = {
   ],
   testPort: (situation) => {
     const { kind, host = "", port = 0 } = situation;
-    // Stays English: it is a command.
+    // Stays English, since a shell command must not be translated.
     return [
       ...checkJoinAddress(situation),
       kind === "cutOffHost"
@@ -223,11 +225,11 @@ export const LAYER_STEPS = {
     say(
       msg`Check ${setting(program, "join")}. If ${host} is meant, start the agent there or forward the port.`,
     ),
-    // Stays English: it is a command.
+    // Stays English, since a shell command must not be translated.
     detail(msg`Check each name in that list where the agent runs:`, term("getent hosts NAME")),
   ],
   checkCertificate: [
-    // Stays English: it is a command.
+    // Stays English, since a shell command must not be translated.
     say(
       msg`Compare the TLS settings and clocks of both ends. This shows a certificate's dates, names and issuer:`,
       term("openssl x509 -noout -text -in FILE"),
@@ -286,7 +288,7 @@ export const LAYER_STEPS = {
   removeOldName: (situation) => {
     const { program, members: [old] = [] } = situation;
     const { commands } = PRODUCTS[program];
-    // Stays English: it is a command.
+    // Stays English, since a shell command must not be translated.
     return old === undefined || commands === undefined || isServer(old)
       ? [
           readPeers(situation),

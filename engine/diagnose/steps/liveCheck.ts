@@ -38,6 +38,7 @@ export function checkOfGossip(all: Pools, member = "", loggedBy: PoolType = "lan
   // members.
   if (PRODUCTS[program].makesOwnKey) return askFor(program).members.command;
 
+  // `target` is the member that the log complains about. `entrance` is the member whose address goes into the command.
   const known = addressesIn(all);
   const target = known.find(({ name }) => name === member);
   const poolType = target?.poolType ?? loggedBy;
@@ -55,7 +56,7 @@ export function checkOfGossip(all: Pools, member = "", loggedBy: PoolType = "lan
 
   const address = formatAddress({ ip: entrance.ip, port: entrance.port || usualPort });
   const ranges = new Set([entrance, target ?? entrance].map(({ ip }) => subnetOf(ip)));
-  // Stays English: it is a command.
+  // Stays English, since a shell command must not be translated.
   return `${check} ${quoteIfNeeded(address)} --cidr ${[...ranges].join(",")}`;
 }
 

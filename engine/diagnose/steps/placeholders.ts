@@ -1,10 +1,9 @@
 /**
- * Fills the placeholders in the texts of the catalog of log lines (`../catalog`). Some stand for a part of the log
- * line, such as `{member}`; the caller supplies those. Others depend on the product, and are defined here:
+ * Fills the placeholders in the explanations of known log messages (the "catalog", in `../catalog`). Some stand for a part
+ * of the log line, such as `{member}`; the caller supplies those. Others depend on the product, and are defined here:
  * `{joinSetting}` becomes `retry_join` for Consul, and `{rpcPort}` becomes 8300.
- *
- * Checks of live pools load this file too. It must not import the catalog's entries, or those checks would load them
- * all.
+ * The commands that check a running cluster load this file too. It must not import the catalog's entries, or those commands
+ * would load them all.
  */
 import { msg, type Message, type Sentence } from "../../base/message.ts";
 import {

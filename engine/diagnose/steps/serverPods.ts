@@ -1,7 +1,7 @@
 /**
- * If the cluster was read through Kubernetes (`--kube`), the first step for missing servers begins with the state of
- * their pods. `firstStep.ts` puts these parts before the step's own words. For example: "Pod consul-server-2 is
- * Pending. For details:", followed by the `kubectl describe` command.
+ * If the cluster was read through Kubernetes (`--kube`), the advice about missing servers begins with the state of their
+ * pods. `firstStep.ts` puts these sentences before the rest of the advice. For example: "Pod consul-server-2 is Pending. For
+ * details:", followed by the `kubectl describe` command.
  */
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg } from "../../base/message.ts";
@@ -14,8 +14,8 @@ export function podsOfMissing({ podList, members = [] }: StepSituation): Parts {
   if (podList?.kube === undefined) return [];
   const { kube, from } = podList;
 
-  // A pod that has never started is in no member list. So besides the pods of the missing members, take every server
-  // pod of this installation that isn't running.
+  // A pod that has never started is in no member list. So besides the pods of the missing members, take every server pod
+  // that isn't running and belongs to the same installation of Consul or Nomad (named by `from`).
   const names = members.filter(isServer).map(({ name }) => name);
   const servers = podList.pods.filter(
     ({ namespace, agent }) => namespace === kube.namespace && agent?.isServer,

@@ -52,7 +52,7 @@ const FORWARDED_PORT = 17_946;
  */
 export function copyRaft(kind: ProductId): string {
   const folder = `${raftProductOf(kind).files.subfolder}/raft`;
-  // Stays English: it is a command.
+  // Stays English, since a shell command must not be translated.
   return `cp -a "\${DATA_DIR:?}${folder}" "$DATA_DIR${folder}.copy-$(date +%s)"`;
 }
 
@@ -94,7 +94,7 @@ export function copyInThatCase(kind: ProductId): Parts {
  * the first, better snapshot.
  */
 function saveSnapshot(kind: ProductId): string {
-  // Stays English: it is a command.
+  // Stays English, since a shell command must not be translated.
   return `${raftProductOf(kind).raft.snapshot} save -stale saved-$(date +%s).snap`;
 }
 
@@ -300,7 +300,8 @@ export const FIRST = {
     if (instances.length === 0)
       return msg`Check that ${namesOf(members)} ${members.length}{starts|start} again. Until then, restart no other ingester.`;
 
-    // An instance whose own address wasn't asked may only be cut off, so it gets no ready-made command that forgets it.
+    // `isUnasked`: we haven't tried the instance's own address, so it may be running and only cut off from the others. Such
+    // an instance gets no ready-made command that forgets it.
     const lines = [...new Set(instances.filter(({ isUnasked }) => !isUnasked).map(forgetLine))];
     const onPage = detail(msg`The ingesters' ring is on the page ${ingestersPage(program)}.`);
     if (lines.length === 0)

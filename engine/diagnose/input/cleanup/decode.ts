@@ -1,7 +1,7 @@
 /**
- * The first stage of `../paste.ts`: splits a text into numbered lines, and undoes what terminals, mail and chat
- * programs did to its characters. It removes color codes (`^[[31m`), straightens curly quotes, replaces no-break
- * spaces, and decodes the quoted-printable source of a mail (`dc=3Dfra` becomes `dc=fra`).
+ * The first stage in parsing text that a user has pasted (`../paste.ts`): splits it into numbered lines, and undoes what
+ * terminals, mail and chat programs did to its characters. It removes color codes (`^[[31m`), straightens curly quotes,
+ * replaces no-break spaces, and decodes the quoted-printable source of a mail (`dc=3Dfra` becomes `dc=fra`).
  */
 import { joinLines, newLine, type Line } from "../text/line.ts";
 

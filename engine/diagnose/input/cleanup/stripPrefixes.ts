@@ -1,7 +1,7 @@
 /**
- * Two stages of `../paste.ts` that remove what was added to a command's output on its way to us: a mail's `>`, line
- * numbers, CSV separators, table frames and comment signs. For example, the Markdown row
- * `| web-7 | 10.1.0.7:8301 | alive |` becomes a row whose cells are separated by spaces only.
+ * Two stages in parsing pasted text (`../paste.ts`). They remove what was added to a command's output on its way to us: a
+ * mail's `>`, line numbers, CSV separators, table frames and comment signs. For example, the Markdown row `| web-7 |
+ * 10.1.0.7:8301 | alive |` becomes a row whose cells are separated by spaces only.
  */
 import { mapRuns, type Line } from "../text/line.ts";
 import {
@@ -52,6 +52,8 @@ function stripLineNumbers(lines: readonly Line[]): readonly Line[] {
     const first = numbers[at] ?? NaN;
     if (Number.isNaN(first)) continue;
 
+    // Count up from this number: on every line, or on every second one if numbers and text alternate. `rests` is what
+    // remains of each of those lines without its number.
     const step = numbers[at + 1] === first + 1 ? 1 : 2;
     const rests: string[] = [];
     for (let next = at; numbers[next] === first + rests.length; next += step)

@@ -109,6 +109,7 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
 
   let breaks = 0;
   let earlyBreaks = 0;
+  // Whether some joined lines are surely one message (`isOneMessage`). Fewer early breaks are then enough.
   let isProved = false;
   const joined = joinEach(
     lines,

@@ -1,11 +1,10 @@
 /**
- * Collects the rows of one member or Raft table for `../evidenceBuilder.ts`. A table is "open" while more rows may
- * follow.
- *
- * Blank lines, log lines and lines that weren't understood don't end a table. If a list with members of both fra and
- * ams were split at a blank line, two merged clusters could look like two healthy ones. So a table ends only where
- * something else surely begins, such as a new header or a repeated member name. Lines that may be damaged rows are
- * recorded as "unread", so that detectors know that a member may be missing.
+ * Collects the rows of one pasted member or Raft table for `../evidenceBuilder.ts`. A table is "open" while more rows may
+ * follow. Its "head" is what is known about its columns, and `form` says which command's layout it has.
+ * Blank lines, log lines and lines that weren't understood don't end a table. If a list with members of both fra and ams
+ * were split at a blank line, two clusters that have merged by accident could look like two healthy ones. So a table ends
+ * only where something else surely begins, such as a new header or a repeated member name. Lines that may be damaged rows
+ * are recorded as "unread" in its `coverage`, so that the diagnosis knows that a member may be missing.
  */
 import type { RaftPeer } from "../../../view/pool/poolView.ts";
 import type { InputCoverage, MemberList, TextLine } from "../../evidence/evidence.ts";
@@ -148,8 +147,8 @@ export class OpenTable<Value> implements TableHead {
   }
 
   /**
-   * Records a line that no reader understood, unless it is clearly not a row. It counts as an unread row at once if it
-   * is directly below the table or looks like a row by itself, and otherwise only once another row follows.
+   * Records a line that couldn't be parsed, unless it is clearly not a row. It counts as an unread row at once if it is
+   * directly below the table or looks like a row by itself, and otherwise only once another row follows.
    */
   addUnread(cursor: PartCursor, text: string): void {
     if (this.isSentence(text)) return;

@@ -76,7 +76,7 @@ export function readPrinted(lines: readonly string[], at: number): Table | undef
 /** Name, address, role and datacenter, as `jq` often prints them: `web-7 10.1.0.7 node fra`. */
 const PICKED = /^(\S+)\s+(\d[\d.:]+)\s+(consul|node|server|client)\s+([\w-]+)$/;
 
-/** Reads `PICKED` rows. The caller treats them as a partial list, since an unseen filter may have left members out. */
+/** Reads rows that match `PICKED`. The caller treats them as a partial list, since a filter may have left members out. */
 export function readPicked(lines: readonly string[], at: number): Rows {
   return rowsFrom(lines, at, (line) => {
     const [, name, address, role, dc] = PICKED.exec(line) ?? [];

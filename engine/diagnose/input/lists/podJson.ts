@@ -153,7 +153,7 @@ function readContainer(container: unknown): Container {
   };
 }
 
-/** Mimir has a component called alertmanager, so rings come first. */
+/** Recognizes the gossiping program in a container. Mimir has a component called alertmanager, so Mimir is tried first. */
 function readAgent(container: Container, labels: unknown, pod: string): PodAgent | undefined {
   return readRing(container, labels, pod) ?? readAlertmanager(container) ?? readConsul(container, labels);
 }
@@ -169,6 +169,7 @@ export function usualPort(product: string): number {
   return PRODUCTS[productNamed(product)].httpPort ?? (product === "pyroscope" ? 4040 : 8080);
 }
 
+/** Defaults. `mayRunAlone`: nothing shows that the program gossips at all. `label` is its memberlist cluster label. */
 const AGENT = { isServer: false, mayRunAlone: false, label: "" };
 
 /** Recognizes Loki, Tempo, Mimir and their relatives: by the image, or by a gossip port together with a telling name. */

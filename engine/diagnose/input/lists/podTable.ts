@@ -1,7 +1,7 @@
 /**
- * Reads the table of `kubectl get pods` in a pasted text, with or without its header, `-o wide`, `-A` and
- * `--show-labels`, and also `-o custom-columns`. Detectors match the pods' addresses with gossip members. A table shows
- * no images or ports, so the program in a pod (its "agent") is guessed from the name: `loki-ingester-0` runs Loki.
+ * Reads the table of `kubectl get pods` in a pasted text, with or without its header, `-o wide`, `-A` and `--show-labels`,
+ * and also `-o custom-columns`. The diagnosis later matches the pods' addresses with gossip members. A table shows no images
+ * or ports, so the gossiping program in a pod (its "agent") is guessed from the name: `loki-ingester-0` runs Loki.
  * `podJson.ts` reads the richer JSON form.
  */
 import { ALERTMANAGER, systemOfName } from "../../../view/members/ringRoles.ts";
@@ -30,6 +30,7 @@ const NO_AGENT =
 
 type Row = Readonly<Partial<Record<string, string>>>;
 
+/** Reads the table that begins at `lines[at]`, if there is one. In the result, `next` is the index of the line after it. */
 export function readPodTable(lines: readonly string[], at: number): ParsedBlock | undefined {
   const first = (lines[at] ?? "").slice(0, LINE_CHARS_MAX);
   const columns = HEADER.test(first) ? undefined : customColumns(first);

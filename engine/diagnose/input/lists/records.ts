@@ -1,14 +1,14 @@
 /**
- * Finds member lists and Raft peers in an already parsed value of any shape. The other readers of this folder turn
- * JSON, YAML, HTML and unusual tables into records (plain objects), and this file recognizes those by the names of
- * their fields. For example, `[{ "Name": "web-7", "Addr": "10.1.0.7", "Status": 1 }]` is a list with one alive member.
- * Under a key such as `members`, a record needs only a name.
- *
- * A "ring" is a hash ring of Loki, Tempo or Mimir. Their page /memberlist lists the gossip members, and a ring's own
- * page lists its "instances".
- *
- * Source: consul api/agent.go, catalog.go, operator_raft.go, operator_autopilot.go; serf cmd/serf/command/members.go;
- * dskit kv/memberlist/status.gohtml, ring/ring_status.gohtml.
+ * Finds member lists and Raft peers in an already parsed value of any shape. The other parsers of this folder turn pasted
+ * JSON, YAML, HTML and unusual tables into records (plain objects), and this file recognizes those by the names of their
+ * fields. For example, `[{ "Name": "web-7", "Addr": "10.1.0.7", "Status": 1 }]` is a list with one alive member. Under a key
+ * such as `members`, a record needs only a name.
+ * A member's `known` says how much its record showed: all its "tags", only its "type" (role and datacenter), or "nothing".
+ * `unread` has the items of a list that couldn't be understood in full.
+ * A "ring" is a hash ring of Loki, Tempo or Mimir. Their page /memberlist lists the gossip members (`SortedMembers` in
+ * JSON), and a ring's own page lists its "instances".
+ * Source: consul api/agent.go, catalog.go, operator_raft.go, operator_autopilot.go; serf cmd/serf/command/members.go; dskit
+ * kv/memberlist/status.gohtml, ring/ring_status.gohtml.
  */
 import { parseHostPort, parseIp } from "../../../base/address.ts";
 import { agentFacts, NO_FACTS, type AgentFacts } from "../../../protocol/products/agentFacts.ts";
@@ -272,6 +272,7 @@ function membersOf(values: readonly unknown[], command: TypedCommand, key: strin
 
     const read = members.length < LIST_MEMBERS_MAX ? memberOf(fields, isUnderMembersKey) : undefined;
     const member = read !== undefined && key === "SortedMembers" ? { ...read, known: "tags" as const } : read;
+    // A record is complete if it has a state and some facts, or is of a kind that never has a state.
     const isWhole =
       isOfCatalog(fields) ||
       isStateless(fields) ||

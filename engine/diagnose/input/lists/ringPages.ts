@@ -39,6 +39,10 @@ const PEER_ROW = /^(\S+:\d+) +(\S+) *$/;
  */
 const PEER_FLAG = /--cluster\.peer[= ]"?(?:\d+\.\d|[\w-]+-\d+[.:])/g;
 
+/**
+ * Reads any of these outputs if it begins at `lines[at]`. `command` is the shell command above it. The result has what was
+ * found, the index of the `next` line, and the indexes of lines that may be rows but couldn't be parsed (`unreadAt`).
+ */
 export function readRingPage(
   lines: readonly string[],
   at: number,

@@ -1,13 +1,14 @@
 /**
- * The reader for member lists and Raft peers in any form other than the standard tables of `tables.ts`. `../parser.ts`
- * calls it at each line, and it tries in turn:
+ * Parses pasted member lists and Raft peers in any form other than the standard tables of `tables.ts`. `../parser.ts` calls
+ * it at each line, and it tries in turn:
  * - JSON, including one object after another as `jq '.[]'` prints them
  * - truncated JSON, and values as Go, Python or Ruby print them (`notation.ts`)
  * - tables with other columns (`otherTables.ts`), and HTML tables (`ringPages.ts`)
  * - one field per line, as in YAML (`fieldLines.ts`)
- *
- * Each of these yields plain objects, in which `records.ts` finds the members. A value may also hold pods, or a whole
- * table in a string, as in Ansible's `{"stdout": "Node  Address  Status …"}`.
+ * Each of these yields plain objects, in which `records.ts` finds the members. A value may also hold pods, or a whole table
+ * in a string, as in Ansible's `{"stdout": "Node  Address  Status …"}`.
+ * The result is a "block": what was found, the index of the `next` line to parse, and the indexes of lines that couldn't be
+ * parsed (`unreadAt`). `command` is the shell command above the output, such as `consul members -wan`.
  */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
@@ -133,6 +134,7 @@ class ValueReader {
   /** Tries the formats that have one record or one field per line. */
   private lines(lines: readonly string[], at: number, command: TypedCommand): ParsedBlock | undefined {
     const table = readHeadedTable(lines, at);
+    // Nomad's clients don't gossip. A "prompt" block makes the parser skip their table, as it skips an unrelated command.
     if (table?.isOfNomadClients === true) return { kind: "prompt", next: table.next };
     if (table !== undefined) return blockOf(findRecords(table.records, command), table.next, table.unread);
 

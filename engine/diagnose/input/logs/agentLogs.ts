@@ -1,12 +1,12 @@
 /**
- * Sorts the log messages of one text into an `AgentLog` for each run of each agent, and limits how much of them stays
- * in memory. `../evidenceBuilder.ts` feeds it, and detectors read the result. For example, a journal with lines of
- * srv-1 and srv-2, in which srv-1 restarts once, gives three logs.
- *
+ * Sorts the log messages of one pasted text into an `AgentLog` for each "run" of each agent (from one start to the next),
+ * and limits how much of them stays in memory. `../evidenceBuilder.ts` feeds it, and the result is later checked for
+ * problems. For example, a systemd journal with lines of srv-1 and srv-2, in which srv-1 restarts once, gives three logs.
  * A log doesn't keep its lines, only what they say:
- * - facts about membership and Raft, such as "web-7 joined from 10.1.0.7"
- * - symptoms of a member's health, such as "web-7 was suspected"
- * - unread lines, which seem to be about a member but couldn't be parsed
+ * - "facts" about membership and Raft, such as "web-7 joined from 10.1.0.7"
+ * - "symptoms" of a member's health, such as "web-7 was suspected"
+ * - "unread" lines, which seem to be about a member but couldn't be parsed
+ * The product "ring" stands for Loki, Tempo and Mimir.
  */
 import { ipOf } from "../../../base/hostPort.ts";
 import { copyText, memoize } from "../../../base/collections.ts";
@@ -35,6 +35,7 @@ interface Sighting extends Pick<LogLine, "time" | "poolType"> {
 /** What we have read of one agent's log so far. Most fields are described at `AgentLog`. */
 interface OpenLog {
   readonly run: number;
+  // The name of the agent that wrote the log; "" if unknown.
   reporter: string;
   ip: string;
   product: AgentLog["product"];
@@ -107,6 +108,7 @@ export class AgentLogs {
 
     const log = this.logOf(host, agent);
     log.hasExited ||= message.text === "shutdown complete";
+    // Nomad's lines often look like Consul's, so once a log is known to be Nomad's, it stays so.
     if (log.program !== "serf") log.program = joinPrograms(log.program, programOf(product, text));
     if (product !== "serf" && log.product !== "nomad") log.product = product;
     if (host !== "") log.hostLines += 1;

@@ -2,9 +2,10 @@
  * Extracts "failures" from log messages: what the agent tried, against which host and port, and with which error. For
  * example, `Failed to join 10.1.0.3: dial tcp 10.1.0.3:7946: connect: connection refused` is a `join` to port 7946 of
  * 10.1.0.3 with the error `refused`. `messageGroups.ts` passes each message to the `FailureCounter`, which counts equal
- * failures as one. The catalog of known log lines (`../../catalog`) has already told which errors ("causes") a message
- * contains.
- *
+ * failures as one.
+ * Each message has already been looked up in our catalog of known log lines (`../../catalog`). `match` is the entry for the
+ * whole message, and `causes` are the known errors inside it. For both, `of` is the catalog's record, and `of.fails` says
+ * which failure it stands for.
  * The functions at the end of the file shorten error messages for quoting.
  */
 import { detached } from "../../../base/json.ts";
@@ -66,6 +67,7 @@ function attemptIn(
 
   const peer = to || (isTls ? senderIn(line) : "");
   const found = { ...attempt, from, to: peer, port };
+  // The role is what the connection was for, such as gossip or RPC. Without one, it has nothing to do with the cluster.
   const role = roleOf(found);
   if (role === undefined) return undefined;
 
@@ -84,7 +86,10 @@ function purposeIn(text: string): FailedAttempt["purpose"] {
   return PURPOSES.find(([, pattern]) => pattern.test(text))?.[0];
 }
 
-/** Matches a whole log in an unknown envelope. Its failures are skipped, since any recovery would go unread. */
+/**
+ * Matches a line that holds a whole log, in an export format that we can't split. Its failures are skipped, since we would
+ * miss any recovery that follows them.
+ */
 const WHOLE_LOG = /\\n\s*\d{4}[-/]\d\d[-/]\d\d[ T]/;
 
 /** The maximum number of distinct failures per text. Beyond it, only a new kind of error is recorded. */
@@ -188,8 +193,11 @@ export function upTo(words: RegExp, line: string): string {
 export const ERROR_FIELD = / err(?:or)?=/;
 
 /**
- * The reason that a group's first message gives, in its `error=` field, where its entry expects one, or in its last
- * line, if it is news to the catalog: neither a known cause nor a known message. Otherwise "".
+ * The reason that a message gives for its failure, if the catalog doesn't know that reason; otherwise "". The reason is
+ * taken from the first of these that exists:
+ * - the message's `error=` field;
+ * - the part that its catalog entry captures as `reason`;
+ * - its last line, if it has an entry and several lines.
  */
 export function ownReasonOf({
   match,

@@ -324,8 +324,8 @@ function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLi
     logger,
     text,
   );
-  // Tell Loki and its relatives (`ring`) from other programs that embed memberlist, such as Docker. Those keep the
-  // `memberlist: ` prefix, and write `time` instead of `ts`.
+  // Tell Loki, Tempo and Mimir (the product `ring`) from other programs that embed memberlist, such as Docker. Those keep
+  // the `memberlist: ` prefix, and write `time` instead of `ts`.
   const isRing = caller === "" ? lostPrefix && !values.has("time") : !written.startsWith("memberlist: ");
   return logger === "" ? { ...read, product: isRing ? "ring" : "serf" } : read;
 }

@@ -52,7 +52,7 @@ const NAMES_MEMBER =
 const MAY_NAME_MEMBER = /\b(?:EventMember|memberlist: |server="|Server \(|joining|peer)/;
 const OWN_ADDRESS = /local-address=(\S+:\d+)|\bNode at (\S+:\d+) \[/;
 const OWN_NAME = /Member '([^']{1,256})' has conflicting node ID '[^']*' with this agent's ID/;
-/** Nomad's second line about a server that joins; the first has all that counts. */
+/** Nomad's second log line about a server that joins. It adds nothing to the first, so it yields no fact. */
 const NOMAD_ADDS =
   /^(?:nomad: adding server:?|adding server:) (?:server="|name=)?([\w.-]+) (?:\(Addr: |addr=)/;
 const START = new RegExp(
@@ -101,7 +101,10 @@ const NOTHING = {
 /** The result for a frequent routine message, from which nothing is extracted. */
 const countedOnly = memoize((of: CatalogEntry): ParsedMessage => ({ ...NOTHING, match: { of, names: {} } }));
 
-/** `Synced …` proves that there is a leader, because every write to Consul's catalog needs one. */
+/**
+ * `Synced …` proves that there is a leader, because every write to Consul's catalog needs one. The event "served" records
+ * that.
+ */
 const synced = memoize((of: CatalogEntry): ParsedMessage => ({
   ...countedOnly(of),
   initialPeers: [],

@@ -48,7 +48,7 @@ export interface LogMessageGroup extends Meaning {
   readonly members: readonly string[];
   /** It is about gossip, joins, rings or Raft. */
   readonly isAboutPool: boolean;
-  /** The lines come from a startup banner or from systemd, and contain no known error. */
+  /** The lines aren't the log proper: they come from a startup banner or from systemd, and contain no known error. */
   readonly isFrame: boolean;
   /** A person wrote the messages, or quoted them in a sentence. */
   readonly isProse: boolean;
@@ -70,7 +70,7 @@ export interface MessageSummary {
   readonly isCutOff: boolean;
 }
 
-/** Whether the catalog says that these messages are part of normal work. */
+/** Whether the catalog says that these messages are part of normal work. `match.of` is their entry in it. */
 export function isHarmless({ match }: Meaning): boolean {
   return match?.of.weight === "routine";
 }

@@ -1,8 +1,8 @@
 /**
- * A stage of `../paste.ts` that speeds up long logs. It drops frequent routine lines, such as Consul's
- * `Request finished: method=GET …`, before the expensive stages see them, and only counts them. The catalog of known
- * log lines marks these kinds as `isOnlyCounted`. In each call, the first line of each kind is kept, because it tells
- * all that its repeats could tell about the agent.
+ * A stage in parsing pasted text (`../paste.ts`) that speeds up long logs. It drops frequent routine lines, such as Consul's
+ * `Request finished: method=GET …`, before the expensive stages see them, and only counts them. Our catalog of known log
+ * lines (`../../catalog`) marks these kinds as `isOnlyCounted`. In each call, the first line of each kind is kept, because
+ * it tells all that its repeats could tell about the agent.
  */
 import type { CatalogEntry } from "../../catalog/entry.ts";
 import { findFrequentEntry } from "../../catalog/lookup.ts";

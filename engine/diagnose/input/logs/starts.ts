@@ -45,7 +45,7 @@ const UNIT = String.raw`^[\w-]{0,40}?${PROGRAM}(?:-server|-agent|@[\w-]+)?\.serv
 const UNIT_FAILED = new RegExp(
   String.raw`${UNIT}(?:: Failed with result '(?:exit-code|core-dump|oom-kill)'|: Failed at step | failed\.$)`,
 );
-/** systemd ends a start, or tries no other, though the agent may have logged that it runs. */
+/** systemd aborts a start, or gives up restarting, though the agent may have logged that it runs. */
 const UNIT_GAVE_UP = new RegExp(
   String.raw`${UNIT}:? (?:[Ss]tart(?:-post)? operation timed out|Start request repeated too quickly|Failed with result '(?:protocol|timeout)')`,
 );
@@ -58,9 +58,11 @@ const HOSTS_MAX = 2_000;
 /** A message with its surroundings. */
 export interface MessageInContext extends Pick<Meaning, "match"> {
   readonly message: LogLine;
-  /** The whole line, with its envelope. */
+  /** The whole line, with any prefix of syslog or a container runtime. */
   readonly line: string;
-  /** The heading and the prompt above it, which tell agents apart as a host in the envelope does. */
+  /**
+   * The heading and the shell prompt above it in the pasted text. Like a host in the line's prefix, they tell agents apart.
+   */
   readonly section: string;
   /** The key of the message's group in `messageGroups.ts`. */
   readonly key: string;
@@ -89,7 +91,10 @@ class Agent {
    */
   private first: FailedStart | "runs" | undefined;
   private last: FailedStart | "runs" | undefined;
-  /** Like `first` and `last`, by systemd's word. No line of the agent outweighs a start that systemd has ended. */
+  /**
+   * Like `first` and `last`, but according to systemd's lines about the unit. If systemd has ended a start, that start has
+   * failed, whatever the agent logged.
+   */
   private firstOfUnit: FailedStart | "runs" | undefined;
   lastOfUnit: FailedStart | "runs" | undefined;
   /** The first two timestamps of the agent's lines, and the last one. They show whether the log is in reverse order. */

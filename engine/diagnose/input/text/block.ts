@@ -65,7 +65,9 @@ export interface ParsedRows<Value> extends TableHead {
 export interface FoundRecords {
   readonly lists: readonly FoundMembers[];
   readonly raft: readonly FoundPeers[];
+  /** Numbers of members without their names, as in `consul info`. */
   readonly counts: readonly Omit<MemberCount, "from">[];
+  /** The keys in the gossiped key-value store of Loki, Tempo or Mimir. */
   readonly stores: readonly Omit<SeenStore, "from">[];
   /** The value is a server's `consul info` or `nomad agent-info`, and its `leader_addr` is empty. */
   readonly hasNoLeader?: boolean;

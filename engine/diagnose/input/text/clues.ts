@@ -44,6 +44,7 @@ const PLATFORMS = [
 
 const NAMESPACE = /\bkubectl\b.{0,200}? (?:-n|--namespace)[ =]([a-z\d][a-z\d-]{0,62})(?!\S)/;
 
+/** A setting of Loki, Tempo or Mimir that keeps their hash ring somewhere else than in gossip. */
 const OTHER_STORE = /\bstore: "?(?:consul|etcd|inmemory)\b/;
 
 /** Only this many characters at the beginning of a text are searched. */

@@ -30,7 +30,7 @@ const PROGRAM = new RegExp(
 /** Distinguishes the command `# consul members -wan`, typed by root, from the comment `# consul of dc1`. */
 const ARGUMENT = /(?:^|\s)(?:-\w|\/|\|)|\b(?:members|list-peers)$/;
 
-/** Hides members: an option such as `-status`, or a pipe to a program that isn't known to keep every row. */
+/** Matches a command that may hide members: an option such as `-status`, or a pipe to a program that may drop rows. */
 const FILTER =
   /\|(?!\|| *$| *(?:jq(?![^|]*select)|yq|less|more|cat|tee|sort|column|cut|tr|awk (?:-\S+ )*'\{ ?print)\b)|-status|-filter|[?&]filter=|-segment|-name|-tag/;
 /** Programs that show a part of a saved list. */

@@ -14,8 +14,8 @@ const SENTENCE_WORDS_MIN = 8;
 const QUOTED = /`([^`]+)`|"([^"]+)"/g;
 
 /**
- * Whether a person wrote the line: outside of its quotes, it is in the first person, or is a long plain sentence. A
- * line that is a known log message, or begins with a known error, is never prose.
+ * Whether a person wrote the line: outside of its quotes, it is in the first person, or is a long plain sentence. A line is
+ * never prose if it is a known log message (`match`), or begins with a known error (one of `causes`).
  */
 export function isProse(line: string, { match, causes }: Meaning): boolean {
   if (match !== undefined || causes.some(({ of }) => line.search(of.words) === 0)) return false;

@@ -1,7 +1,7 @@
 /**
- * Recognizes what a terminal shows around a command's output: shell prompts, and "remarks", which are messages of the
- * shell, `ssh`, `kubectl` or `time` such as `Connection to srv-1 closed.` Readers use prompts to see where an output
- * ends and which host it comes from: `[root@srv-1 ~]# consul members` gives the host `srv-1` and the typed command
+ * Recognizes what a terminal shows around a command's output: shell prompts, and "remarks", which are messages of the shell,
+ * `ssh`, `kubectl` or `time` such as `Connection to srv-1 closed.` The parsers of pasted text use prompts to see where an
+ * output ends and which host it comes from: `[root@srv-1 ~]# consul members` gives the host `srv-1` and the typed command
  * `consul members`.
  */
 import { hasColumns } from "./cells.ts";
