@@ -15,11 +15,10 @@ describe.skipIf(isSkipped)("two merged Serf pools whose names tell nothing", () 
     await scene.operator.followRunbook("Force-leave");
 
     serf.lab.signal(scene.nameOf("a3"), "SIGSTOP");
-    const page = await scene.headline(/Separating|node-3/);
-    await page
-      .getByText(/node-3[^.]* failed/)
-      .first()
-      .waitFor();
+    const page = await scene.tab("Overview");
+    await page.locator(".next-step", { hasText: /own members failed.*node-3/ }).waitFor();
+    await page.getByText("node-3: failed").waitFor({ state: "attached" });
+    await scene.headline(/Separating|node-3/);
     await scene.operator.workbench.screenshot("lkf-blank-near-failure");
     serf.lab.signal(scene.nameOf("a3"), "SIGCONT");
     await scene.headline(/Next: Force-leave/);
@@ -29,13 +28,7 @@ describe.skipIf(isSkipped)("two merged Serf pools whose names tell nothing", () 
     for (const host of ["b1", "b2"]) await serf.serf("a1", "force-leave", scene.nameOf(host));
 
     const page = await scene.headline(/Next: Force-leave/);
-    await page
-      .getByText(/still list node-/)
-      .first()
-      .waitFor();
-    await expect
-      .poll(() => page.locator("body").innerText(), { timeout: 60_000 })
-      .toContain("still list node-4");
+    await page.locator(".next-step", { hasText: "still list node-1, node-3 and node-4" }).waitFor();
     await scene.operator.workbench.screenshot("lkf-blank-one-side");
     expect(await page.locator(".headline").getAttribute("class")).not.toContain("kind-well");
   }, 240_000);
