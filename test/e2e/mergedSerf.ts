@@ -5,7 +5,8 @@ import { labObstacle } from "../netns/lab.ts";
 import { SerfLab } from "../netns/serfLab.ts";
 import { skip } from "../support/agents/agents.ts";
 import { Operator } from "../support/vscode/operator.ts";
-import { canBoot, PATIENCE_MS } from "../support/vscode/workbench.ts";
+import { expectHeadline, openTab } from "../support/vscode/overview.ts";
+import { canBoot } from "../support/vscode/workbench.ts";
 
 const obstacle = labObstacle(["serf"], ["nft"]);
 export const isSkipped =
@@ -18,9 +19,6 @@ const WATCHED_MS = 45_000;
 const APART_MS = 180_000;
 
 const HOSTS = ["a1", "a2", "a3", "b1", "b2"];
-
-/** What blames the network for our own block, or would undo the cure. */
-const WRONG_ADVICE = /Network down|Check the zone|Check routes|split in two|Don't force-leave the failed/;
 
 export class MergedSerf {
   readonly serf: SerfLab;
@@ -105,25 +103,16 @@ export class MergedSerf {
     }
   }
 
-  /** Opens the Overview, and waits for this headline. Neither the page nor the window around it may mislead. */
-  async headline(wanted: RegExp): Promise<Frame> {
-    const { workbench } = this.operator;
-    const page = await this.tab("Overview");
-    await expect.poll(() => page.locator(".headline").innerText(), { timeout: PATIENCE_MS }).toMatch(wanted);
-    await workbench.screenshot(`${this.scene}-${wanted.source.replace(/\W+/g, "-")}`);
-
-    const shown = await Promise.all([
-      page.locator("body").innerText(),
-      workbench.page.locator("body").innerText(),
-    ]);
-    expect(shown.join("\n")).not.toMatch(WRONG_ADVICE);
-    return page;
+  headline(wanted: RegExp): Promise<Frame> {
+    return expectHeadline(
+      this.operator.workbench,
+      `${this.scene}-${wanted.source.replace(/\W+/g, "-")}`,
+      wanted,
+    );
   }
 
-  async tab(name: "Overview" | "Separate"): Promise<Frame> {
-    const page = await this.operator.workbench.webview(".overview-page, .separate-page");
-    await page.getByRole("tab", { name }).click();
-    return page;
+  tab(name: "Overview" | "Separate"): Promise<Frame> {
+    return openTab(this.operator.workbench, name);
   }
 
   async reload(): Promise<void> {

@@ -8,6 +8,7 @@ import { MergedClusters } from "../netns/mergedClusters.ts";
 import { CureUser, expectCured, STEPS_MAX, WORDS_MAX, wordsIn } from "../netns/shortCure.ts";
 import { skip } from "../support/agents/agents.ts";
 import { Operator } from "../support/vscode/operator.ts";
+import { expectHeadline, openTab } from "../support/vscode/overview.ts";
 import { canBoot } from "../support/vscode/workbench.ts";
 
 const obstacle = labObstacle(["consul"], ["curl", "iptables"]);
@@ -49,6 +50,12 @@ describe.skipIf(isSkipped)("two Consul clusters named dc1", () => {
     expect(operator.clicks).toBeLessThanOrEqual(5);
 
     const user = new CureUser(clusters);
+    await operator.followRunbook("Force-leave the rest", (step) => user.read(step));
+
+    await workbench.reload();
+    await workbench.row("dc1").first().click();
+    await expectHeadline(workbench, "consul-reloaded", /Separating/);
+    await openTab(workbench, "Separate");
     await operator.finishRunbook((step) => user.read(step));
 
     // The last page says what is left.
@@ -57,5 +64,6 @@ describe.skipIf(isSkipped)("two Consul clusters named dc1", () => {
     expect(wordsIn(user.text)).toBeLessThanOrEqual(WORDS_MAX);
     expect(user.text).toContain("and nothing of");
     await expectCured(clusters, user, operator.lastOutput);
+    await expectHeadline(workbench, "consul-cured", /is healthy/);
   }, 1_500_000);
 });
