@@ -62,7 +62,7 @@ export { edgeOfFinding } from "./view/separation/mergedPool.ts";
 export type { AgentMetricsAnswer } from "./view/pool/vitals.ts";
 export type { PoolEvent } from "./view/pool/event.ts";
 export { foreignDatacenters, isForeign, troubleOf } from "./view/members/role.ts";
-export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/members/nameOrder.ts";
+export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/text/nameOrder.ts";
 export * from "./incidents/poolStatus.ts";
 export { distinctProblems, isAnswering } from "./view/members/poolFacts.ts";
 export * from "./view/separation/declaredPools.ts";

@@ -13,7 +13,7 @@ import type { Incident } from "./incident.ts";
 import type { StoryEntry } from "./story.ts";
 import { CERTAINTIES } from "../view/kinds/kindRow.ts";
 import type { MeantPool } from "../view/separation/declaredPools.ts";
-import { compareNames } from "../view/members/nameOrder.ts";
+import { compareNames } from "../view/text/nameOrder.ts";
 import { lastAnswerMs } from "../view/members/poolFacts.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import type { EarlierPings, Gap } from "../view/report/inputs.ts";

@@ -1,5 +1,5 @@
 /** The charts of each datacenter: members by state, suspicions, and round trips. */
-import { compareNames } from "../../engine/view/members/nameOrder.ts";
+import { compareNames } from "../../engine/view/text/nameOrder.ts";
 import { ownDatacenter, shownDatacenter } from "../../engine/view/members/datacenters.ts";
 import type { EventLog, PoolEvent } from "../../engine/view/pool/event.ts";
 import type { RoundTripSample } from "../../engine/view/pool/vitals.ts";

@@ -1,6 +1,6 @@
 /** Which members the table shows, and in which order. Works on the view's columns and returns ids. Pure. */
 import type { MemberFilter } from "../../engine/view/members/filter.ts";
-import { compareSortKeys, ranksOfNames, sortText } from "../../engine/view/members/nameOrder.ts";
+import { compareSortKeys, ranksOfNames, sortText } from "../../engine/view/text/nameOrder.ts";
 import { troubleOf } from "../../engine/view/members/role.ts";
 import { stateOf, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
 import { cellText, type ColumnKey } from "./columns.ts";

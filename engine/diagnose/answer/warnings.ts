@@ -10,7 +10,7 @@
  * its `Course` says so. A "text" is one pasted input, such as a file.
  */
 import { joinMessages } from "../../base/message.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import type { Cause } from "../catalog/entry.ts";
 import { symptomOf } from "../catalog/symptoms.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";

@@ -2,7 +2,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { hostOf } from "../../view/members/ringRoles.ts";
 import type { DeadInstance } from "../../view/pool/poolView.ts";
 import type { RingMember } from "../../view/pool/ringCopy.ts";

@@ -1,7 +1,7 @@
 /** The rings of Loki, Tempo and Mimir in one form, whether gossip, a URL, Kubernetes or pasted text has shown them. */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { productNamed, PRODUCTS } from "../../base/products.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { hostOf, ringOfInstance, ringOfRole, systemOfName } from "../../view/members/ringRoles.ts";
 import type { CopiedRing, RingCopy, RingEntry, RingMember } from "../../view/pool/ringCopy.ts";
 import type { DeadInstance } from "../../view/pool/poolView.ts";

@@ -8,7 +8,7 @@ import type { CensusQuestion, CensusView } from "../../view/pool/census.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { firstAndMore } from "../../view/text/groupNames.ts";
 import { selectorFor } from "../census/selectorFor.ts";
 import { areTwoSets, countedServers, isUnusualNumber, sidesOfArrival } from "../census/serverCount.ts";

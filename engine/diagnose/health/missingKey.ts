@@ -1,7 +1,7 @@
 /** A member whose gossip key differs from the pool's, usually because it missed a key rotation. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import type { NamedDetection } from "../model/detector.ts";
 import { assignBlame } from "./blame.ts";
 import { isUnanswered, type Tally } from "../model/tally.ts";

@@ -1,7 +1,7 @@
 /** Agents that gossip, but whose updates no longer reach the servers. No member list shows that. */
 import { msg } from "../../base/message.ts";
 import { rpcPortOf } from "../../base/products.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { clusterName, isPresent, isServer } from "../evidence/member.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { NamedDetection } from "../model/detector.ts";

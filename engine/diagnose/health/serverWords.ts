@@ -1,7 +1,7 @@
 /** The sentences from which findings about missing servers are put together. */
 import { either, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool } from "../../base/products.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { isSameServer, peerName } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";

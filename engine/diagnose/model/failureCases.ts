@@ -3,7 +3,7 @@ import { withoutPort } from "../../base/hostPort.ts";
 import { isLoopback, isPrivateIp, isUnspecified, parseIp } from "../../base/address.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { CONSUL, NOMAD } from "../../base/products.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { networkOf, PREFIXES } from "../census/traits.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { OF_CONNECTION, roleOf, roleOfPort, type Failure, type FailureError } from "../evidence/failure.ts";

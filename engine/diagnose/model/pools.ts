@@ -1,7 +1,7 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { flattened, groupBy, memoize } from "../../base/collections.ts";
 import { isWanPool, PRODUCTS, type Product, type ProductId } from "../../base/products.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/members/ringRoles.ts";
 import type { PoolType } from "../../view/pool/poolView.ts";
 import { placeMembers, type PodAtAddress } from "../census/releases.ts";

@@ -3,7 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isDown } from "../../view/members/memberStates.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { peerName } from "../../view/pool/peerName.ts";
 import { clusterName, memberByName } from "../evidence/member.ts";
 import {

@@ -22,7 +22,7 @@ import {
   type FirstStep,
   type KindRow,
 } from "../../view/kinds/findingKinds.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { peerName } from "../../view/pool/peerName.ts";
 import type { Brief } from "../../view/kinds/reportParts.ts";
 import { isServer } from "../evidence/member.ts";

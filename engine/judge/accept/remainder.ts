@@ -6,7 +6,7 @@
  * Both are needed: with `--accept web-7`, the reason "web-7 has failed" must go, and the Members row must also say "41
  * alive" instead of "41 alive; web-7 failed".
  */
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { fullName } from "../../view/kinds/subject.ts";
 import { fullNamesIn, homeOf, isAbout, type Gathered, type Reason } from "../reason.ts";

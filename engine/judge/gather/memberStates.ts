@@ -9,7 +9,7 @@ import { groupBy } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isMissed, isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isGone } from "../../view/members/memberStates.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import {
   accusedReporters,
   hasCrashed,

@@ -8,7 +8,7 @@
  */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { namedPeers, runningPeers } from "../../view/members/namedPeers.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import { peerName } from "../../view/pool/peerName.ts";
 import { reconnectPeers } from "../../view/text/peerSteps.ts";
 import { hostOf, productIn } from "../../view/members/ringRoles.ts";

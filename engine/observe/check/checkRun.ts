@@ -9,7 +9,7 @@ import { examine, toExamined } from "../../diagnose/examine/examine.ts";
 import { isWanCut, type Finding } from "../../diagnose/model/finding.ts";
 import { wanAddressOf } from "../../view/cluster/linkedPools.ts";
 import { hasTwoSides, KINDS } from "../../view/kinds/findingKinds.ts";
-import { compareNames } from "../../view/members/nameOrder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import type { Examined } from "../../view/report/inputs.ts";
 import { leaderSentences } from "../../view/pool/raft.ts";
 import { countStates, type MemberState } from "../../view/pool/poolView.ts";

@@ -46,7 +46,7 @@ import {
   type MemberReport,
 } from "./members/belief.ts";
 import { addForgotten } from "./members/forgotten.ts";
-import { isObserverRow, JoinedObservers } from "./members/joinedObservers.ts";
+import { JoinedObservers } from "./members/joinedObservers.ts";
 import { Removals } from "./members/removals.ts";
 import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
 import { datacenterOf } from "./members/viewTable.ts";
@@ -345,10 +345,7 @@ export class Observer {
     for (let row = 0; row < rows.count; row += 1) {
       const name = rows.names[row] ?? "";
       const state = stateOfRow(rows, row, name, serf);
-      const isKeptOut =
-        isObserverRow(rows, row) &&
-        this.observers.take(name, { ip: rows.ip(row), port: rows.ports[row] ?? 0 }, state);
-      if (isKeptOut || !this.limit.takesIn(name)) continue;
+      if (this.observers.takeRow(rows, row, state) || !this.limit.takesIn(name)) continue;
 
       const id = table.idOf(name, nowMs);
       const incarnation = rows.incarnations[row] ?? 0;

@@ -7,7 +7,7 @@
 import { groupBy, memoize } from "../../base/collections.ts";
 import { listed, series, textOf } from "../../base/message.ts";
 import { ownDatacenter, shownDatacenter, type MemberGroup } from "../members/datacenters.ts";
-import { compareNames } from "../members/nameOrder.ts";
+import { compareNames } from "../text/nameOrder.ts";
 import { stateOf, type MemberId, type PoolView } from "../pool/poolView.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
 

@@ -14,7 +14,7 @@ import { listed, msg, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, type PoolKind, type PoolType } from "../../base/products.ts";
 import type { Federated } from "../pool/otherDatacenters.ts";
 import type { UnreadRing } from "../pool/ringCopy.ts";
-import { compareNames } from "../members/nameOrder.ts";
+import { compareNames } from "../text/nameOrder.ts";
 import { isLeaderRead, type Leadership, type LinkCount } from "../pool/raft.ts";
 
 export interface Survey {

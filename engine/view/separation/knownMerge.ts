@@ -23,6 +23,7 @@ import {
   type PoolView,
   type Reporter,
 } from "../pool/poolView.ts";
+import { compareNames } from "../text/nameOrder.ts";
 
 /** Plain JSON, because the editor stores it. */
 export interface KnownMerge {
@@ -141,7 +142,7 @@ export function separationOf(
     return {
       ...merge.sides[side],
       isRead: own.some(({ isWhole }) => isWhole),
-      stillLists: [...new Set(own.flatMap(({ stillLists }) => stillLists))],
+      stillLists: [...new Set(own.flatMap(({ stillLists }) => stillLists))].sort(compareNames),
       downAtHome: [...new Set(own.flatMap(({ downAtHome }) => downAtHome))],
     };
   };

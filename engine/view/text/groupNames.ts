@@ -3,7 +3,7 @@
  * pools that have merged by mistake, or the halves of a pool that has split. For example, prod-s1 and prod-web1 against
  * stage-s1 and stage-web1 become `prod-*` and `stage-*`, or just `prod` and `stage`.
  */
-import { compareNames } from "../members/nameOrder.ts";
+import { compareNames } from "./nameOrder.ts";
 
 /** Matches a word in a name. Includes the number in `env1-web`, but not a trailing host number as in `blue1`. */
 const WORD = /(?<![a-z\d])[a-z]+(?:\d*[-_.]|(?=\d*$))/gi;

@@ -9,7 +9,7 @@
 import { suspectingIds } from "../../../engine/view/members/beliefs.ts";
 import { durationText } from "../../../engine/view/text/formatting.ts";
 import { isActive } from "../../../engine/view/members/memberStates.ts";
-import { compareNames } from "../../../engine/view/members/nameOrder.ts";
+import { compareNames } from "../../../engine/view/text/nameOrder.ts";
 import { suspicionText, type RecentSuspicion } from "../../../engine/view/cluster/recentSuspicions.ts";
 import { isOffWan, TROUBLED, type MemberMark } from "../../../engine/view/report/memberMarks.ts";
 import type { Tone } from "../../../engine/view/report/report.ts";

@@ -7,7 +7,7 @@
  * have merged gives the groups prod and dev. `picture.ts` combines the groups of all pools of a cluster.
  */
 import { isServer, ownDatacenter, shownDatacenter } from "../../../engine/view/members/datacenters.ts";
-import { compareNames } from "../../../engine/view/members/nameOrder.ts";
+import { compareNames } from "../../../engine/view/text/nameOrder.ts";
 import { hasNature } from "../../../engine/view/kinds/problemKinds.ts";
 import { knownMergesIn, shareOf, type Problem, type Report } from "../../../engine/view/report/report.ts";
 import { isObserver } from "../../../engine/view/members/role.ts";

@@ -10,7 +10,7 @@
  * The model has no positions: `Drawing.svelte`, `Matrix.svelte` and `PictureTable.svelte` render the result.
  */
 import { datacenterTexts } from "../../../engine/view/members/datacenters.ts";
-import { compareNames } from "../../../engine/view/members/nameOrder.ts";
+import { compareNames } from "../../../engine/view/text/nameOrder.ts";
 import { isByGossip } from "../../../engine/view/members/poolFacts.ts";
 import { areMany, type RecentSuspicion } from "../../../engine/view/cluster/recentSuspicions.ts";
 import {

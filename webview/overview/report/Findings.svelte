@@ -13,7 +13,7 @@
    */
   import { firstContact } from "../../../engine/view/separation/mergeSummary.ts";
   import { isAboutHealth, isMerge } from "../../../engine/view/kinds/findingKinds.ts";
-  import { compareNames } from "../../../engine/view/members/nameOrder.ts";
+  import { compareNames } from "../../../engine/view/text/nameOrder.ts";
   import { isCompared, type LiveProblem } from "../../../engine/view/report/places.ts";
   import type { Problem } from "../../../engine/view/report/report.ts";
   import { shownName, stateOf, type FindingRow, type PoolView } from "../../../engine/view/pool/poolView.ts";

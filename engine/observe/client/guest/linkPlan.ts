@@ -7,7 +7,7 @@ import {
   type TrialPing,
 } from "../../../diagnose/evidence/linkTrial.ts";
 import { THIS_MACHINE } from "../../../diagnose/evidence/signals.ts";
-import { compareNames } from "../../../view/members/nameOrder.ts";
+import { compareNames } from "../../../view/text/nameOrder.ts";
 import type { Endpoint } from "./guestTransport.ts";
 
 /** A server that the WAN pool lists as running. */

@@ -38,6 +38,12 @@ export class JoinedObservers {
     return true;
   }
 
+  /** Like `take`, for any row of a push/pull. False for one without an observer's tags. */
+  takeRow(rows: PushPullColumns, row: number, state: MemberState): boolean {
+    if (!isObserverRow(rows, row)) return false;
+    return this.take(rows.names[row] ?? "", { ip: rows.ip(row), port: rows.ports[row] ?? 0 }, state);
+  }
+
   has(name: string): boolean {
     return this.byName.has(name);
   }

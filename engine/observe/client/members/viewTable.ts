@@ -3,7 +3,7 @@ import { hideIn } from "../../../base/hideSecrets.ts";
 import { NOMAD } from "../../../base/products.ts";
 import type { Tags } from "../../../protocol/serf/tags.ts";
 import { allocateColumns, copyColumns, textColumns, type MemberColumns } from "../../../view/pool/columns.ts";
-import { compareSortKeys } from "../../../view/members/nameOrder.ts";
+import { compareSortKeys } from "../../../view/text/nameOrder.ts";
 import type { MemberId, PoolInfo, StringId, TagSet } from "../../../view/pool/poolView.ts";
 
 const CAPACITY_FIRST = 64;

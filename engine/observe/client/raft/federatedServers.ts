@@ -10,7 +10,7 @@ import type { Instant } from "../../../base/time.ts";
 import type { ServerHealth } from "../../../protocol/products/agentJson.ts";
 import { NEWS_MS } from "../../../view/report/background.ts";
 import type { FederatedServer } from "../../../view/pool/otherDatacenters.ts";
-import { compareNames } from "../../../view/members/nameOrder.ts";
+import { compareNames } from "../../../view/text/nameOrder.ts";
 import type { RaftPeer } from "../../../view/pool/raft.ts";
 import { LISTED_MS, SETTLED_MS } from "../../../view/members/timings.ts";
 

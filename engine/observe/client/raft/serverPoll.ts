@@ -16,7 +16,7 @@ import {
   isWanSelf,
   type Member,
 } from "../../../diagnose/evidence/member.ts";
-import { compareNames } from "../../../view/members/nameOrder.ts";
+import { compareNames } from "../../../view/text/nameOrder.ts";
 import { rpcAddressOf } from "../../../diagnose/evidence/raft.ts";
 import { decodeStatus, encodeStatusCalls, RPC_START } from "../../../protocol/products/statusCalls.ts";
 import { Endpoint, type GuestTransport } from "../guest/guestTransport.ts";
