@@ -49,8 +49,9 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   const sides = opposingReporters(view, nowMs);
   if (sides === undefined) return [];
 
+  const opponents = sides.map(({ member = 0 }) => shownName(view, member));
   const lone = onlyLost(sides[0], sides[1]) ?? onlyLost(sides[1], sides[0]);
-  if (lone !== undefined) return [oneApart(view, lone)];
+  if (lone !== undefined) return [{ ...oneApart(view, lone), opponents }];
 
   const ends = sides.map(({ member = 0 }) => shownDatacenter(view, member));
   const dontRemove = hasForceLeave(view.info.kind)
@@ -60,7 +61,7 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   return [
     {
       kind: "disagreement",
-      opponents: sides.map(({ member = 0 }) => shownName(view, member)),
+      opponents,
       sentence,
       label: msg`split in two`,
       step: [{ text: joinMessages([msg`Check routes and firewalls between the two sides.`, dontRemove]) }],
