@@ -13,11 +13,16 @@ import { couldBootstrap, mayHaveLeader } from "../census/census.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { stateBetween } from "../census/raftBetween.ts";
-import { areTwoRafts, isListedTogether, type RaftState } from "../census/raftState.ts";
+import {
+  areTwoRafts,
+  BETWEEN_RAFT_READINGS_MS,
+  isListedTogether,
+  type RaftState,
+} from "../census/raftState.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { tagsOf } from "../census/traits.ts";
 import { firstSeen, joinedHere, largestWave, laterArrivals } from "../evidence/arrivals.ts";
-import type { RaftConfiguration } from "../evidence/evidence.ts";
+import { isPasted, type Evidence } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
@@ -59,7 +64,7 @@ export const serverSets: Detector = {
 
       const finders = areInOneLane(all.lanes, servers) ? RAFT_SIGNS : [...RAFT_SIGNS, ...OTHER_SIGNS];
       const signs = finders.flatMap((find) => find(group, pool, all) ?? []).sort(compareCertainty);
-      if (signs[0] !== undefined) yield toDetection(signs[0], signs, group, pool, all.evidence.raft);
+      if (signs[0] !== undefined) yield toDetection(signs[0], signs, group, pool, all.evidence);
     }
   },
 };
@@ -178,13 +183,16 @@ function outsideOfRaft({ servers, outside }: RaftGroup, pool: Pool, { evidence }
  * Three servers expect 3 and five expect 5, so each group could begin a Raft alone.
  * Source: consul agent/consul/server_serf.go, maybeBootstrap.
  */
-function differentExpectations({ servers, listed: all }: RaftGroup): Sign | undefined {
+function differentExpectations({ servers, listed: all }: RaftGroup, pool: Pool): Sign | undefined {
   // A set that has lost a server is still there. One that left may have been replaced while `bootstrap_expect` was
   // raised, but no such change explains a running server that elects itself.
   const isAnyBootstrap = servers.some(({ agent }) => agent.isBootstrap);
   const counted = all.filter(({ state }) => isAnyBootstrap || !hasLeft(state));
+  // Gossip forgets that a dead member was a server, so beside such a member a majority is enough.
+  const hasForgotten = isAnyBootstrap && pool.members.some(({ known }) => known === "nothing");
+  const needed = (expect: number): number => (hasForgotten ? Math.floor(expect / 2) + 1 : expect);
   const sets = [...grouped(counted, ({ agent }) => String(agent.isBootstrap ? 1 : agent.expect || ""))]
-    .filter(([expect, set]) => set.length >= Number(expect) && set.some(isPresent))
+    .filter(([expect, set]) => set.length >= needed(Number(expect)) && set.some(isPresent))
     .sort(([, one], [, other]) => ownSideFirst(one, other));
   if (sets.length < 2) return undefined;
 
@@ -260,7 +268,7 @@ const RAFT_STATES: Readonly<Record<RaftState | "justMet", Sentence>> = {
   oneSide: msg`One side's Raft names only its own servers, but Raft was not read on all the others.`,
   strayPeer: msg`Their Raft clusters look separate, but one has a peer whose side is unknown.`,
   apart: msg`Their Raft clusters are separate, as of these lists.`,
-  justMet: msg`They have just met, and one may overwrite the other's data at any moment.`,
+  justMet: msg`Each has its own Raft so far, but one may still overwrite the other's data.`,
   undecided: msg`Raft lists servers of both. Whether they share it is not yet known.`,
   merged: msg`One Raft configuration names servers of both.`,
 };
@@ -270,8 +278,9 @@ function toDetection(
   signs: readonly Sign[],
   group: RaftGroup,
   pool: Pool,
-  raft: readonly RaftConfiguration[],
+  evidence: Evidence,
 ): Detection {
+  const { raft } = evidence;
   const { name, servers } = group;
   const own = servers.filter((server) => !foreign.includes(server));
   const state = settledState(pool, { a: own, b: foreign }, raft);
@@ -281,21 +290,26 @@ function toDetection(
   // Two servers with a Raft each may also be one cluster whose servers elected themselves.
   const isDoubtful = areTwoRafts(state) && (certainty === "possible" || servers.length === 2);
 
+  // They were in one pool at our first look, but that may have been a moment after they met.
+  const watchedMs = (pool.atMs ?? 0) - (firstSeen(servers) ?? Infinity);
+  const mayHaveJustMet = areTwoRafts(state) && !isPasted(evidence) && watchedMs < BETWEEN_RAFT_READINGS_MS;
+  const known = mayHaveJustMet ? "justMet" : state;
+
   const arrived = laterArrivals(pool, foreign);
   const [question = "lanes"] = askStartTime(pool.product, arrived);
   return {
     ...merge(areTwoRafts(state) ? "pools" : "raft", name),
     subject: aboutSidesIn(name),
     certainty: certainty === "certain" && isRaftUnread && hasUnreadRows ? "likely" : certainty,
-    sentence: joinMessages([whatIsThere(group, pool), RAFT_STATES[state]]),
+    sentence: joinMessages([whatIsThere(group, pool), RAFT_STATES[known]]),
     evidence: [
-      ...signs.map(({ evidence }) => evidence),
+      ...signs.map((sign) => sign.evidence),
       msg`${pool.from}: servers ${namedAll(servers)}`,
       state === "unread" ? RAFT_UNREAD : "",
     ],
     checks: isRaftUnread ? ["raftBothSides", question] : [question],
     isByLooks: signs.every(({ isByLooks }) => isByLooks),
-    raft: isDoubtful ? "split" : state,
+    raft: isDoubtful ? "split" : known,
     // If neither set was seen to arrive, nothing shows which of them is the foreign one.
     members: state === "unread" && arrived.length === 0 ? servers : foreign,
   };

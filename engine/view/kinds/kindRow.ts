@@ -78,7 +78,7 @@ export interface StepFacts {
     | "oneSide" //    read on one side only, or not from every server
     | "strayPeer" //  each side has its own, but with a peer that may be the other side's
     | "undecided" //  it lists the other side's servers, but doesn't show that they take part
-    | "justMet" //    each side has its own, but their servers met less than two minutes ago
+    | "justMet" //    each side has its own, but their servers may have met less than two minutes ago
     | "split" //      several Raft clusters, which may be parts of one
     | "merged"
     | undefined;

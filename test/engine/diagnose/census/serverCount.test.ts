@@ -4,7 +4,7 @@ import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { examine, toExamined } from "../../../../engine/diagnose/examine/examine.ts";
 import { censusesOf } from "../../../../engine/diagnose/examine/poolCensus.ts";
 import type { MemberList, RaftConfiguration } from "../../../../engine/diagnose/evidence/evidence.ts";
-import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
+import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { client, evidence, list, raftOf, server } from "../answer/lists.ts";
 
 const STATES: Readonly<Record<string, Member["state"]>> = { f: "failed", l: "left" };
@@ -82,4 +82,20 @@ it.each([
   const sets = [servers("3 3 3"), servers("3 3 3", 4, 60_000)];
   const { findings } = examined(sets.flat(), { atMs: 60_000 + agoMs }, sets.map(raftOf));
   expect(findings.map((finding) => finding.step)).toEqual([step]);
+});
+
+it("two of three servers and one that elects itself are two sets, if gossip has forgotten what a dead member was", () => {
+  const dead: Member = { ...memberByName("node-9"), state: "failed" };
+  expect(examined([...servers("3 3 1"), dead]).findings.map(({ kind }) => kind)).toContain("raft");
+  expect(examined(servers("3 3 1")).findings).toEqual([]);
+});
+
+it("a watch that began with two Rafts in one pool calls them separate only after two minutes", () => {
+  const sets = [servers("3 3 3"), servers("3 3 3", 4)];
+  const stepAt = (atMs: number): string | undefined => {
+    const signals = [{ kind: "consul", poolType: "lan", members: sets.flat(), signals: [] } as const];
+    const lists = [list(sets.flat(), { atMs })];
+    return examine(evidence(lists, { raft: sets.map(raftOf), signals })).findings[0]?.step;
+  };
+  expect([1_000, 121_000].map(stepAt)).toEqual(["saveRaft", "cut"]);
 });
