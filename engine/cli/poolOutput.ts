@@ -5,6 +5,7 @@ import { jsonText } from "../base/json.ts";
 import { listed, t, textOf } from "../base/message.ts";
 import { PRODUCTS } from "../base/products.ts";
 import { toAssign, UNKNOWN_SIDES } from "../diagnose/census/sidePairs.ts";
+import { clusterName, isPresent, isServer } from "../diagnose/evidence/member.ts";
 import { namesOfSelected } from "../diagnose/census/sides.ts";
 import { sidesByOrigin } from "../diagnose/evidence/member.ts";
 import { censusBlocks } from "../diagnose/answer/diagnosisText.ts";
@@ -131,8 +132,8 @@ export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides
   const sidesInQuestion = merge === undefined ? view.census?.question?.sides : undefined;
   // Serf pools without tags merge without any sign, so the groups that the census shows are all there is to go by.
   const isUnmarked = view.census !== undefined && rosterOfView(view).kind === "serf";
-  const likely = merge !== undefined || isUnmarked ? [choice?.a.selector, choice?.b.selector] : [];
-  const [a, b] = sidesInQuestion ?? likely;
+  const chosen = choice === undefined ? sidesOfServers(view, merge) : [choice.a.selector, choice.b.selector];
+  const [a, b] = sidesInQuestion ?? (merge !== undefined || isUnmarked ? chosen : []);
   if (a === undefined || b === undefined) {
     const isOpen = merge === undefined ? sidesInQuestion !== undefined : hasTwoSides(merge);
     return isOpen ? { separate: words.separating(UNKNOWN_SIDES, view) } : {};
@@ -145,6 +146,19 @@ export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides
     sides: namesOfSelected([a, b], members),
     separate: words.separating([a, b], view, [...gone, ...toAssign([a, b], members), kind]),
   };
+}
+
+/** Where no trait tells the members apart: the servers that the merge names, against the others of their cluster. */
+function sidesOfServers(view: PoolView, merge: FindingRow | undefined): string[] {
+  if (merge === undefined || !hasTwoSides(merge)) return [];
+
+  const servers = rosterOfView(view).members.filter(isServer);
+  const named = servers.filter(({ id }) => merge.members.includes(id));
+  const rest = servers.filter(
+    (one) =>
+      !named.includes(one) && isPresent(one) && named.some((each) => clusterName(each) === clusterName(one)),
+  );
+  return rest.length === 0 ? [] : [rest, named].map((side) => side.map(({ name }) => name).join());
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */

@@ -1,5 +1,8 @@
 /** Layouts from Consul's manual, as the built command judges them. */
-import { expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
 import { runBuilt, serveApi } from "../../../support/standInApi.ts";
 
 interface Layout {
@@ -7,6 +10,8 @@ interface Layout {
   readonly datacenters?: readonly string[];
   readonly size?: number;
   readonly voters?: number;
+  /** The name of a server that elects itself. */
+  readonly bootstrap?: string;
   readonly lanTags?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -39,6 +44,7 @@ function serve(layout: Layout): Promise<string> {
         vsn: "2",
         build: "1.21.4:",
         expect: "3",
+        ...(Node === layout.bootstrap && { bootstrap: "1" }),
         ...(!isWan && lanTags),
       },
     }));
@@ -105,4 +111,19 @@ it.each([
 
   const [, answer = ""] = /lanekeeper (.* --one-pool)/.exec(asked.out) ?? expect.unreachable();
   expect((await runBuilt(answer.split(" "))).out).toContain("fra is healthy");
+});
+
+it("asks whether a server that elects itself is another cluster's, and the commands for both answers run", async () => {
+  const asked = await runBuilt(["check-pool", await serve({ size: 4, bootstrap: "srv-4" })]);
+  expect(asked.out).toContain("Has another cluster joined fra?");
+
+  const [, yes = ""] = /lanekeeper (.* --one-pool)/.exec(asked.out) ?? expect.unreachable();
+  expect((await runBuilt(yes.split(" "))).out).toContain("fra is healthy");
+
+  const folder = mkdtempSync(join(tmpdir(), "lanekeeper-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [, no = ""] = /lanekeeper (unmix plan .* -o) unmix/.exec(asked.out) ?? expect.unreachable();
+  const plan = await runBuilt([...no.split(" "), join(folder, "unmix")]);
+  expect(plan.code, plan.err).toBe(0);
+  expect(plan.out).toContain("side A (srv-1 and 2 more)");
 });
