@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { toMarkdown } from "../../../../engine/base/markdown.ts";
 import { textOf } from "../../../../engine/base/message.ts";
 import { stateBetween } from "../../../../engine/diagnose/census/raftBetween.ts";
+import { BETWEEN_RAFT_READINGS_MS } from "../../../../engine/diagnose/census/raftState.ts";
 import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { configurationsOf } from "../../../../engine/diagnose/evidence/raft.ts";
 import { serversIn } from "../../../../engine/diagnose/health/servers.ts";
@@ -13,7 +14,7 @@ import { planRecovery, recoveryDocument } from "../../../../engine/remediate/run
 import { outcomeOf, toAssessment, toCheckVerdict } from "../../../../engine/view/report/released.ts";
 import { leaderSentences, type RaftPeer } from "../../../../engine/view/pool/raft.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
-import { evidence, raftOf, server } from "../answer/lists.ts";
+import { evidence, list, raftOf, server } from "../answer/lists.ts";
 
 /** One letter for each server: alive, failed, n for failed and known only by name, r for left and so, or - for unlisted. */
 function membersOf(script: string): Member[] {
@@ -23,7 +24,13 @@ function membersOf(script: string): Member[] {
     if (letter === "r") return [{ ...memberByName(name), state: "left" }];
     if (letter === "n") return [{ ...memberByName(name), state: "failed" }];
     const tags = { raft_vsn: "3", port: "8300", id: `00000000-0000-4000-8000-00000000000${at + 1}` };
-    return [server(name, `10.1.0.${at + 1}`, "dc1", { tags, state: letter === "a" ? "alive" : "failed" })];
+    return [
+      server(name, `10.1.0.${at + 1}`, "dc1", {
+        tags,
+        seenMs: 0,
+        state: letter === "a" ? "alive" : "failed",
+      }),
+    ];
   });
 }
 
@@ -48,7 +55,8 @@ function ask(script: string, said: string, lastContactMs?: number) {
   const states = { kind: "states", members, isComplete: true, raft: raftAnswers } as const;
   const raft = configurationsOf({ raftAnswers });
   const signals = [{ kind: "consul", poolType: "lan", members, signals: [states] }] as const;
-  return { members, states, raft, ...reported(evidence([members], { raft, signals })) };
+  const watched = list(members, { atMs: BETWEEN_RAFT_READINGS_MS });
+  return { members, states, raft, ...reported(evidence([watched], { raft, signals })) };
 }
 
 describe("the answers on the RPC port", () => {
