@@ -1,14 +1,17 @@
 /**
- * Turns what Lanekeeper has read of a cluster into a `Report`: a headline such as "Server srv-3 of fra is down", a row
- * for each check (Members, Servers, Leader, ...), and one next step. The command line, the editor and the dashboard all
- * show this report. Other folders may import no other file of `engine/judge`.
- *
- * The work is done on reasons, which are problems that have no status or rank yet (`reason.ts`). They pass through the
- * subfolders in this order: `gather` lists them, `explain` links causes to effects, `accept` sets aside what the user
- * has accepted, `rate` gives statuses and an order, and `word` writes the headline and the step. The survey travels
- * with them: it says what was read, and has counts such as how many members are alive.
- *
- * A report without problems needs proof. Each source lists what it couldn't read or explain, and each such gap is a
+ * Turns what Lanekeeper has read of a cluster into a `Report`: a headline such as "Server srv-3 of fra is down", a status
+ * line ("row") for each check (Members, Servers, Leader, ...), and one piece of advice (the next "step"). The command line,
+ * the editor and the dashboard all show this report. Other folders may import no other file of `engine/judge`.
+ * The work is done on "reasons", which are problems that have no severity or rank yet (`reason.ts`). They pass through the
+ * subfolders in this order:
+ * - `gather` lists them.
+ * - `explain` links causes to effects.
+ * - `accept` sets aside what the user has accepted as known, as with `--accept web-7`.
+ * - `rate` gives them statuses and an order.
+ * - `word` writes the headline and the step.
+ * The "survey" travels with them: it says what was read, and has counts such as how many members are alive. `background` has
+ * what the user has accepted, and what earlier reports remember.
+ * Finding nothing wrong isn't enough to say "healthy". Whatever couldn't be read or explained is a "gap", and each gap is a
  * problem too.
  */
 import { msg, type Message } from "../base/message.ts";
@@ -82,9 +85,11 @@ function reportOn(readings: Readings, given: Hints): Report {
     cluster !== undefined && isReadFromMemory(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
 
   const all = gather(readings);
+  // Drop what only looks like trouble because a rebuilt server's old ("retired") name is still listed.
   const retired = retiredIn(all);
   const gathered = retired.length === 0 ? all : withoutRetired(all, retired);
   const distinct = withoutDuplicates(gathered.reasons, cluster);
+  // Add accidental merges of two pools that earlier reports have found, and that aren't undone yet.
   const united = {
     ...gathered,
     reasons: cluster === undefined ? distinct : withKnownMerges(distinct, background.merges ?? [], cluster),
@@ -95,6 +100,7 @@ function reportOn(readings: Readings, given: Hints): Report {
   const explained = { reasons: explain(reasons), survey };
 
   const aside = setAside(background.accepted, explained, cluster);
+  // Combine members in the same state into one reason, and note for each reason how the user could accept it.
   const open = joinStates(stillOpen(explained, aside))
     .map(withoutBlame)
     .map(withSplitAsCause)
@@ -117,7 +123,7 @@ function reportOn(readings: Readings, given: Hints): Report {
   return cluster === undefined ? report : { ...withUntriedAddresses(report, cluster.view), whole: cluster };
 }
 
-/** Lists the reasons from all sources. One trouble may still be listed several times. */
+/** Lists the reasons from everything that was read. One trouble may still be listed several times. */
 function gather(readings: Readings): Gathered {
   const { cluster, links, pings, gaps = [] } = readings;
   const { reasons, survey } = withLinks(gatherMembers(readings), links);

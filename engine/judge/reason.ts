@@ -1,10 +1,13 @@
 /**
- * Defines `Reason`, the type that all of `engine/judge` works on. A reason is a problem before it is rated: it has a
- * kind, a sentence and a subject (what it is about), but no final status or rank. `rate/severity.ts` turns it into a
- * `Problem`.
- *
- * A reason comes from a detector's finding ("fra has lost its quorum"), from a member's state ("web-7 has failed"), or
- * from a gap, which is something that Lanekeeper couldn't read ("No member of ams LAN answers").
+ * Defines `Reason`, the type that all of `engine/judge` works on to make a cluster's health report. A reason is a problem
+ * before it is rated: it has a kind, a sentence and a subject (what it is about), but no final severity or rank.
+ * `rate/severity.ts` turns it into a `Problem`.
+ * A reason comes from one of these:
+ * - a "finding", which is a conclusion of the diagnosis: "fra has lost its quorum";
+ * - a member's state: "web-7 has failed";
+ * - a "gap", which is something that Lanekeeper couldn't read: "No member of ams LAN answers".
+ * A "merge" is two gossip pools, its "sides", that have become one by accident. A "cut" is a lost connection between
+ * datacenters.
  */
 import { isMerge } from "../view/kinds/findingKinds.ts";
 import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
@@ -22,7 +25,7 @@ export interface Reason
     > {
   /** The pool in which it was seen. */
   readonly pool?: PoolView;
-  /** Set if the reason comes from the pings of a health check, and not from the source that watches `pool`. */
+  /** Set if the reason comes from the pings of a one-time health check, and not from observing `pool`. */
   readonly isPinged?: true;
   /** Set if the reason is the state of this one member. `joinStates` later combines such reasons. */
   readonly member?: MentionedMember;
@@ -38,17 +41,17 @@ export interface Reason
   /** True if none of the members in `names` is known to be a server. */
   readonly isOfClients?: boolean;
   /**
-   * For a reason about peers that the user has named: the names and addresses under which other reasons may mention
-   * those peers, such as `loki-2-5a1c0de2` and `loki-2`. `explain` matches effects to this reason by them.
+   * For a pool such as Loki's, where the user gave the address of each peer: the names and addresses under which other
+   * reasons may mention this reason's peers, such as `loki-2-5a1c0de2` and `loki-2`. `explain` finds its effects by them.
    */
   readonly aliases?: readonly string[];
-  /** For a merge whose sides are cut apart: the members that look down from here only because of that. */
+  /** For a merge whose sides a firewall now separates: the members that look down from here only because of that. */
   readonly behindBlock?: readonly string[];
   /** For a split: two members that run, and list each other as failed. */
   readonly opponents?: readonly string[];
   /** The reason that causes this one. Set by `explain`. */
   readonly explainedBy?: Reason;
-  /** True if the reason still shows in its row of the report, although `explainedBy` is set. */
+  /** True if the report still shows the reason, although `explainedBy` is set. */
   readonly keepsRow?: boolean;
 }
 

@@ -1,9 +1,10 @@
 /**
- * Picks one pool's share of a cluster's reasons (problems that aren't rated yet). `makeReport` makes a report of each
- * share, because JSON and the metrics have an answer for each pool.
- *
- * For example, "web-7 has failed" in fra concerns only the LAN pool of fra. A failed server of fra concerns the WAN
- * pool too.
+ * Picks the problems (`Reason`) of a cluster that concern one of its gossip pools: that pool's "share". `makeReport` makes a
+ * separate health report of each share, because JSON and the metrics have an answer for each pool.
+ * For example, "web-7 has failed" in fra concerns only the LAN pool of fra. A failed server of fra concerns the WAN pool
+ * too.
+ * A `view` is a pool's member table, and `cluster.own` is the pool whose address the user gave. `surveyPool` summarizes what
+ * was read of a pool. A "merge" is two pools that have become one by accident.
  */
 import { isMerge } from "../view/kinds/findingKinds.ts";
 import { hasNature, isKind, isPeering } from "../view/kinds/problemKinds.ts";
@@ -29,6 +30,8 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
   if (pool === view) return true;
   if (finding !== undefined && isMerge(finding))
     return cluster.findings.some((each) => each.view === view && isMerge(each.finding));
+  // The problem is with our own access (a "source"). If it names no pool, it concerns the user's own pool and that pool's
+  // API. Otherwise a silent API also concerns the pool that it belongs to.
   if (subject === undefined || subject.kind === "source") {
     if (pool === undefined) return view === cluster.own || isApiOf(cluster.own, view);
     return kind === "unheard" && isApiOf(view, pool);

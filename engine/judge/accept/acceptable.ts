@@ -1,11 +1,14 @@
 /**
- * Decides which reasons (problems that aren't rated yet) a user can accept as known, so that they no longer mark the
- * report. Only absences can be accepted: of a member (`--accept web-7`), of another datacenter (`ams`), of the link
- * between two (`fra:ams`), or of a number of clients that failed long ago (`leftovers=20`). Each of these is a
- * `Condition`.
- *
- * A merge of two pools can never be accepted, and neither can an outage of the home datacenter, whose address the user
- * gave.
+ * Decides which problems in a cluster's health report the user can accept as known, so that they are no longer reported.
+ * Only absences can be accepted, each as a `Condition`:
+ * - of a member: `--accept web-7`
+ * - of another datacenter: `--accept ams`
+ * - of the link between two datacenters: `--accept fra:ams`
+ * - of a number of "leftovers", which are clients that failed long ago: `--accept leftovers=20`
+ * An accidental merge of two gossip pools can never be accepted. Nor can an outage of the "home" datacenter, which is the
+ * one whose address the user gave.
+ * A `Reason` is a problem that has no severity yet, and its `subject` is what it is about. The `Survey` summarizes what was
+ * read of the cluster, such as how many servers run.
  */
 import type { Condition } from "../../view/report/background.ts";
 import { hasNature, isKind, isLeftovers, isPeering } from "../../view/kinds/problemKinds.ts";
@@ -20,7 +23,7 @@ export function isSignOfCut(reason: Reason): boolean {
 
 /**
  * Whether the reason says only that the members which it names are absent. A `serversDown` says more than that if more
- * servers are missing than it names.
+ * servers are missing than it names: with 5 servers and 3 running, naming only srv-2 leaves one unaccounted for.
  */
 export function isAbsence(reason: Reason, survey: Survey): boolean {
   const { subject, names = [] } = reason;
@@ -34,8 +37,8 @@ export function isAbsence(reason: Reason, survey: Survey): boolean {
 const OFFERED_NAMES_MAX = 3;
 
 /**
- * The conditions that would set this reason aside, which the button “Accept as Known” offers. None for trouble that
- * passes by itself, such as a suspicion.
+ * What the user would have to accept to silence this problem; the button “Accept as Known” offers these conditions. Empty
+ * for trouble that passes by itself, such as a suspicion.
  */
 export function conditionsFor(reason: Reason, survey: Survey): Condition[] {
   const { kind, subject, names = [] } = reason;
@@ -48,8 +51,11 @@ export function conditionsFor(reason: Reason, survey: Survey): Condition[] {
     ];
   if (subject === undefined || isKind(reason, "requestFailed", "suspect", "returned", "unsteady")) return [];
 
+  // A Consul cluster peering is accepted by its name.
   if (isPeering(reason) && subject.kind === "link") return [{ kind: "name", name: subject.between[1] }];
 
+  // If two datacenters don't reach each other, offer their link. If all servers at the far end have failed, or our address
+  // there doesn't answer (`unheard`, `unreached`), offer that whole datacenter instead.
   const isCut = isSignOfCut(reason);
   if (isCut && subject.kind === "link" && reason.allMembersFailed === undefined)
     return [{ kind: "link", between: subject.between }];

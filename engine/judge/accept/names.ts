@@ -1,6 +1,9 @@
 /**
- * Resolves a name that the user has accepted as absent, as in `--accept srv-1`, to a member or a datacenter of the
- * cluster. `setAside.ts` uses the result to find the reasons (problems that aren't rated yet) that the name covers.
+ * A user can tell the health report that something is known to be absent, as in `--accept srv-1`. This file resolves such a
+ * name to a member or a datacenter of the cluster. `setAside.ts` then finds the problems that the name covers.
+ * `Gathered` has the problems found so far (`reasons`), and a summary of what was read (`survey`). In a `WholeCluster`,
+ * `pools` are the gossip pools that we read, and `view` is their combined member table. "Home" is the datacenter whose
+ * address the user gave.
  */
 import { withPort } from "../../base/hostPort.ts";
 import { shownDatacenter } from "../../view/members/datacenters.ts";
@@ -21,8 +24,8 @@ export interface MemberInList {
 }
 
 /**
- * All members that an accepted name can stand for. Some products forget failed members, so this includes those that
- * only a reason still names.
+ * All members that an accepted name can stand for. Some products forget failed members, so this includes those that are no
+ * longer in the member table, but that a problem still names.
  */
 export function listedMembers(
   { reasons, survey }: Gathered,
@@ -53,6 +56,7 @@ export function listedMembers(
   return [...new Map(all.map((each) => [each.key, each])).values()];
 }
 
+/** For Loki and the like: the address that the user gave for this list, and the host name and IP of each running peer. */
 function otherNamesIn(view: PoolView): string[] {
   if (!isRingView(view)) return [];
   const typed = view.named === undefined ? [] : [view.named.host, withPort(view.named.host, view.named.port)];

@@ -1,10 +1,11 @@
 /**
- * Computes what is left to report once `setAside.ts` has found the reasons (problems that aren't rated yet) that the
- * user has accepted. `stillOpen` filters the reasons. `withoutAccepted` filters the survey, which has the counts for
- * the report's rows.
- *
- * Both are needed: with `--accept web-7`, the reason "web-7 has failed" must go, and the Members row must also say "41
- * alive" instead of "41 alive; web-7 failed".
+ * Takes out of a health report what the user has accepted as known, as with `--accept web-7`. `setAside.ts` has already
+ * found the problems that each acceptance covers (a `SetAside`). Two things are filtered here:
+ * - `stillOpen` filters the "reasons", which are the problems before they get a severity: "web-7 has failed" must go.
+ * - `withoutAccepted` filters the "survey", the counts that the report's status lines show: the line Members must say "41
+ *   alive" instead of "41 alive; web-7 failed".
+ * "Leftovers" are clients that failed long ago. A "cut" is a lost connection between datacenters. "Home" is the datacenter
+ * whose address the user gave, and a field called `cluster` holds a datacenter's name.
  */
 import { compareNames } from "../../view/text/nameOrder.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
@@ -34,8 +35,8 @@ export function stillOpen({ reasons, survey }: Gathered, accepted: readonly SetA
 }
 
 /**
- * The survey without the accepted members, datacenters and links, so that they mark no row. `isOneLook`: this is a
- * single check and not a watch, so nothing shows when a client failed.
+ * The survey without the accepted members, datacenters and links, so that they cause no warning. `isOneLook`: we read the
+ * cluster only once instead of observing it, so nothing shows when a client failed.
  */
 export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], isOneLook = false): Survey {
   if (accepted.length === 0) return survey;
@@ -50,7 +51,8 @@ export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], i
   const cuts = reasons.filter(isSignOfCut);
   const isBehindCut = (name: string): boolean =>
     name !== home && cuts.some(({ route }) => route?.at(-1) === name);
-  // A request across an accepted cut is expected to fail, so its outcome is dropped.
+  // A request across an accepted cut is expected to fail, so the outcome of our test request to that datacenter's leader
+  // (`proof` and `failure`) is dropped.
   const servers = survey.servers
     .filter(({ cluster }) => isShown(cluster))
     .map(({ proof, failure, ...rest }) =>
@@ -68,6 +70,7 @@ export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], i
   return {
     ...survey,
     acceptedLeftovers: leftovers.flatMap(({ member }) => member?.name ?? []).sort(compareNames),
+    // A mass failure of clients was accepted as leftovers, although it may be fresh. The headline mentions that.
     isWaveAccepted: isOneLook && leftovers.some(({ kind }) => kind === "manyLeftovers"),
     clusters: survey.clusters.filter(isShown),
     remote: survey.remote.filter(isShown),

@@ -1,13 +1,15 @@
 /**
- * Finds the reasons (problems that aren't rated yet) that the user has accepted as known. Each accepted condition, such
- * as `--accept web-7`, `ams`, `fra:ams` or `leftovers=20`, yields one `SetAside`. `remainder.ts` then takes its reasons
- * out of the report. Leftovers are clients that failed long ago, and home is the datacenter whose address the user
- * gave.
- *
+ * Finds the problems in a health report that the user has accepted as known. Each accepted condition, such as `--accept
+ * web-7`, `ams`, `fra:ams` or `leftovers=20`, yields one `SetAside` with the problems that it covers. `remainder.ts` then
+ * takes those out of the report.
+ * - A `Reason` is a problem that has no severity yet, and the `survey` summarizes what was read of the cluster.
+ * - "Leftovers" are clients that failed long ago.
+ * - "Home" is the datacenter whose address the user gave.
+ * - A "cut" is a lost connection between datacenters.
  * Each condition also gets a state, for the report's "Accepted:" line:
  * - `applies`: the condition is in effect.
  * - `back`: the member, datacenter or link is there again.
- * - `unknown`: no list has this name.
+ * - `unknown`: no member list has this name.
  * - `home`: it names the home datacenter, which can't be accepted.
  * - `exceeded`: there are more leftovers than accepted.
  */
@@ -55,9 +57,9 @@ export function setAside(
 type Outcome = Omit<SetAside, "condition">;
 
 /**
- * For `leftovers=max`. The `members` that are accepted by name don't count toward `max`. If there are more leftovers,
- * they are a warning again. The finding that many clients had already failed, which is an error, comes back only if its
- * own clients exceed `max`.
+ * For `leftovers=max`. The `members` that are accepted by name don't count toward `max`.
+ * If there are more leftovers than `max`, they are reported as a warning again. The error that many clients have failed (the
+ * reason with a `finding`) comes back only if the clients that it names exceed `max` by themselves.
  */
 function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, survey }: Gathered): Outcome {
   const all = reasons.filter(isLeftovers);
@@ -95,7 +97,7 @@ function ofLink(between: readonly string[], gathered: Gathered): Outcome {
 
 /**
  * For an accepted datacenter. `accepted` are all accepted names. As long as the datacenter's LAN pool answers, it isn't
- * gone: only cuts and unreadable sources are set aside, and the problems inside it stay.
+ * gone: only cuts and our own failures to read it (the subject "source") are set aside, and the problems inside it stay.
  */
 function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathered): Outcome {
   const { reasons, survey } = gathered;
@@ -103,8 +105,7 @@ function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathe
   const isAt = (place: string, { subject }: Reason): boolean =>
     subject !== undefined && whereIs(subject).join() === place;
 
-  // If all other datacenters are gone, a detector finds that home is cut off. Accepting all of them covers that finding
-  // too.
+  // If all other datacenters are gone, it looks as if home were cut off. Accepting all of them covers that problem too.
   const isHomeAlone = datacentersOf(gathered).every((each) => each === home || accepted.includes(each));
   const isCut = (reason: Reason): boolean =>
     isSignOfCut(reason) &&
@@ -118,6 +119,7 @@ function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathe
   const isGone = !isRead && (isUnreachable || (running === 0 && leader === undefined));
 
   const covered = reasons.filter((reason) => {
+    // Never set aside that nothing answers at all (`silent`), or that two pools have or may have merged.
     if (reason.kind === "silent" || reason.kind === "question" || (reason.finding && isMerge(reason.finding)))
       return false;
     return isCut(reason) || (isAt(name, reason) && (isGone || reason.subject?.kind === "source"));

@@ -1,10 +1,13 @@
 /**
- * Removes duplicates from the reasons (problems that aren't rated yet), so that the report tells of each trouble once.
- * For example, a guest that reads fra by gossip and an agent's API may both find that srv-3 is down. `makeReport` calls
- * this before it links causes to effects.
- *
- * Only findings and questions are compared, and only those from different sources. `joinStates` combines the states of
- * members.
+ * Removes duplicate problems, so that a health report tells of each trouble once. For example, we may read datacenter fra
+ * both by gossip and through an agent's HTTP API, and learn from both that srv-3 is down. `makeReport` calls this before it
+ * links causes to effects.
+ * A `Reason` is a problem that has no severity yet. Only two sorts are compared, and only if they were read in different
+ * ways (see `sourceOf`):
+ * - those with a `finding`, which is a conclusion of the diagnosis and is "certain", "likely" or "possible";
+ * - the `question` to the user whether two groups of members are meant to be one pool.
+ * `pool` is the gossip pool in which a reason was seen, and `live` is its finding together with that pool's member table. A
+ * "merge" is two pools that have become one by accident; the former pools are its "sides".
  */
 import { CERTAINTIES, forbidsCut, hasTwoSides, isMerge } from "../../view/kinds/findingKinds.ts";
 import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
@@ -28,7 +31,7 @@ export function withoutDuplicates(reasons: readonly Reason[], cluster: WholeClus
   return [...kept];
 }
 
-/** Identifies where a reason comes from: a health check's pings, the comparison of two watched pools, or one pool. */
+/** Identifies how a reason was found: by a health check's pings, by comparing two observed pools, or in one pool. */
 function sourceOf({ isPinged, live, pool }: Reason): unknown {
   if (isPinged) return "pings";
   return live !== undefined && isCompared(live) ? "comparison" : pool;
@@ -63,16 +66,16 @@ function isSameQuestion(reason: Reason, known: Reason): boolean {
 }
 
 /**
- * Whether the merge in `reason` adds nothing to the one in `known`. Subjects can't be compared here, because each of
- * two merged pools names the other's members. The account that is more certain, or calls for more caution, is kept.
+ * Whether the merge in `reason` adds nothing to the one in `known`. Their members can't simply be compared, because each of
+ * two merged pools names the other's. The one that is more certain, or calls for more caution, is kept.
  */
 function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | undefined): boolean {
   const { live } = reason;
   const { finding: first, pool } = known;
   if (cluster === undefined || live === undefined || first === undefined || !isMerge(first)) return false;
 
-  // A comparison only shows that two addresses lead to one pool. A merge that a pool shows by itself also has the
-  // sides.
+  // Comparing two pools shows only that two addresses lead to one pool. A merge that was found within a pool says more,
+  // because it also names the sides.
   const { view, finding, shown } = live;
   if (isCompared(live)) return first.certainty !== "possible";
   if (shown.members.length === 0)
@@ -83,8 +86,8 @@ function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | unde
   );
   if (!isInKnownPool || sourceOf(known) === "comparison") return false;
 
-  // Servers that meet in a LAN pool join each other over the WAN too, so that merge only echoes the one in the LAN
-  // pool. It is still kept if it alone warns against firewall rules (`forbidsCut`).
+  // Servers that meet in a LAN pool join each other over the WAN too, so that merge only echoes the one in the LAN pool. It
+  // is still kept if it alone warns against separating the sides with firewall rules (`forbidsCut`).
   const isEchoInWan =
     view.info.poolType === "wan" &&
     pool?.info.poolType === "lan" &&
@@ -93,6 +96,8 @@ function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | unde
   const isAlarm = hasNature(known, "merge") && first.certainty !== "possible";
   if (isEchoInWan && isAlarm && (forbidsCut(first) || !forbidsCut(finding))) return true;
 
+  // Otherwise it is a duplicate if it has the same kind and is no more certain. But a merge in a LAN pool never gives way to
+  // one in the WAN pool, and a current merge never to one that has ended.
   const isKnownOnlyInWan = view.info.poolType === "lan" && pool?.info.poolType === "wan";
   const isKnownAsPast = known.kind === "pastMerge" && hasNature(reason, "merge");
   return finding.kind === first.kind && !isSurer(reason, known) && !isKnownOnlyInWan && !isKnownAsPast;

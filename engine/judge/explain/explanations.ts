@@ -1,13 +1,14 @@
 /**
- * The table of which kind of problem causes which, so that the report shows a cause and not each of its effects.
- * `explain.ts` applies it, and `view/kinds/problemKinds.ts` defines the kinds.
- *
- * For example, `{ causes: ["quorumLost"], effects: ["noLeader"], share: "datacenter" }` says that a lost quorum
- * explains a missing leader, if both are in the same datacenter.
- *
- * A merge means that two pools which should be separate have become one; each former pool is a side. A split is the
- * opposite: the members of one pool run, but form sides that don't reach each other. A cut is a lost connection between
- * datacenters.
+ * The table of which kind of problem causes which, so that a health report shows a cause and not each of its effects.
+ * `explain.ts` applies it, and `view/kinds/problemKinds.ts` describes each kind.
+ * For example, `{ causes: ["quorumLost"], effects: ["noLeader"], share: "datacenter" }` says that a lost quorum explains a
+ * missing leader, if both are in the same datacenter.
+ * - A "merge" means that two gossip pools which should be separate have become one; each former pool is a "side". The user
+ *   undoes it with a "block": firewall rules between the sides.
+ * - A "split" is the opposite: the members of one pool run, but form sides that don't reach each other.
+ * - A "cut" is a lost connection between datacenters.
+ * - A "ring" is the hash ring of Loki, Mimir or Tempo. "Peers" are members of such pools whose addresses the user gave.
+ * - To "accuse" a member is to list it as suspect or failed.
  */
 import { HEALTH_KINDS, MERGE_KINDS, type MergeKind } from "../../view/kinds/findingKinds.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
@@ -19,11 +20,11 @@ export interface Explanation {
   readonly effects: readonly Exclude<ProblemKind, MergeKind | "pastMerge">[];
   /** What the cause and the effect must have in common. `sharedSubjects.ts` has the test for each value. */
   readonly share: Shared;
-  /** Lets a finding be the cause even if its certainty is only `possible`. By default such a finding explains nothing. */
+  /** Lets a problem be the cause even if its certainty is only `possible`. By default such a problem explains nothing. */
   readonly evenIfPossible?: true;
   /**
-   * Keeps the effect in its row of the report. It opens an incident of its own only if the cause is a merge. By
-   * default, an explained effect shows only with `--verbose`.
+   * Keeps the effect visible in the report. It raises an alert of its own only if the cause is a merge. By default, an
+   * explained effect shows only with `--verbose`.
    */
   readonly keepsRow?: true;
 }
@@ -84,7 +85,7 @@ const FAILED_CALLS = [
   "loggedError",
 ] as const;
 
-/** The rows apply in this order. A problem that one row has explained is no cause in later rows. */
+/** The rules apply in this order. A problem that one rule has explained can't be a cause in later rules. */
 export const EXPLANATIONS: readonly Explanation[] = [
   // A fault that the members or their lists show explains the failed calls in a log.
   {
@@ -117,7 +118,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
   { causes: WERE_MERGED, effects: OUT_OF_REACH, share: "members", evenIfPossible: true },
-  // Behind the block, the far side looks dead. Counts of servers aren't among the effects: a lost quorum always shows.
+  // Behind the block, the other side looks dead. Missing servers aren't among the effects: a lost quorum always shows.
   {
     causes: ["pools", "raft", "pastMerge"],
     effects: [
@@ -132,7 +133,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "block",
     evenIfPossible: true,
   },
-  // Nothing shows whether the other side is blocked or down. It is no outage of this pool, but stays in sight.
+  // Nothing shows whether the other side is blocked or down. That is no outage of this pool, but it stays visible.
   { causes: ["pastMerge"], effects: ["failed"], share: "members", keepsRow: true },
   {
     causes: ["pools", "pastMerge", "one-sided", "bridge", "federation"],
@@ -295,8 +296,8 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "datacenter",
   },
 
-  // Requests to a datacenter fail if it is cut off or down. If the cut is only possible, it can't be a cause of
-  // `forwardingFails`, so the last of these rows lets the failing requests stand for it.
+  // Requests to a datacenter fail if it is cut off or down. A cut that is only "possible" can't explain `forwardingFails`,
+  // so the last of these rules turns the two around: the failing requests are shown in place of the cut.
   { causes: OUTAGES, effects: ["requestFailed"], share: "route", evenIfPossible: true },
   { causes: ["forwardingFails"], effects: ["requestFailed"], share: "route" },
   { causes: ["datacenterCut"], effects: ["forwardingFails"], share: "link" },

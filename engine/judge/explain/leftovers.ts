@@ -1,13 +1,14 @@
 /**
- * Tells old failures of Consul clients from new ones. Consul lists a terminated client as failed for 72 hours, so a
- * cluster with autoscaling always has some, and they shouldn't look like an incident. `makeReport` calls this for live
- * clusters.
- *
- * Such a client is a leftover, and its reason (a problem that isn't rated yet) changes from the kind `failed` to
- * `leftovers`. A leftover is known to be a client, wasn't seen to fail in the last ten minutes, and belongs to no open
- * wave. A wave is the failure of at least five clients and a third of all; it is open as long as its incident is.
- *
- * A "count" below is a finding that many clients are down: `clientsDown` or `networkDown`.
+ * Tells old failures of Consul clients from new ones. Consul lists a terminated client as failed for 72 hours, so a cluster
+ * with autoscaling always has some, and they shouldn't look like an incident. `makeReport` calls this for running clusters.
+ * Such a client is a "leftover", and its problem (a `Reason`) changes from the kind `failed` to `leftovers`. A failed member
+ * is a leftover if all of these hold:
+ * - It is known to be a client.
+ * - We didn't see it fail in the last ten minutes.
+ * - It isn't part of a "wave" that is still being alerted on. A wave is the failure of at least five clients and a third of
+ *   all. `Background` remembers the waves from earlier reports.
+ * A "count" below is a problem that says that many clients are down: `clientsDown` or `networkDown`. The `survey` summarizes
+ * what was read of the cluster, and `home` is the datacenter whose address the user gave.
  */
 import { listed, msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
@@ -46,7 +47,7 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
     return inheritedWave(reason, background, home) ?? asLeftovers(reason);
   });
 
-  // A client that any other finding names is no leftover, because that finding knows more about it.
+  // A client that another diagnosed problem (a `finding`) names is no leftover, because that one knows more about it.
   const named = new Set(
     sorted.flatMap((reason) =>
       reason.finding === undefined || reason.kind === "manyLeftovers" ? [] : fullNamesIn(reason, home),
@@ -64,7 +65,7 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
   };
 }
 
-/** Changes the kind of a count to `manyLeftovers`. It stays in the same row of the report, with the same status. */
+/** Changes the kind of a count to `manyLeftovers`. It keeps its place in the report, and its severity. */
 function asLeftovers(count: Reason): Reason {
   const effect = { check: PROBLEMS[count.kind].check, status: isDoubt(count) ? "warning" : "error" } as const;
   return { ...count, kind: "manyLeftovers", effect };
@@ -88,8 +89,8 @@ function oldFailedClients({ reasons, survey }: Gathered): MentionedMember[] {
 }
 
 /**
- * Keeps a count as news if its clients belong to a wave that is still open, as after a restart of Lanekeeper. A
- * `clientsDown` is narrowed to the clients of that wave. Undefined if too few of those are still failed.
+ * Keeps a count as a fresh problem if its clients belong to a wave that is still being alerted on, as after a restart of
+ * Lanekeeper. A `clientsDown` is narrowed to the clients of that wave. Undefined if too few of those are still failed.
  */
 function inheritedWave(count: Reason, background: Background, home: string): Reason | undefined {
   const { kind, live, subject } = count;

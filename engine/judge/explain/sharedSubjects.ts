@@ -1,7 +1,13 @@
 /**
- * Tests whether two reasons (problems that aren't rated yet) are related closely enough for one to cause the other.
- * Each row of `explanations.ts` names one of these tests in its `share`. With `share: "datacenter"`, for example, a
- * lost quorum in fra explains a missing leader in fra, but not one in ams.
+ * Tests whether two problems in a health report are related closely enough for one to cause the other. Each rule in
+ * `explanations.ts` names one of these tests in its `share`. With `share: "datacenter"`, for example, a lost quorum in fra
+ * explains a missing leader in fra, but not one in ams.
+ * A `Reason` is a problem that has no severity yet. Its `subject` says what it is about: members, a datacenter, a link
+ * between two datacenters, or a "source" (an address from which we read the cluster). `pool` is the gossip pool in which it
+ * was seen.
+ * A "merge" is two pools that have become one by accident, and its "sides" are the former pools. The "near" side is the one
+ * through which we read, and a "block" is the firewall rules that separate it from the "far" side. To "accuse" a member is
+ * to list it as failed.
  */
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { isDoubt } from "../../view/kinds/problemKinds.ts";
@@ -18,8 +24,8 @@ export const SHARED = {
   /** The cause names every member that the effect names. */
   members: shareMembers,
   /**
-   * The effect is about peers that the cause lists in its `aliases`, or about our reading from the address of one of
-   * them.
+   * The effect is about members that the cause knows under any of its `aliases` (their names and addresses), or says that we
+   * can't read from the address of one of them.
    */
   peers: ({ aliases = [] }, { subject, names = [] }) =>
     subject?.kind === "source"
@@ -92,9 +98,10 @@ function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
 }
 
 /**
- * Whether the servers that `count` misses belong to the other side of the merge. Either that side has failed as a whole
- * and includes them, or `count` names none, since only some of that side's servers were ever listed here. A certain
- * count rests on Raft's voters, and is never explained this way.
+ * Whether the servers that are reported missing (`count`) belong to the other side of the merge. That is so if:
+ * - that side has failed as a whole, and includes them; or
+ * - `count` names no server, since only some of that side's servers were ever listed here.
+ * A `count` that is certain rests on Raft's voters, and is never explained this way.
  */
 function isOfOtherSide(merge: Reason, count: Reason): boolean {
   const { names = [], failed = [], hasServers = false } = merge.finding?.brief ?? {};
@@ -133,14 +140,16 @@ function isAccusedAcross(cut: Reason, effect: Reason): boolean {
 }
 
 /**
- * A finding that also names a member of the near side counts too, since its cause would be wrong: "Network down: cache-3,
- * queue-1 and queue-2". The failure of cache-3 still shows, because each member's state is a reason of its own.
+ * Whether the block between the sides of a merge explains the effect. It is enough that one of the effect's members is on
+ * the far side. Say "Network down" names cache-3 of the near side, and queue-1 and queue-2 of the far side: that diagnosis
+ * would be wrong, so it is hidden. The failure of cache-3 still shows, as a problem of its own.
  */
 function isBehindBlock(merge: Reason, effect: Reason): boolean {
   const behind = new Set(merge.behindBlock);
   const places = [...placesOf(merge), ...placesOf(effect)];
   const isBehind = (name: string): boolean => behind.has(name) || behind.has(withoutDatacenter(name, places));
 
+  // `opponents` are two members that list each other as failed. The block explains that if it runs between them.
   const { opponents, names = [] } = effect;
   if (opponents !== undefined) return opponents.filter(isBehind).length === 1;
 

@@ -1,10 +1,10 @@
 /**
- * Turns a single examination (`Examined`) into reasons, which are problems that aren't rated yet. An examination is
- * either pasted text, such as the output of `consul members`, or a health check that has pinged the members of a pool.
- *
- * `makeReport` also uses this file to combine a health check with the watched pools, which Lanekeeper reads
- * continuously. For example, the pings say that UDP is blocked at web-7 in fra, and the watched WAN pool adds that ams
- * is cut off.
+ * Collects the problems for a health report from a one-time examination (`Examined`): either of pasted text, such as the
+ * output of `consul members`, or by a health check that has pinged the members of a pool.
+ * An examination has `findings` (diagnosed faults), `gaps` (what it couldn't read or settle), and a `survey` (a summary of
+ * what it did read). Findings, gaps and failed members all become "reasons": problems that have no severity yet.
+ * `makeReport` also uses this file to combine a health check with the "watched" pools, which Lanekeeper reads continuously.
+ * For example, the pings say that UDP is blocked at web-7 in fra, and the watched WAN pool adds that ams is cut off.
  */
 import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
 import type { Examined } from "../../view/report/inputs.ts";
@@ -22,9 +22,9 @@ export function gatherExamined({ findings, survey, gaps }: Examined): Gathered {
 }
 
 /**
- * Combines a health check of the cluster's own pool with the reasons from the watched pools. The check replaces what
- * was read from that pool by gossip, which is older. Merges, servers missing from the WAN pool, and all that an API has
- * said are kept.
+ * Combines a health check of the cluster's main pool (`own`) with the reasons from the watched pools. The check replaces
+ * what was read from that pool by gossip, which is older. Kept are accidental merges of two pools, servers missing from the
+ * WAN pool (`offWan`), and all that an HTTP API has said.
  */
 export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: WholeCluster): Gathered {
   const isReplaced = (reason: Reason): boolean =>

@@ -1,14 +1,17 @@
 /**
- * Keeps a merge in the report until it is undone, also when no detector sees it any more.
- *
- *     the two sides                         the report says
- *     gossip in one pool                    merged, in the detector's last words
- *     are blocked, or one is down           were merged: cache still lists queue-1 as failed
- *     cache is clean, queue isn't read      were merged: queue may still try to reach cache
- *     were both read clean for a minute     nothing, and the merge is forgotten
- *
- * The merges come from the report's background, and go back into the next one through `Problem.merge`. While a runbook
- * separates the sides, the merge stays until that is finished.
+ * Keeps a merge in the health report until it is undone. A "merge" is two gossip pools, its "sides", that have become one by
+ * accident. The diagnosis sees it only while both sides gossip. Once a firewall blocks them, one side just looks failed, but
+ * the pools merge again as soon as the block is lifted.
+ * A side is "clean" if we have read its member list, and that no longer has the other side as alive or failed. For two pools
+ * called cache and queue, the report says:
+ * - while they gossip in one pool: "merged", as the diagnosis last worded it;
+ * - once they are blocked, or one is down: "were merged", and that cache still lists queue-1;
+ * - if cache is clean, but queue can't be read: "were merged", and that queue may still try to reconnect;
+ * - after both have been clean for a minute: nothing, and the merge is forgotten.
+ * The `known` merges come from the previous report, and reach the next one through `Problem.merge`. A merge has a `cure`
+ * while the user follows our runbook to separate its sides, and then stays until that is finished. `near` is the side
+ * through which we read the pool, and `far` the other. A `Reason` is a problem that has no severity yet, and its `finding`
+ * is what the diagnosis said.
  */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasForceLeave, PRODUCTS } from "../../base/products.ts";
@@ -35,12 +38,15 @@ import { mergeLabel } from "../../view/text/formatting.ts";
 import { ofFinding, type Reason } from "../reason.ts";
 
 const HOUR_MS = 3_600_000;
-/** A reconnect that was under way can undo a force-leave for some seconds, and findings about the cut linger. */
+/**
+ * How long both sides must stay clean. A reconnect that was under way can undo a force-leave for some seconds, and the
+ * problems that the block has caused take a while to clear.
+ */
 const CLEAN_MS = 60_000;
 /** Limits what is stored for one cluster. */
 const MERGES_MAX = 10;
 
-/** The reasons, with one for each merge that isn't undone. That one has the merge in `merge`. */
+/** Returns the reasons with exactly one for each merge that isn't undone yet. Such a reason has its `merge` set. */
 export function withKnownMerges(
   reasons: readonly Reason[],
   known: readonly KnownMerge[],
@@ -54,11 +60,13 @@ export function withKnownMerges(
     }),
   );
 
+  // Start with the remembered merges that still apply, and add the new ones that are at least likely.
   const merges = known.filter((merge) => merge.cure !== undefined || isStillOpen(merge, cluster, nowMs));
   for (const [reason, merge] of found)
     if (isAlarm(reason) && merges.length < MERGES_MAX && !merges.some((each) => areOneMerge(each, merge)))
       merges.push(merge);
 
+  // Give each merge one reason, which replaces the reason that the diagnosis gives for it now (`live`), if any.
   const replaced = new Set<Reason | undefined>();
   const kept = merges.flatMap((before) => {
     const [live, merge] =
@@ -70,7 +78,10 @@ export function withKnownMerges(
   return [...kept, ...reasons.filter((reason) => !replaced.has(reason))];
 }
 
-/** The merge that a detector reports, if it has two sides. Rings have no force-leave, and forget a side by themselves. */
+/**
+ * The merge that this reason reports, if it has two sides. Products without force-leave, such as Loki, are left out: they
+ * forget the other side by themselves.
+ */
 function mergeIn({ live, subject }: Reason, nowMs: number): KnownMerge | undefined {
   if (live === undefined || isCompared(live) || !hasTwoSides(live.finding)) return undefined;
 
@@ -100,8 +111,9 @@ function isStillOpen({ untilMs, finding }: KnownMerge, { pools }: WholeCluster, 
 }
 
 /**
- * Takes the detector's latest account, unless the sides have begun to part. Detectors count only running members, so
- * behind a block they report three foreign members, then two, then one. A new warning about Raft is always taken.
+ * Updates a remembered merge with the latest diagnosis, unless the sides have begun to part. The diagnosis counts only
+ * running members, so behind a block it would report three foreign members, then two, then one. A new warning that firewall
+ * rules would harm Raft (`forbidsCut`) is always taken over.
  */
 function updated(before: KnownMerge, now: KnownMerge, live: Reason): KnownMerge {
   if (!isAlarm(live) || live.pool === undefined) return before;
@@ -110,7 +122,7 @@ function updated(before: KnownMerge, now: KnownMerge, live: Reason): KnownMerge 
   if (before.cure?.isApplied === true || hasLostMembers(before, live.pool))
     return { ...before, finding: isGraver ? now.finding : (before.finding ?? now.finding) };
 
-  // The user has chosen the sides of a runbook. Otherwise a side keeps its place, whichever the detector names first.
+  // If a runbook is under way, keep the sides that the user chose for it. Otherwise take the new sides, in the old order.
   const [a, b] = now.sides;
   const isSwapped = !a.members.some((name) => before.sides[0].members.includes(name));
   const inPlace = isSwapped ? ([b, a] as const) : now.sides;
@@ -118,7 +130,9 @@ function updated(before: KnownMerge, now: KnownMerge, live: Reason): KnownMerge 
   return { ...before, sides, untilMs: now.untilMs, finding: now.finding };
 }
 
-/** Undefined once the merge is undone. `live` is the reason that a detector gives for it now, if any. */
+/**
+ * The reason to report for a merge; undefined once it is undone. `live` is what the diagnosis says of it now, if anything.
+ */
 function reasonFor(
   merge: KnownMerge,
   live: Reason | undefined,
@@ -154,6 +168,7 @@ function reasonFor(
   if (finding === undefined || !(isMixed || isRaftShown || mayShareRaft))
     return { ...pastMerge(merge, separation, common.pool), ...common };
 
+  // The merge still exists. Use the current reason if it says the same as the remembered finding, and else that finding.
   const isCurrent = live !== undefined && live.live?.finding.sentence === finding.sentence;
   if (isCurrent && hasNature(live, "merge")) return { ...live, ...common };
   return { ...ofFinding({ ...finding, members: far.members }), ...common };

@@ -1,9 +1,12 @@
 /**
- * Makes a reason (a problem that isn't rated yet) for each member whose state is worth reporting: it has failed, is
- * suspected, has just come back, or is a server that has just left.
- *
- * At first each member has a reason of its own, such as "web-7 has failed.", so that each can be explained or accepted
- * separately. `makeReport` then calls `joinStates`, which combines them: "web-7 and web-9 have failed."
+ * Makes a problem for the health report of each member whose state is worth reporting: it has failed, is suspected, has just
+ * come back, or is a server that has just left. A `Reason` is such a problem before it gets a severity.
+ * At first each member has a reason of its own, such as "web-7 has failed.", so that each can be traced to a cause, or be
+ * accepted by the user, separately. `makeReport` then calls `joinStates`, which combines them: "web-7 and web-9 have
+ * failed."
+ * A `view` is a member table: of one gossip pool, or the combined one of the whole cluster. A "row" is a member's index in
+ * the combined table, and a "place" is the same member in the table of one pool. A pool's `reporters` are the agents that we
+ * asked for their member lists.
  */
 import { groupBy } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
@@ -58,7 +61,7 @@ export function statesInList({ down }: Survey): Reason[] {
   return down.map((member) => ({ ...aboutMembers(member.state, [member]), member }));
 }
 
-/** The reasons for the members of a watched cluster. A row is a member's index in the combined list of all its pools. */
+/** The reasons for the members of a cluster that is being observed live. */
 export function statesInCluster(cluster: WholeCluster): Reason[] {
   const { view, pools } = cluster;
   const nowMs = pools[0]?.nowMs ?? view.atMs;
@@ -71,7 +74,7 @@ export function statesInCluster(cluster: WholeCluster): Reason[] {
     rows.flatMap((row) => stateReason(kind, cluster.placeOf(row), cluster));
 
   const left = rowsIn("left");
-  // Autopilot marks a crashed server as left. One that a finding already counts as missing needs no second reason.
+  // Autopilot marks a crashed server as left. If it is already reported as a missing server, it needs no second reason.
   const crashed = left.filter((row) => hasCrashed(view, row, nowMs) && !isMissed(view, row));
   const justLeft = left.filter((row) => hasServerJustLeft(view, row, nowMs) && !hasCrashed(view, row, nowMs));
   const removed = rowsIn("leaving").filter((row) => isOutOfRaft(cluster.placeOf(row)));
@@ -93,6 +96,7 @@ export function statesInCluster(cluster: WholeCluster): Reason[] {
 /** The reason for a member's state in one pool. Empty if the member is no longer listed. */
 export function stateReason(kind: StateKind, place: MemberRef, cluster: WholeCluster): Reason[] {
   const { view: pool, id } = place;
+  // The datacenters of the asked agents that list this member as gone.
   const accusers = pool.reporters.flatMap(({ member, states }) =>
     member !== undefined && isGone(stateOf(states[id])) ? shownDatacenter(pool, member) : [],
   );

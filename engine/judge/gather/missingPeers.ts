@@ -1,11 +1,10 @@
 /**
- * Reports a named peer that is missing: it doesn't answer us, and no other peer lists it as running.
- *
- * Pools without Raft, such as Loki's or Alertmanager's, don't know how many members they should have. So the user names
- * the peers by giving the address of each, and each address is read as a source of its own. If the user gave 10.0.0.1,
- * 10.0.0.2 and 10.0.0.3, and the third is down, the reason (a problem that isn't rated yet) says "Peer 10.0.0.3 is
- * missing: it doesn't answer, and no other peer reaches it."
- *
+ * Reports a missing peer in a pool without Raft, such as Loki's or Alertmanager's: it doesn't answer us, and no other peer
+ * lists it as running.
+ * Such pools don't know how many members they should have. So the user "names" the peers by giving the address of each. Each
+ * address is a "source" that we read separately, and that yields a `view`: the member list as that peer has it. If the user
+ * gave 10.0.0.1, 10.0.0.2 and 10.0.0.3, and the third is down, the result is a `Reason` (a problem for the health report)
+ * that says "Peer 10.0.0.3 is missing: it doesn't answer, and no other peer reaches it."
  * The address of a load balancer or a tunnel belongs to no member, so its silence isn't reported as a missing peer.
  */
 import { withPort } from "../../base/hostPort.ts";
@@ -37,7 +36,7 @@ import {
 } from "./peerLists.ts";
 
 interface Missing extends Pick<NamedHost, "host" | "port"> {
-  /** The address by which the reasons about this silent source name it. */
+  /** The address that doesn't answer, spelled as in the other problems about it, so that this one can replace them. */
   readonly source: string;
   /** The entries that the other peers' lists have for the peer's address. */
   readonly rows: readonly MemberRow[];
@@ -45,7 +44,7 @@ interface Missing extends Pick<NamedHost, "host" | "port"> {
   readonly answeredAtMs: number;
 }
 
-/** `gaps` has the sources that have never answered. */
+/** Checks the addresses that have stopped answering (`isStale`), and those that have never answered (`gaps`). */
 export function missingPeers(cluster: WholeCluster, gaps: readonly Gap[]): Reason[] {
   const lists = currentLists(cluster);
   if (lists === undefined) return [];

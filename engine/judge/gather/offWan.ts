@@ -1,7 +1,9 @@
 /**
- * Reports Consul servers that are alive in their LAN pool, but not in the WAN pool. Such a server runs, so the likely
- * cause is a closed WAN gossip port. The reason (a problem that isn't rated yet) has the kind `offWan`, and says "srv-2
- * runs, but is out of reach over the WAN." `watched.ts` collects it.
+ * Reports Consul servers that are alive in their LAN pool, but not in the WAN pool. Such a server runs, so the likely cause
+ * is a closed WAN gossip port. The result is a `Reason` (a problem for the health report) of the kind `offWan`: "srv-2 runs,
+ * but is out of reach over the WAN." `watched.ts` collects it.
+ * A `view` is the member table of one pool, and a "finding" is a fault that was diagnosed in it. A "row" is a member's index
+ * in the cluster's combined table, and its "places" are its entries in the tables of the single pools.
  */
 import { msg } from "../../base/message.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
@@ -18,7 +20,7 @@ import type { Reason } from "../reason.ts";
 const OPEN_PORT = msg`Open the WAN gossip port between all servers, for TCP and UDP.`;
 
 export function offWan(cluster: WholeCluster): Reason[] {
-  // The WAN pool's findings that count a datacenter's servers, such as `serversDown`.
+  // The WAN pool's findings that a datacenter lacks servers, such as `serversDown`.
   const counts = cluster.findings.filter(
     ({ view, finding }) => view.info.poolType === "wan" && countsServers(finding),
   );
@@ -32,6 +34,7 @@ export function offWan(cluster: WholeCluster): Reason[] {
       if (inWan.some((each) => mayPass(each, cluster)))
         return { ...reason, effect: { check: "wan", status: "warning" } };
 
+      // If the WAN pool reports servers as down that all run in their LAN pool, attach that finding, with corrected words.
       const count = counts.find(({ shown }) => shown.members.every((each) => rows.includes(each)));
       return { ...reason, step: [{ text: OPEN_PORT }], ...(count && { live: corrected(count, reason) }) };
     });
@@ -52,8 +55,8 @@ function mayPass({ view, id }: MemberRef, { pools }: WholeCluster): boolean {
 }
 
 /**
- * If servers of several datacenters are only suspected in the WAN pool, removes their names and datacenters from the
- * reason. The fault may just as well be with one of their accusers.
+ * If servers of several datacenters are only suspected in the WAN pool, removes their names and datacenters from the reason.
+ * The fault may just as well be with one of the servers that suspect them.
  */
 export function withoutBlame(reason: Reason): Reason {
   const { kind, effect, subject } = reason;

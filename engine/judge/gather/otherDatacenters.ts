@@ -1,9 +1,10 @@
 /**
- * Reports on federated Consul datacenters whose LAN pools Lanekeeper doesn't read. An agent of fra can forward API
- * requests to ams, which gives us the servers of ams (from Autopilot) and its failed clients (from the catalog).
- *
- * `federatedProblems` makes reasons of that, which are problems that aren't rated yet: "Server srv-2 of ams is down."
- * The other exports supply text for the report's WAN row, and for a line below the rows.
+ * Reports on federated Consul datacenters whose LAN pools Lanekeeper doesn't read. An agent of fra can forward API requests
+ * to ams, which gives us the servers of ams (from Autopilot) and its failed clients (from Consul's catalog).
+ * `cluster.forwarded` has one member table (`view`) for each datacenter that is known this way.
+ * `federatedProblems` returns the problems (`Reason`) for the health report: "Server srv-2 of ams is down." The other
+ * exports supply text for the report's status line "WAN" (a "row"), and for a note below the rows. They take a `Survey`, the
+ * summary of what was read, in which `remote` names these datacenters.
  */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI } from "../../view/text/commandWords.ts";
@@ -45,6 +46,7 @@ function ofServers(datacenter: FederatedDatacenter, view: PoolView, cluster: Who
       inState(state === "left" ? "serverLeft" : "failed", [node], view, cluster),
     );
 
+  // Too few: a voter is missing, or the failure of one more server would cost the quorum (`mayFail` is 0).
   const voters = runningVoters(datacenter).length;
   return voters < datacenter.size || (voters > 1 && datacenter.mayFail === 0) ? [tooFew(datacenter)] : [];
 }

@@ -1,10 +1,9 @@
 /**
- * Helpers for comparing the member lists of named peers. `missingPeers.ts`, `peersApart.ts` and `refusingPeers.ts` use
- * them.
- *
- * Pools without Raft, such as Loki's or Alertmanager's, don't know how many members they should have. So the user names
- * the peers by giving the address of each, such as 10.0.0.1:7946 and 10.0.0.2:7946. Each address is read separately,
- * and yields one `PoolView`: the member list as that peer has it.
+ * Helpers for comparing the member lists of the peers in a pool without Raft, such as Loki's or Alertmanager's.
+ * `missingPeers.ts`, `peersApart.ts` and `refusingPeers.ts` use them.
+ * Such pools don't know how many members they should have. So the user "names" the peers by giving the address of each, such
+ * as 10.0.0.1:7946 and 10.0.0.2:7946. Each address is read separately, and yields one `PoolView`: the member list as that
+ * peer has it, with the address in `named`. A `MemberRow` is one entry of such a list.
  */
 import { ipOf, looksLikeIp } from "../../base/hostPort.ts";
 import { namedPeers, rowsOf, runningPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
@@ -56,7 +55,7 @@ export function hasJustChanged(rows: readonly MemberRow[], { nowMs }: Lists, wit
   return rows.some(({ stateSinceMs }) => stateSinceMs > 0 && nowMs - stateSinceMs < withinMs);
 }
 
-/** The names that other reasons may use for these members: the member `loki-2-5a1c0de2` is `loki-2` in a hash ring. */
+/** The names by which other problems may mention these members: the member `loki-2-5a1c0de2` is `loki-2` in a hash ring. */
 export function aliasesOf(rows: readonly MemberRow[]): string[] {
   return [...new Set(rows.map(peerName).flatMap((name) => [name, hostOf(name)]))];
 }

@@ -1,9 +1,8 @@
 /**
- * Reports on Consul's cluster peerings, which connect two clusters over gRPC, without gossip. The survey (the summary
- * of what was read) has their states from the API.
- *
- * A peering that is failing or still connecting becomes a reason, which is a problem that isn't rated yet: "The peering
- * of fra with oslo is failing." The others get a clause in the report's WAN row: "peered with oslo".
+ * Reports on Consul's cluster peerings, which connect two clusters over gRPC, without gossip. Their states come from
+ * Consul's API, and arrive here in the `Survey`, the summary of what was read.
+ * A peering that is failing or still connecting becomes a `Reason`, which is a problem for the health report: "The peering
+ * of fra with oslo is failing." The others get a clause in the report's status line "WAN": "peered with oslo".
  */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
@@ -50,7 +49,7 @@ export function arePeeringsRead(survey: Survey): boolean {
   return peeringsByDatacenter(survey).size > 0;
 }
 
-/** If several sources have read the same datacenter, the last one counts. */
+/** The peerings of each datacenter (`cluster`). If one was read through several addresses, the last answer counts. */
 function peeringsByDatacenter({ servers }: Survey): Map<string, readonly Peering[]> {
   return new Map(servers.flatMap(({ cluster, peerings }) => (peerings ? [[cluster, peerings]] : [])));
 }

@@ -1,9 +1,8 @@
 /**
- * Detects a split among named peers: they all answer us, but don't all list each other.
- *
- * In pools without Raft, such as Loki's, the user names the peers by giving the address of each, and Lanekeeper reads
- * each one's member list. Most such pools forget a failed member, so a split may show only when the lists are compared.
- * If loki-0 and loki-1 list each other, and loki-2 lists only itself, the reason (a problem that isn't rated yet) says
+ * Detects a split in a pool without Raft, such as Loki's: its peers all answer us, but don't all list each other.
+ * The user "names" the peers by giving the address of each, and each address yields a `view`: the member list as that peer
+ * has it. Most such pools forget a failed member, so a split may show only when the lists are compared. If loki-0 and loki-1
+ * list each other, and loki-2 lists only itself, the result is a `Reason` (a problem for the health report) that says
  * "loki-2 runs, but is cut off from the other peers."
  */
 import { listed, msg, type Message } from "../../base/message.ts";
@@ -60,8 +59,8 @@ export function peersApart(cluster: WholeCluster): Reason[] {
 }
 
 /**
- * Gives an unusable hash ring the label and the step of the split that causes it. The ring's alert fires sooner than
- * the split's, and should already point to the cause.
+ * If a split has made a hash ring unusable, gives the ring's problem the label and the advice (`step`) of the split. The
+ * ring's alert fires sooner than the split's, and should already point to the cause.
  */
 export function withSplitAsCause(reason: Reason): Reason {
   const { kind, label, step } = reason.explainedBy ?? {};
@@ -106,7 +105,8 @@ function answererOf(view: PoolView): readonly MemberRow[] {
 
 /**
  * Whether the named peer's own list lacks another peer that answers us, and has been running for `SETTLED_MS`. `runsIn`
- * misses this for a pool that is read by gossip, because that view combines the lists of all members that were asked.
+ * misses this for a pool that is read by gossip, because that view combines the lists of all members that were asked. Their
+ * separate lists are in `reporters`, the named peer's first.
  */
 function isForgottenBy(view: PoolView, { address }: MemberRow): boolean {
   const [own] = view.reporters;

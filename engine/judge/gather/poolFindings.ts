@@ -1,9 +1,11 @@
 /**
- * Turns the detectors' findings in each watched pool into reasons, which are problems that aren't rated yet.
- * `watched.ts` collects them.
- *
+ * Passes the "findings" of each observed gossip pool (diagnosed faults, such as a lost quorum) on to the cluster's health
+ * report, each as a `Reason`: a problem that has no severity yet. `watched.ts` collects them.
  * A cluster can have several pools that list the same member, so a finding is dropped if another pool knows better. For
  * example, the WAN pool may find that a server of ams is down. If the LAN pool of ams is read too, that pool decides.
+ * A `PoolFinding` (often called `live`) has the `finding`, the member table of its pool (`view`), and a copy of the finding
+ * whose members are indexes into the cluster's combined table (`shown`). `cluster.own` is the pool whose address the user
+ * gave, and a view's `reporters` are the agents that we asked for their member lists.
  */
 import { PRODUCTS } from "../../base/products.ts";
 import { NEWS_MS } from "../../view/report/background.ts";
@@ -33,8 +35,8 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
   const subject = finding.subject ?? recordedSubject(live, names);
   const reason = ofFinding({ ...shown, members }, isOver(view, finding));
 
-  // The commands of a step normally get the address that the user typed. If the finding is in another datacenter, that
-  // address is the wrong one, so they get a placeholder such as `URL_OF_A_SERVER_IN_ams`.
+  // The commands in the advice (`step`) normally get the address that the user typed. If the finding is in another
+  // datacenter, that address is the wrong one, so they get a placeholder such as `URL_OF_A_SERVER_IN_ams`.
   const datacenter = ownDatacenter(view);
   const readsOwnRaft = view.info.poolType === "lan" || PRODUCTS[view.info.kind].onlyServersGossip;
   const isElsewhere = readsOwnRaft && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
@@ -62,7 +64,7 @@ function whenAllMembersFailed(
   return members.some((id) => (seenForMs(view, id, nowMs) ?? Infinity) < NEWS_MS) ? "lately" : "earlier";
 }
 
-/** Derives a subject from the finding's members, for older recordings whose findings have none. */
+/** Works out what a finding is about from its members. This is for older recorded sessions, which store no `subject`. */
 function recordedSubject({ view, finding }: PoolFinding, names: readonly string[]): Subject {
   const homes = finding.members.map((id) => shownDatacenter(view, id));
   if (isMerge(finding))
@@ -106,15 +108,17 @@ function hasBetterSource(found: PoolFinding, cluster: WholeCluster): boolean {
   if (finding.kind === "flapping" && hasGuestSeenIt(found, cluster)) return true;
   if (finding.members.length === 0) return cluster.isOutdated(view);
 
+  // Drop it if each of its members is also in a pool that knows better, and that pool either decides on the number of
+  // servers, or lists the member as not alive itself.
   return finding.members.every((id) =>
     cluster.betterPlaces({ view, id }).some((other) => countsServers(finding) || stateAt(other) !== "alive"),
   );
 }
 
 /**
- * For a finding of an API that members keep failing and coming back: whether the guest (Lanekeeper reading the same
- * pool by gossip) saw them come back too. The guest is the better source. Only it learns the cause, such as a missing
- * gossip key, and so notices when that is repaired.
+ * For a finding from an HTTP API that members keep failing and coming back: whether we also read that pool by gossip (as a
+ * "guest", without joining it), and saw them come back there too. Gossip is then the better source. Only it shows the cause,
+ * such as a missing gossip key, and so shows when that is repaired.
  */
 function hasGuestSeenIt({ view, shown }: PoolFinding, cluster: WholeCluster): boolean {
   const guest = cluster.pools.find(

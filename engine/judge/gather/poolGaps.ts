@@ -1,12 +1,14 @@
 /**
- * Lists the gaps of one watched pool. A gap is something that keeps the report from saying "healthy", although no
- * detector has found a fault:
+ * Lists the "gaps" of one observed gossip pool. A gap is something that keeps the health report from saying "healthy",
+ * although no fault was diagnosed:
  * - The pool doesn't answer: "No member of ams LAN answers."
  * - Its member list may be incomplete, or its API withholds something, for example because of ACLs.
  * - Only the user can say whether two groups of its members are meant to be one pool.
- *
- * Each gap becomes a reason, which is a problem that isn't rated yet. Its `effect` says which row of the report it
- * marks, and with which status. `watched.ts` collects the gaps of all pools.
+ * Each gap becomes a `Reason`, a problem for the report. The report has a status line (a "row") each for members, servers,
+ * leader, WAN and so on, and the reason's `effect` says which row gets which status. `watched.ts` collects the gaps of all
+ * pools.
+ * A pool's `view` is its member table, and `reporters` are the agents that we asked for it. A pool `isStale` if it no longer
+ * gives a member list. `isRaftOnly` means that its API gives no list, but still says who leads.
  */
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
@@ -210,7 +212,10 @@ function isWanBeside(view: PoolView, { own }: WholeCluster): boolean {
   return view.info.poolType === "wan" && view !== own;
 }
 
-/** The pool's question whether its members belong together, unless the user has answered it. */
+/**
+ * The question to the user whether two groups of the pool's members (`sides`) belong together, unless they have answered it
+ * already (`meant`).
+ */
 function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reason[] {
   const question = unansweredQuestion(view, meant);
   if (question === undefined) return [];

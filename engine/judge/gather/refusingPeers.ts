@@ -1,9 +1,10 @@
 /**
- * Reports a named peer that is cut off because it has another gossip key or memberlist label: it refuses the one that
- * the other peers accept from us, and none of them lists it as running.
- *
- * In pools without Raft, such as Loki's, the user names the peers by giving the address of each. The reason (a problem
- * that isn't rated yet) says "10.0.0.3 runs, but is cut off: it refuses the gossip key that the other peers accept."
+ * Reports a peer that is cut off because it has another gossip key or memberlist label: it refuses the one that the other
+ * peers accept from us, and none of them lists it as running.
+ * This is for pools without Raft, such as Loki's. There the user "names" the peers by giving the address of each, and each
+ * address yields a `view`: the member list as that peer has it. `reporters[0]` is that peer, with the `problem` that we have
+ * in asking it, if any. The result is a `Reason` (a problem for the health report) that says "10.0.0.3 runs, but is cut off:
+ * it refuses the gossip key that the other peers accept."
  */
 import { withPort } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
@@ -22,12 +23,12 @@ import { aliasesOf, allRows, currentLists, hasJustChanged, isPlaceOfPeer, type L
 
 interface Refusing extends Pick<NamedHost, "host" | "port"> {
   readonly ips: readonly string[];
-  /** The address by which the reasons about this unreadable source name it. */
+  /** The refusing address, spelled as in the other problems about it, so that this one can replace them. */
   readonly source: string;
   readonly refuses: Refused;
 }
 
-/** `gaps` has the sources that have never answered. */
+/** Checks the addresses that have answered before (`cluster.pools`), and those that never have (`gaps`). */
 export function refusingPeers(cluster: WholeCluster, gaps: readonly Gap[]): Reason[] {
   const current = currentLists(cluster);
   // Only a peer that answers us by gossip proves that our key and label are the right ones.

@@ -1,11 +1,13 @@
 /**
- * Makes reasons (problems that aren't rated yet) from what the servers of Consul or Nomad say about Raft: there is no
- * leader, too few servers run, a server isn't ready, or our request to the leader has failed. For example: "There is no
- * leader in fra. An election may be under way."
- *
- * The input is `survey.servers`, the summary of each datacenter's servers. These reasons appear at once, and don't wait
- * for a detector. If a detector finds the cause, such as a lost quorum, `explain/explanations.ts` lets that finding
- * stand for them.
+ * Adds problems to a health report from what the servers of Consul or Nomad say about Raft: there is no leader, too few
+ * servers run, a server isn't ready, or our request to the leader has failed. For example: "There is no leader in fra. An
+ * election may be under way." A `Reason` is such a problem, and its `effect` says which of the report's status lines gets
+ * which status.
+ * The input is `survey.servers`, with one `Leadership` for each datacenter (`cluster`): its leader ("" for none, undefined
+ * if not read), how many servers it should have (`size`), and how many run. `proof` is the outcome of our test request to
+ * the leader.
+ * These problems appear at once, without waiting for a diagnosis. If the diagnosis then finds the cause, such as a lost
+ * quorum, `explain/explanations.ts` shows that cause in their place.
  */
 import { joinMessages, msg, technical, type Message } from "../../base/message.ts";
 import { leadershipOf } from "../../view/cluster/survey.ts";
@@ -102,7 +104,7 @@ const ASK_ANOTHER = msg`The asked agent is that leader. Check through another ag
 function failedRequest(servers: Leadership, reasons: readonly Reason[], home: readonly string[]): Reason[] {
   const { cluster, proof, failure } = servers;
   const check = proof === "failed" || proof === "broken" ? "leader" : "servers";
-  // If our own agent has refused the request, the source has already reported that as a `gap` in the same row.
+  // If the agent that we ask has itself refused the request, that is already reported, as a `gap` in the same status line.
   const isRefused =
     home.includes(cluster) && reasons.some((each) => each.kind === "gap" && each.effect?.check === check);
   if (failure === undefined || isRefused) return [];

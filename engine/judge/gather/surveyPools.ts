@@ -1,10 +1,12 @@
 /**
- * Builds the `Survey` of watched pools: a summary of what was read and what was counted. For example: this is Consul,
- * the members of fra are listed, only the servers of ams are known, 41 members are alive, web-7 has failed, and srv-2
- * leads.
- *
- * The report's rows get their facts from the survey, and may say "ok" only for what it shows was read. `surveyPool`
- * summarizes the view of one pool, and `surveyCluster` all pools of a cluster.
+ * Builds the `Survey` of a cluster that is observed live: a summary of what was read and what was counted. For example: this
+ * is Consul, the members of fra are listed, only the servers of ams are known, 41 members are alive, web-7 has failed, and
+ * srv-2 leads. `view/cluster/survey.ts` describes each field.
+ * The health report's status lines get their facts from the survey, and may say "ok" only for what it shows was read.
+ * `surveyPool` summarizes one gossip pool, and `surveyCluster` all pools of a cluster.
+ * A `view` is a pool's member table, and the pool `isStale` if that is out of date. `forwarded` are the views of datacenters
+ * that we know only through requests that another datacenter's agent forwards. A field called `cluster` names a datacenter
+ * or region. A "ring" is the hash ring of Loki, Mimir or Tempo.
  */
 import { memoize } from "../../base/collections.ts";
 import { hasWanPool, productOfRole } from "../../base/products.ts";
@@ -49,7 +51,7 @@ export const surveyPool = memoize((view: PoolView): Survey => {
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
 
   const servers = leadershipIn(view);
-  // Without a member list, the agent's own datacenter is the one whose Raft answer wasn't forwarded. A recording
+  // Without a member list, the agent's own datacenter is the one whose Raft answer wasn't forwarded. A recorded session
   // doesn't say which answers were forwarded.
   const isForwarded = (cluster: string): boolean =>
     view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) ?? view.servers !== undefined;
@@ -104,7 +106,7 @@ function ringsIn(view: PoolView): Survey["rings"] {
   const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
   if (isOfPods || view.deadInstances !== undefined) return "read";
 
-  // A recording has no `deadInstances`. It only says which rings each member is in.
+  // A recorded session has no `deadInstances`. It only says which rings each member is in.
   return view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
 }
 
@@ -132,6 +134,8 @@ export function surveyCluster(cluster: WholeCluster): Survey {
   const local = lans.map((pool) => ownDatacenter(pool.view));
   const remote = datacentersInWan(pools).filter((name) => !local.includes(name));
   const wan = pools.find((pool) => !lans.includes(pool))?.view;
+  // Each datacenter gets its number of servers from the WAN pool (`counted`), and its leader from the LAN pools that answer
+  // (`asked`).
   const counted = [...local, ...remote].map((cluster) => ({
     ...wan?.servers?.find((each) => each.cluster === cluster),
     cluster,
@@ -177,8 +181,8 @@ function withAutopilot(
 }
 
 /**
- * For a product without a WAN pool. All its sources read the same pool, so any that answers can supply the rings and
- * the servers.
+ * Completes the survey for a product without a WAN pool. All addresses that the user gave lead to the same pool, so any that
+ * answers can supply the rings and the servers.
  */
 function withCurrentSources(joined: Survey, pools: readonly ClusterPool[]): Survey {
   const views = pools.filter((pool) => !isSilent(pool)).map(({ view }) => view);

@@ -1,10 +1,12 @@
 /**
- * Collects all reasons (problems that aren't rated yet) from the watched pools of a cluster, which are the pools that
- * Lanekeeper reads live. `makeReport` starts here. Most reasons come from the other files of this folder: the
- * detectors' findings, what couldn't be read, and the members' states.
- *
- * This file adds one of its own. If we ask two members for their lists, and each lists the other as failed although
- * both answer us, the reason says "The pool is split in two: both sides run, but don't reach each other."
+ * Collects everything that is wrong with a cluster that Lanekeeper observes live ("watches"), as the first step of its
+ * health report (`makeReport`). Each problem is a `Reason`; it gets its severity later. Most come from the other files of
+ * this folder: diagnosed faults such as a lost quorum, whatever couldn't be read, and members that are down. With them goes
+ * the `survey`, a summary of what was read.
+ * This file detects one problem itself. We ask several members of a gossip pool for their member lists. Each of those is a
+ * `Reporter`, whose `states` has the state in which it lists each member, by member id. If web-1 and web-2 both answer us,
+ * but each lists the other as failed, the report says "The pool is split in two: both sides run, but don't reach each
+ * other."
  */
 import { joinMessages, msg } from "../../base/message.ts";
 import { hasForceLeave } from "../../base/products.ts";
@@ -26,7 +28,7 @@ import { gapsOf } from "./poolGaps.ts";
 import type { Gathered, Reason } from "../reason.ts";
 import { surveyCluster } from "./surveyPools.ts";
 
-/** `gaps` has the sources that have never answered. */
+/** `gaps` describes the addresses that we were given or have discovered, but that have never answered. */
 export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gathered {
   return {
     reasons: [
@@ -44,7 +46,10 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
   };
 }
 
-/** Reports two members that answer us, but list each other as failed: as a split, or as a single member that is apart. */
+/**
+ * Looks in one pool's member table (`view`) for two members that answer us, but list each other as failed. If their lists
+ * disagree about only one member, it reports that member (`oneApart`), and otherwise a split of the pool.
+ */
 function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   const sides = opposingReporters(view, nowMs);
   if (sides === undefined) return [];
@@ -72,9 +77,10 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
 }
 
 /**
- * The one member that `side` lists as down while `other` lists it as alive. Undefined if there are several, or if
- * `side` is itself alone. A single member doesn't count as a side of a split: once it has lost all others, a detector
- * reports it as cut off.
+ * The one member that `side` lists as down while `other` lists it as alive. For example, web-1 lists only web-2 as failed,
+ * and web-2 lists itself as alive: the result is web-2.
+ * Undefined if there are several such members, or if `side` lists nobody but itself as alive. A single member isn't reported
+ * as one half of a split, because the diagnosis reports it as cut off once it has lost all others.
  */
 function onlyLost(side: Reporter, other: Reporter): MemberId | undefined {
   const kept = side.states.filter((code) => stateOf(code) === "alive");

@@ -1,9 +1,8 @@
 /**
- * Carries the result of the editor's “Check Pool Health” over into the live report of the same cluster. That check
- * pings the members once, and so finds faults that watching alone doesn't, such as blocked UDP.
- *
- * `makeReport` calls this after it has gathered the reasons (problems that aren't rated yet) of the watched pools. Each
- * problem of the check becomes one more reason, whose sentence begins with "Checked at" and the time.
+ * Carries the result of the editor's “Check Pool Health” over into the live health report of the same cluster. That check
+ * pings the members once, and so finds faults that merely observing the pool doesn't, such as blocked UDP.
+ * `makeReport` calls this once it has the problems of the observed pools (`reasons`), and the summary of what was read there
+ * (`survey`). Each problem of the check becomes one more reason, whose sentence begins with "Checked at" and the time.
  */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { clockText } from "../../view/text/formatting.ts";
@@ -15,9 +14,9 @@ import { rate } from "./severity.ts";
 import { gatherExamined } from "../gather/examined.ts";
 
 /**
- * Adds the problems of the earlier check, except those that the watch reports itself. They may have been repaired
- * since, so an error becomes a warning. If all pings in all pools were answered, `survey.pinged` says so, for the
- * Network row.
+ * Adds the problems of the earlier check, except those that are already among `reasons`. They may have been repaired since,
+ * so an error becomes a warning. If all pings in all pools were answered, `survey.pinged` gets the text that says so, for
+ * the report's status line "Network".
  */
 export function withEarlierPings(
   { reasons, survey }: Gathered,

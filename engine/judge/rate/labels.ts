@@ -1,6 +1,10 @@
 /**
- * Gives a problem a label of a few words, for the status bar, the side bar and a tab: "web-7 failed", "Quorum lost in
- * ams", "likely merged with ams". `severity.ts` calls this for each problem that doesn't bring a label of its own.
+ * Gives a problem of the health report a label of a few words, for the status bar, the side bar and a tab: "web-7 failed",
+ * "Quorum lost in ams", "likely merged with ams". `severity.ts` calls this for each problem that doesn't bring a label of
+ * its own.
+ * A problem has a `finding` if it was diagnosed, like a lost quorum, and isn't just a member's state. A finding that is only
+ * "possible" gets a question mark. A "merge" is two gossip pools that have become one by accident, and "leftovers" are
+ * clients that failed long ago.
  */
 import { msg, series, type Message } from "../../base/message.ts";
 import { titleOf } from "../../view/kinds/findingKinds.ts";
@@ -13,7 +17,7 @@ import { memberDatacenter, type PoolView } from "../../view/pool/poolView.ts";
 
 type Unlabeled = Omit<Problem, "label">;
 
-/** The labels of the problems that have no detector's finding. A finding's label is made from its title. */
+/** The labels of the problems without a finding. A finding's label is made from its title. */
 const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message, count: number) => Message>>> = {
   waiting: () => msg`no answer yet`,
   silent: () => msg`no answer`,

@@ -1,10 +1,11 @@
 /**
- * Sorts the problems of a report, the most urgent first. The first one gets the headline and the next step.
+ * Sorts the problems of a health report, the most urgent first. The first one gets the headline and the advice.
  * `severity.ts` calls this, and no output ranks problems by itself.
- *
- * The status decides first (error, warning, unchecked), then the tier (`TIERS`), and then mainly the rank of the kind
- * in `view/kinds/problemKinds.ts`. For example, among errors, a dead server in the user's own datacenter comes before
- * another datacenter that has long been gone.
+ * The status decides first (error, warning, unchecked), then the tier (`TIERS`), and then mainly the rank of the kind in
+ * `view/kinds/problemKinds.ts`. For example, among errors, a dead server in the user's own datacenter comes before another
+ * datacenter that has long been gone.
+ * A problem's `check` is the report's status line that it belongs to, such as "wan". Its `tone` is its colour on screen. It
+ * has a `finding` if it was diagnosed, with a certainty. `reason` is the same problem before it was rated.
  */
 import { MARKS } from "../../base/document.ts";
 import { CERTAINTIES } from "../../view/kinds/kindRow.ts";
@@ -64,16 +65,16 @@ export function inOrder(rated: readonly Rated[], survey: Survey): Problem[] {
 }
 
 /**
- * Whether a hash ring's problem is caused by another problem, such as a split. It must come after its cause, because
- * its step would tell the user to start or forget instances that are running, and only cut off.
+ * Whether a problem in a hash ring (of Loki or the like) is caused by another problem, such as a split. It must come after
+ * its cause, because its advice is to start or remove instances that are in fact running, and only cut off.
  */
 function isEffectInRing({ check, explainedBy }: Problem): boolean {
   return check === "rings" && explainedBy !== undefined;
 }
 
 /**
- * Leftovers that are no error come last, even after what couldn't be read: an unreadable source may be the start of an
- * outage.
+ * Clients that failed long ago come last unless they are an error, even after what couldn't be read: an address that doesn't
+ * answer may be the start of an outage.
  */
 function rankOfStatus(problem: Problem): number {
   return isLeftovers(problem) && problem.status !== "error" ? MARKS.length : MARKS.indexOf(problem.status);
@@ -95,9 +96,9 @@ function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[numb
 }
 
 /**
- * Gives a finding the tone `outage` if an outage in the same place follows it in `all`, so that sorting keeps it ahead.
- * The detectors list findings in the order in which to act on them: first correct the servers' address, then look at
- * the quorum.
+ * Gives a diagnosed problem the tone `outage` if an outage in the same place follows it in `all`, so that sorting keeps it
+ * ahead. The diagnosis lists problems in the order in which to act on them, which must survive: first correct the servers'
+ * address, then look at the quorum.
  */
 function aheadOfOutageItCauses(problem: Problem, at: number, all: readonly Problem[]): Problem {
   const places = datacentersIn(problem.subject);

@@ -1,11 +1,14 @@
 /**
- * Computes the facts and the status of each row of a report (Members, Servers, Leader, WAN, Rings, Merges, Network),
- * before `rows.ts` adds the problems. For example, the Servers row may get `ok` and "3 of 3 run; none is behind; one
- * may fail".
- *
- * The input is the survey, which summarizes what was read of the cluster. A row is `ok` only if what it claims was
- * read. Otherwise it is `unchecked`, and usually says how to check it. In the survey, `clusters` are the datacenters
- * whose members are listed, and `remote` those of which only the servers are known.
+ * A cluster's health report has one status line, or "row", for each of Members, Servers, Leader, WAN, Rings, Merges and
+ * Network. This file computes each row's status and its plain text (`facts`); `rows.ts` then adds the problems. For example,
+ * the Servers row may get `ok` and "3 of 3 run; none is behind; one may fail".
+ * A row is `ok` only if what it claims was really read. Otherwise it is `unchecked`, and usually says how to check it.
+ * The input is the `Survey`, a summary of what was read (`view/cluster/survey.ts` describes each field):
+ * - `clusters` are the datacenters whose members are listed, and `remote` those of which only the servers are known.
+ * - A `Leadership` describes the servers of one datacenter (`cluster`). It should have `size` servers, of which `running`
+ *   run, and `mayFail` more can fail without losing the quorum. `leader` is "" if there is none, and undefined if we
+ *   couldn't find out.
+ * - "Accepted" members and datacenters are absent, but the user has said with `--accept` that this is known.
  */
 import { worstMark, type Mark } from "../../base/document.ts";
 import { distinct, joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
@@ -31,7 +34,7 @@ export interface RowFacts {
   readonly facts: Message;
 }
 
-/** The function for each row. `how` may replace the general advice on how to check a row. */
+/** The function for each row. `how` has the caller's own words for how to check a row, if any. */
 export const FACTS: Readonly<Record<Check, (survey: Survey, how: Hints) => RowFacts>> = {
   members,
   servers: (survey) => ofEach(ownServers(survey), (each) => servers(each, survey)),
@@ -54,16 +57,16 @@ function clauses(...parts: readonly Message[]): Message {
 }
 
 /**
- * `--accept leftovers=20` accepts a number of failed clients, which may cover new failures too. So the row names up to
- * this many of them, for the user to recognize.
+ * `--accept leftovers=20` accepts up to 20 "leftovers": clients that failed long ago, or at an unknown time. That may cover
+ * new failures too, so the row names up to this many of them, for the user to recognize.
  */
 const LEFTOVERS_NAMED_MAX = 10;
 
-/** `40 alive; web-7 and web-9 failed` */
+/** The Members row: `40 alive; web-7 and web-9 failed`. */
 function members(survey: Survey): RowFacts {
   const { kind, alive, remote, rings, acceptedLeftovers = [] } = survey;
   const down = survey.down.filter(({ cluster }) => !remote.includes(cluster));
-  // If there is a new failure, the leftovers (clients that failed long ago) are counted, but not named.
+  // If there is a new failure, the leftovers are counted, but not named.
   const news = down.filter(({ isLeftover }) => isLeftover !== true);
   const named = news.length > 0 ? news : down;
   const failed = namesIn(named, "failed");
@@ -83,8 +86,10 @@ function members(survey: Survey): RowFacts {
   if (down.length > 0) return { status: "warning", facts };
   if (hasWanPool(kind) && !survey.poolTypes.includes("lan"))
     return { status: "unchecked", facts: clauses(facts, msg`for the clients, check the LAN pool`) };
-  // A list without failed members proves health only if the pool would show a missing one: it remembers failed members
-  // (Serf), the user has named every peer, or a hash ring was read.
+  // A list without failed members proves health only if a missing member would show. That takes one of these:
+  // - The product keeps listing failed members, as those with force-leave do.
+  // - The user gave the address of every peer.
+  // - A hash ring (of Loki, Mimir or Tempo) was read, which keeps listing dead instances.
   if (
     hasForceLeave(kind) ||
     areAllNamed(survey) ||
@@ -98,8 +103,9 @@ function members(survey: Survey): RowFacts {
 }
 
 /**
- * Combines the facts of several datacenters into one row: "fra (srv-1), ams (srv-4)". The row has room for two, so
- * those with the worst status come first. Facts that are the same everywhere are given once, unless `isRemote` is set.
+ * Combines the facts of several datacenters into one row: "fra (srv-1), ams (srv-4)". The row has room for two, so those
+ * with the worst status come first.
+ * Facts that are the same everywhere are given once, without names. With `isRemote`, each datacenter is always named.
  */
 function ofEach(
   all: readonly Leadership[],
@@ -121,7 +127,7 @@ function ofEach(
 
 const VOTES_UNREAD = msg`which of them vote wasn't checked`;
 
-/** `3 of 3 run; none is behind; one may fail` */
+/** The Servers row for one datacenter: `3 of 3 run; none is behind; one may fail`. */
 function servers(each: Leadership, survey: Survey): RowFacts {
   const { size = 0, running = 0, leader, mayFail, areFollowersRead, isNoneBehind } = each;
   if (size === 0) return notChecked(msg`this needs a list that shows the servers`);
@@ -131,6 +137,8 @@ function servers(each: Leadership, survey: Survey): RowFacts {
   if (isAnyDown(each, survey) || leader === "") return { status: "warning", facts: clauses(count, spare) };
   if (leader === undefined) return { status: "unchecked", facts: clauses(count, VOTES_UNREAD) };
 
+  // All servers run, and there is a leader. With several servers, `ok` also takes a sign that the others follow it: we
+  // know that of each one (`areFollowersRead`), or Autopilot says that none is behind.
   const votes = mayFail === undefined ? VOTES_UNREAD : spare;
   if (size === 1) return { status: "ok", facts: clauses(count, spare) };
   if (areFollowersRead) return { status: "ok", facts: clauses(count, votes) };
@@ -157,6 +165,11 @@ function mayFailText(count: number): Message {
   return count > 0 ? msg`${count}{one|#} may fail` : msg`none may fail`;
 }
 
+/**
+ * The Leader row for one datacenter: the leader's name, and what wasn't tested about it. `proof` is the outcome of our test
+ * request to the leader. `isProofOwn` means that we sent it through the leader itself, which says nothing about whether
+ * other agents reach it.
+ */
 function leader(each: Leadership, survey: Survey, how: Hints): RowFacts {
   const { leader, mayHaveLeader, proof, isAutopilotRead } = each;
   if (leader === undefined)
@@ -182,12 +195,15 @@ function leader(each: Leadership, survey: Survey, how: Hints): RowFacts {
   };
 }
 
-/** Whether the servers name a leader, but our request to that leader failed, or was refused. */
+/** Whether we know the leader only by name, because our test request to it (`proof`) failed or was refused. */
 function isOnlyNamed({ proof }: Leadership): boolean {
   return proof !== undefined && proof !== "reached";
 }
 
-/** The other datacenters' servers, the peerings, and what the pings between datacenters have shown. */
+/**
+ * The WAN row: the other datacenters' servers, Consul's cluster peerings, and what pings between datacenters have shown. A
+ * "link" is a pair of datacenters.
+ */
 function wan(survey: Survey, how: Hints): RowFacts {
   const { status, facts: ofServers } = wanServers(survey, how);
   const facts = clauses(ofServers, ...federatedFacts(survey), peeringFacts(survey));
@@ -217,7 +233,7 @@ function wan(survey: Survey, how: Hints): RowFacts {
   };
 }
 
-/** `ams (3 of 3 servers, led by ams-server-1)` */
+/** The part of the WAN row about the other datacenters' servers: `ams (3 of 3 servers, led by ams-server-1)`. */
 function wanServers(
   survey: Survey,
   { wan: how = msg`run \`consul members -wan\` on a server` }: Hints,
@@ -229,6 +245,7 @@ function wanServers(
     true,
   );
 
+  // This is Consul, and neither the WAN pool nor an API has shown all other datacenters.
   if (hasWanPool(kind) && !poolTypes.includes("wan") && !isFederationRead(survey)) {
     const advice = survey.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts;
     return {
@@ -279,6 +296,10 @@ function remoteServers(each: Leadership, survey: Survey): RowFacts {
   return withCount(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`);
 }
 
+/**
+ * The Rings row, for the hash rings of Loki, Mimir and Tempo. It stays `unchecked` if a ring wasn't read, if a single
+ * ingester may be too few, or if the data may be in Kafka partitions, whose owners we don't check.
+ */
 function rings({ rings, unreadRings = [], mayHavePartitions, hasLoneIngester }: Survey): RowFacts {
   const partitions = mayHavePartitions
     ? msg`with Kafka, see on the partition ring's page whether each partition has an owner`
@@ -308,7 +329,13 @@ function rings({ rings, unreadRings = [], mayHavePartitions, hasLoneIngester }: 
   };
 }
 
-/** "none seen", unless the member list lacks what it takes to notice that two pools have merged. */
+/**
+ * The Merges row, which says whether two gossip pools have become one by accident. It is "none seen", unless the member list
+ * can't show that:
+ * - `isAnonymous`: the members have random names, so those of two clusters look alike.
+ * - `lacksTags`: a pasted list has no tags.
+ * - `leftOfTwoSets`: with the servers that have left, there would be two full sets, such as 3 old and 3 new.
+ */
 function merges(survey: Survey): RowFacts {
   const { kind, isAnonymous, lacksTags, servers, leftOfTwoSets: left } = survey;
   if (isAnonymous && !areAllNamed(survey))

@@ -1,8 +1,10 @@
 /**
- * Builds the rows of a report, one for each check that applies to the product: Members, Servers, Leader, and so on. A
- * row combines the plain facts from `rowFacts.ts` with the rated problems that belong to its check, and takes the worst
- * status among them. For example, the Members row may be a warning that says "41 alive; web-7 failed". `makeReport`
- * calls this.
+ * Builds the status lines ("rows") of a health report, one for each check that applies to the product: Members, Servers,
+ * Leader, and so on. A row combines the plain text from `rowFacts.ts` (its `facts`) with the problems that belong to its
+ * check, and takes the worst status among them. For example, the Members row may be a warning that says "41 alive; web-7
+ * failed". `makeReport` calls this.
+ * The `Survey` summarizes what was read of the cluster. The problem `silent` means that no member answers us any more. A
+ * "merge" is two gossip pools, its "sides", that have become one by accident.
  */
 import { worstMark } from "../../base/document.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
@@ -114,8 +116,8 @@ function rowOf(
   const moreErrors = others.filter((problem) => withLine.includes(problem)).map(sentenceOf);
   const unsaid = others.length - moreErrors.length;
   const text = unsaid === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${unsaid} more${CLI.verbose})`;
-  // The plain facts precede the problem in the Members row, and in any row where they are worse than the problem,
-  // unless they are `unchecked`.
+  // Show the plain facts before the problem in the Members row, and in any row where they are worse than the problem. Facts
+  // that are `unchecked` are never shown beside a problem.
   const keepsOwn = own.status !== "unchecked" && (check === "members" || first.status !== status);
   return {
     check,

@@ -1,11 +1,14 @@
 /**
- * Turns reasons (problems that aren't rated yet) into the problems of a report. Each gets its row, its status (error,
- * warning, unchecked or ok), and its tone, which is its colour and icon on screen. `makeReport` calls this, and no
- * other code rates.
- *
- * The defaults for each kind are in `view/kinds/problemKinds.ts`, and a reason can override them with its `effect` and
- * `tone`. For example, a lost quorum is an error with the tone `outage`, and one failed client is a warning with the
- * tone `trouble`.
+ * Rates the problems of a health report. Each arrives as a `Reason`, and becomes a `Problem` with:
+ * - a `check`: the report's status line that it belongs to, such as "servers";
+ * - a `status`: error, warning, unchecked or ok;
+ * - a `tone`: its colour and icon on screen.
+ * `makeReport` calls this, and no other code rates. The defaults for each kind are in `view/kinds/problemKinds.ts`, and a
+ * reason can override them with its `effect` (check and status) and its `tone`. For example, a lost quorum is an error with
+ * the tone `outage`, and one failed client is a warning with the tone `trouble`.
+ * A reason has a `finding` if it was diagnosed, with a certainty. Its "nature" is its broad category, such as "outage",
+ * "cut" (datacenters don't reach each other) or "merge" (two gossip pools have become one by accident). The `survey`
+ * summarizes what was read of the cluster.
  */
 import type { Mark } from "../../base/document.ts";
 import { hasForceLeave } from "../../base/products.ts";
@@ -20,8 +23,8 @@ import { isAbout, isMergeInDoubt, type Gathered, type Reason } from "../reason.t
 import { leaderStatus } from "../gather/servers.ts";
 
 /**
- * `problems` mark the rows, and are sorted with the most urgent first. `notes` are harmless or out of date. `explained`
- * are left out of the rows, because another problem is their cause.
+ * Returns three lists. `problems` decide the report's statuses, and are sorted with the most urgent first. `notes` are
+ * harmless or out of date. `explained` are hidden, because another problem is their cause.
  */
 export function rate({ reasons, survey }: Gathered): Pick<Report, "problems" | "notes" | "explained"> {
   const isShown = ({ explainedBy, keepsRow }: Reason): boolean =>
@@ -74,8 +77,8 @@ function statusOf(reason: Reason, survey: Survey): Mark {
   // This machine can't reach a member that the others were seen to reach, so nothing is wrong with the pool.
   if (kind === "thisMachine" && finding?.certainty === "certain") return "ok";
 
-  // A suspected merge is an error if its step is urgent, as when Raft's data is at risk. A script must not wait for
-  // certainty then.
+  // A suspected merge is an error if its advice (`step`) is urgent, as when Raft's data is at risk. A script must not wait
+  // for certainty then.
   if (isMergeInDoubt(reason)) return finding !== undefined && step.some(isUrgent) ? "error" : "warning";
 
   // An outage or a cut is an error even if its finding is uncertain, as long as the servers there say that they have no
@@ -86,8 +89,8 @@ function statusOf(reason: Reason, survey: Survey): Mark {
   if (hasNature(reason, "outage", "cut") && isLeaderless) return "error";
   if (isDoubt(reason)) return "warning";
 
-  // Many failed members are an error in plain Serf. For Consul, Nomad and hash rings, a detector reports that in a
-  // finding of its own.
+  // Many failed members are an error in plain Serf. For Consul, Nomad, and Loki and the like, the diagnosis reports that as
+  // a problem of its own.
   const areManyDown = survey.kind === "serf" && survey.down.length > 0 && !areFewClientsDown(survey);
   return kind === "failed" && areManyDown && reason.explainedBy === undefined
     ? "error"
@@ -98,7 +101,8 @@ function toneFor(reason: Reason, status: Mark): Tone {
   if (hasNature(reason, "merge")) return "merge";
   if (reason.kind === "silent") return "silent";
 
-  // An `election` doesn't get the red `outage` tone. That waits until a detector has ruled out an ordinary election.
+  // An `election` (no leader right now) doesn't get the red `outage` tone. That waits until the diagnosis has ruled out an
+  // ordinary election.
   const stopsService =
     hasNature(reason, "outage", "cut", "split") && !isDoubt(reason) && reason.kind !== "election";
   if (status === "error") return stopsService ? "outage" : "trouble";

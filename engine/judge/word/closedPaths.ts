@@ -1,10 +1,11 @@
 /**
- * Offers firewall rules for problems that a closed port may cause. `withClosedPaths` gives such a problem a
- * `ClosedPath`, which says what traffic is missing between which ends. `toOpenPorts` makes a part of the report's next
- * step from that.
- *
- * For example, if web-7 of fra has just failed, the step says "If a firewall is in the way", and gives a command that
- * ends in `--only gossip:web-7.fra --format nftables`. The command writes rules that open this path.
+ * Offers firewall rules for problems in a health report that a closed port may cause. `withClosedPaths` gives such a problem
+ * a `ClosedPath`, which says what traffic is missing between which ends (`at` and `to`). `toOpenPorts` turns that into a
+ * part of the report's advice (a `Step`).
+ * For example, if web-7 of fra has just failed, the advice says "If a firewall is in the way", and gives a command that ends
+ * in `--only gossip:web-7.fra --format nftables`. The command writes rules that open this path.
+ * A "block" is a set of firewall rules that the user has saved to keep two pools apart on purpose. `hints.openPorts` is the
+ * beginning of the command, and `HERE` stands for the machine that runs Lanekeeper.
  */
 import { msg, series, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -40,8 +41,8 @@ type Rated = Pick<Report, "problems" | "notes" | "explained">;
 const FAILED_MAX = 3;
 
 /**
- * Adds no path while there is a merge or a split: a port may then be closed on purpose, to separate two pools. Nor does a
- * problem get one whose cause is known.
+ * Adds no path while two pools have merged by accident, or one has split: a port may then be closed on purpose, to separate
+ * them. Nor does a problem get a path if its cause is known (`because`).
  */
 export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined, survey: Survey): Rated {
   if (forbidsOpening(rated) !== undefined) return rated;
@@ -60,6 +61,7 @@ export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined,
 function pathOf(problem: Problem, cluster: WholeCluster | undefined, survey: Survey): ClosedPath | undefined {
   const { kind, finding, step, names, failedForMs, because } = problem;
   if (because !== undefined) return undefined;
+  // The diagnosis may have worked out the path already.
   if (finding?.brief?.closed !== undefined) return finding.brief.closed;
 
   // A member behind a closed port looks like one that has died. So rules are offered for a failed member whose host has
@@ -92,7 +94,7 @@ export function toOpenPorts(problem: Problem, cluster: WholeCluster | undefined,
   if (obstacle !== undefined) return isGuess ? [] : asAlternative([{ text: obstacle }]);
 
   const question = isGuess ? msg`If a firewall is in the way` : msg`For the hosts' own firewalls`;
-  // "" stands for a page, which shows a button instead of a command.
+  // "" means that the report is shown in the dashboard, which has a button instead of a command.
   if (openPorts === "") return asAlternative([{ text: msg`${question}:`, opens: closed }]);
 
   const [, ...others] = ALLOW_FORMATS;
@@ -114,8 +116,8 @@ function whyNoRules(
 }
 
 /**
- * The line below the rows about a member that the others reach, but this machine doesn't. "" once no member answers,
- * because nothing then shows that the others still reach it.
+ * The note at the bottom of the report about a member that the others reach, but this machine doesn't. "" once no member
+ * answers (`silent`), because nothing then shows that the others still reach it.
  */
 export function thisMachineLine(rated: Omit<Rated, "explained">, { openPorts }: Hints): Message {
   const note = rated.notes.find(isOnlyMissedHere);

@@ -1,12 +1,13 @@
 /**
- * Chooses the first line of a report, which says in a dozen words what is wrong and where. `makeReport` calls this with
- * the rated problems, the rows, and the survey (the summary of what was read). The headline is the first of these that
- * applies:
- * - While there is no error, a steady wording for trouble that is still developing: "Gossip in fra is unsteady".
+ * Chooses the first line of a health report, which says in a dozen words what is wrong and where. `makeReport` calls this
+ * with the problems, the report's status lines (`rows`), and a summary of what was read (`survey`, whose fields
+ * `view/cluster/survey.ts` describes). The headline is the first of these that applies:
+ * - While there is no error, a wording that won't keep changing as the trouble develops: "Gossip in fra is unsteady".
  * - The most urgent problem, as `troubleWords.ts` words it: "Server srv-3 of fra is down".
- * - The facts of the worst row, if that has a warning or an error.
- * - An all-clear that claims no more than was read: "fra is healthy", or "Gossip in fra is healthy; the leader wasn't
- *   checked".
+ * - The text of the worst row, if that has a warning or an error.
+ * - Good news that claims no more than was read: "fra is healthy", or "Gossip in fra is healthy; the leader wasn't checked".
+ * The status `unchecked` means that something couldn't be read. A "merge" is two gossip pools that have become one by
+ * accident.
  */
 import { worstMark, type Mark } from "../../base/document.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
@@ -50,6 +51,7 @@ export function headlineOf(
 
   if (first !== undefined && first.status !== "unchecked") {
     const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, survey, sides);
+    // If the only problem is that a few clients are down, also say how the rest of the cluster is doing.
     const isAboutFewClients = isListedDown(first) && areFewClientsDown(survey);
     return {
       status,
@@ -122,8 +124,8 @@ function unanswered(first: Problem, problems: readonly Problem[], survey: Survey
 }
 
 /**
- * The datacenters whose leader our request didn't reach. If the members of only one datacenter are read, that one is
- * left out.
+ * The datacenters whose leader our test request (`proof`) didn't reach. If the members of only one datacenter are read, that
+ * one is left out.
  */
 function withFailedRequest(survey: Survey): string[] {
   const names = [...survey.remote, ...(survey.clusters.length > 1 ? survey.clusters : [])];
@@ -141,8 +143,8 @@ function unheardDatacenter({ kind, subject, check }: Problem): string[] {
 }
 
 /**
- * "Gossip in fra is unsteady", while members accuse each other. The headline names none of them, because the names
- * change every few seconds, and an accuser may be the one at fault. The rows have the names.
+ * "Gossip in fra is unsteady", while members suspect each other. The headline names none of them, because the names change
+ * every few seconds, and the one that suspects may be the one at fault. The rows have the names.
  */
 function unsteady(first: Problem, problems: readonly Problem[], survey: Survey): Message | undefined {
   const { kind, names, check, subject } = first;
@@ -185,7 +187,8 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
       msg`${place} ${count}{has a leader|have leaders} and healthy gossip; the followers weren't checked`,
     );
 
-  // A finished replacement must pass, although a merge whose dead server was removed looks the same.
+  // With the servers that have left, there are two full sets, such as 3 old and 3 new. That is `ok` after a planned
+  // replacement. But a merge whose dead server was removed looks the same, so the headline states the condition.
   const left = survey.leftOfTwoSets;
   if (left !== undefined && !isUnchecked(rows, "members") && !hasUntriedLinks(rows, survey))
     return {
@@ -213,6 +216,7 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
       status: "ok",
       headline: msg`Gossip in ${place} is healthy; requests to the leader weren't tried`,
     };
+  // The user has accepted a mass failure of clients as known, and we can't tell whether it is recent.
   if (survey.isWaveAccepted === true)
     return {
       status: "ok",
@@ -232,9 +236,9 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
 }
 
 /**
- * For a pool without Raft in which the user has named every running peer. The headline gives their number, because a
- * DNS name may have dropped a dead peer. Peers list each other even if UDP is blocked, so "healthy" needs probes or a
- * hash ring.
+ * For a pool without Raft in which the user gave the address of every running peer. The headline gives their number, because
+ * a DNS name may have dropped a dead peer. Peers list each other even if UDP is blocked, so "healthy" needs pings or a hash
+ * ring.
  */
 function allNamed(survey: Survey): Message {
   return survey.hasProbes || survey.rings === "read"
@@ -243,8 +247,8 @@ function allNamed(survey: Survey): Message {
 }
 
 /**
- * For a pool without Raft in which the user hasn't named every peer. The pool may have forgotten a dead peer, and the
- * list of the survivors looks complete, so the headline doesn't say "healthy".
+ * For a pool without Raft in which the user gave the addresses of only `named` peers. The pool may have forgotten a dead
+ * peer, and the list of the survivors looks complete, so the headline doesn't say "healthy".
  */
 function onlyListed(named: number, survey: Survey): Message {
   const found = msg`No problem found in the ${survey.alive}{one peer|# peers} that ${placeOf(survey)} lists`;

@@ -1,23 +1,22 @@
 /**
- * Lets a known cause give the step of its effect. If srv-3 doesn't follow the leader, and large packets don't reach it,
- * the headline and the severity stay those of the server that doesn't follow. But the step is "Check the MTU", and no
- * firewall rules are offered (`closedPaths.ts`).
- *
- * The rows of `explain/explanations.ts` do the opposite: they put the cause in the place of a lesser effect.
+ * If one problem in a health report is known to cause another, gives the effect the advice (`step`) of its cause. Say srv-3
+ * doesn't follow the leader, and large packets don't reach it. The headline and the severity stay those of the server that
+ * doesn't follow. But the advice is "Check the MTU", and no firewall rules are offered (`closedPaths.ts`).
+ * The rules in `explain/explanations.ts` do the opposite: they hide a lesser effect, and show only its cause.
  */
 import { msg, type Message } from "../../base/message.ts";
 import { isDoubt, isKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { placesOf } from "../../view/report/places.ts";
 import type { Problem } from "../../view/report/report.ts";
 
-/** The causes that no open port cures, each with the words that follow its effect in a headline. */
+/** The causes that opening a port wouldn't fix, each with the words that follow its effect in a headline. */
 const CAUSES: Readonly<Partial<Record<ProblemKind, (count: number) => Message>>> = {
   largePacketsDropped: (count) => msg`large packets don't reach ${count}{it|them}`,
   packetLoss: (count) => msg`packets to ${count}{it|them} are lost`,
   missingKey: (count) => msg`${count}{it lacks|they lack} the pool's gossip key`,
 };
 
-/** These only show that something is wrong with a member. Their own steps have to guess what. */
+/** These only show that something is wrong with a member. Their own advice has to guess what. */
 const EFFECTS = ["notFollowing", "serversDown", "cutOff"] as const;
 
 export function withKnownCauses(problems: readonly Problem[]): Problem[] {

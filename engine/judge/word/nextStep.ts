@@ -1,11 +1,14 @@
 /**
- * Writes the next step, which is the advice at the end of a report. It is about the most urgent problem, and consists
- * of parts, each a text with optional commands. For a failed client, it says "If it is gone for good, run this in fra:"
- * and gives `consul force-leave web-7`. `makeReport` calls this.
- *
- * A detector's finding brings its own step, worded in `diagnose/steps/steps.ts`. This file adds urgent cautions from
- * other problems and further remedies, and supplies a step for problems that have none. `Hints` has the commands that
- * depend on how the user reached the cluster.
+ * Writes the advice at the end of a cluster's health report, called the next "step". It is about the most urgent problem,
+ * and is a list of parts, each a text with optional commands. For a failed client, it says "If it is gone for good, run this
+ * in fra:" and gives `consul force-leave web-7`. `makeReport` calls this.
+ * A problem that was diagnosed, such as a lost quorum, has a `finding`, and brings its own step (worded in
+ * `diagnose/steps/steps.ts`). This file adds urgent warnings from other problems, and further remedies. It also supplies a
+ * step for problems without a finding, such as a member that is simply listed as failed.
+ * - A "merge" is two gossip pools, its "sides", that have become one by accident. It is "in doubt" if only suspected.
+ * - `Hints` has ready-made commands that depend on how the user reached the cluster: `onePool` declares that the members are
+ *   meant to be one pool, `separate` starts to undo a merge, and `leaveAll` removes all failed members.
+ * - The `Survey` summarizes what was read, such as which members are `down`, and which datacenters (`clusters`) exist.
  */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
@@ -29,18 +32,22 @@ export function nextStep(
   const [first] = problems;
   if (first === undefined) return [];
 
-  // Servers that don't follow may have a leader of their own. Once they can call each other, one side is overwritten.
+  // Servers that don't follow the leader may belong to another cluster, with a leader of their own. If the user opened a
+  // port for them, one cluster's Raft data would overwrite the other's. So a suspected merge must be settled first.
   const doubt = isKind(first, "notFollowing") ? problems.find(isMergeInDoubt) : undefined;
   if (doubt !== undefined) {
     const text = msg`They may be another cluster's servers. Until that is ruled out, open no port and change no certificate.`;
     return [{ text, caution: "always" }, ...nextStep([doubt], { survey, isListRead, cluster }, commands)];
   }
 
+  // The advice begins with other problems' urgent warnings, unless this problem's own step already has one. `remedies` are
+  // further options: firewall rules that open a port, and commands that remove a dead datacenter.
   const own = stepOf(first);
   const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
   const remedies = [...toOpenPorts(first, cluster, commands), ...remediesFor(first, problems, survey)];
   const step = [...urgent, ...own].map((part) => withSource(part, commands));
 
+  // Only the user can settle a suspected merge, so offer a command for each answer.
   if (isMergeInDoubt(first))
     return [
       ...step,
@@ -48,10 +55,13 @@ export function nextStep(
       ...run(msg`If they should be two, separate them:`, commands.separate),
     ];
   if (first.finding !== undefined) step.push(...remedies);
+  // Also advise on missing servers, unless the first problem must be repaired before anything else.
   if (!holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
   if (first.finding !== undefined)
     return isMerge(first.finding) ? [...step, ...run(msg`Then separate them:`, commands.separate)] : step;
 
+  // The problem has no finding. Removing failed members is safe to suggest only if the whole member list was read, and every
+  // problem is either a member that is down, or something that couldn't be checked.
   const isCleanUp = isListRead && problems.every((each) => isListedDown(each) || each.status === "unchecked");
   return [
     ...step,
@@ -63,21 +73,22 @@ export function nextStep(
 }
 
 /**
- * The urgent cautions of a problem that isn't the first. For example, a dead server has the headline, but a merge of
- * two pools further down puts Raft's data at risk. That advice can't wait until the server is repaired.
+ * The urgent warnings of a problem that isn't the first. For example, a dead server has the headline, but a merge of two
+ * pools further down puts Raft's data at risk. That advice can't wait until the server is repaired.
  */
 function urgentParts(problems: readonly Problem[], first: Problem, { sides = [], separate }: Hints): Step {
   const problem = problems.find((each) => stepOf(each).some(isUrgent));
   if (problem === undefined) return [];
 
   const parts = stepOf(problem).filter(isUrgent);
+  // If the warning is about a suspected merge that the headline doesn't mention, also say how to separate its sides.
   if (!isMergeInDoubt(problem) || first.check === "merges" || sides.length < 2) return parts;
   return [...parts, ...run(msg`If ${listed(sides)} should be two pools, separate them:`, separate)];
 }
 
 /**
- * The step for a lost quorum or for dead servers. It follows the step of a first problem that needn't be repaired
- * beforehand.
+ * The step for a lost quorum or for dead servers, to append to that of the first problem. Empty if there is no such error,
+ * or if another problem is its cause.
  */
 function forMissingServers(problems: readonly Problem[], hints: Hints): Step {
   const missing = problems.find(
@@ -93,7 +104,8 @@ function stepOf({ step = [] }: Problem): Step {
 }
 
 /**
- * Appends the arguments that reach the cluster, such as its URL, to the Lanekeeper commands of a part that needs them.
+ * Completes Lanekeeper's own commands in a part with the arguments that say which cluster to read (the `source`), such as
+ * its URL: `lanekeeper peers-json` becomes `lanekeeper peers-json http://10.1.0.1:8500`.
  */
 export function withSource(part: StepPart, hints: Hints): StepPart {
   const { needsSource, commands = [], source = hints.source ?? "" } = part;
@@ -102,11 +114,15 @@ export function withSource(part: StepPart, hints: Hints): StepPart {
     : part;
 }
 
+/** A part that offers the command `line`; nothing if the caller has no such command. */
 function run(text: Message, line: string | undefined): Step {
   return line === undefined ? [] : [{ text, commands: [line] }];
 }
 
-/** General advice for a problem that has neither a finding nor a step. */
+/**
+ * General advice for a problem that has neither a finding nor a step. The caller may supply its own words: `toSettle` for
+ * something that couldn't be checked, and `toWait` for trouble that may pass by itself.
+ */
 function withoutFinding({ check, status, step }: Problem, survey: Survey, { toSettle, toWait }: Hints): Step {
   if (step !== undefined) return [];
   if (status === "unchecked")
@@ -138,6 +154,7 @@ function aboutFailed({ names }: Problem, survey: Survey, isCleanUp: boolean, { l
       },
     ];
 
+  // If only Consul's catalog still has a member, the agent that we asked has forgotten it and would refuse the command.
   const where = down.some((each) => each.isOnlyInCatalog)
     ? msg`on the leader of ${placeOf(survey)}`
     : msg`in ${placeOf(survey)}`;

@@ -1,10 +1,12 @@
 /**
- * Adjusts the headline of a report on pasted text, such as logs or the output of `consul members`. `makeReport` applies
- * this to the finished report.
- *
- * A log shows only what one agent saw, so a headline that rests on it must not speak for the whole cluster. If the text
- * has a member list too, the headline names the log: "web-7.log: TLS fails (likely)". Without a list, it gives the
- * finding with its certainty, or an all-clear for these lines only: "Nothing wrong in these 80 lines."
+ * Adjusts the headline of a health report that was made from pasted text, such as logs or the output of `consul members`,
+ * and not from a running cluster. `makeReport` applies this to the finished report.
+ * A log shows only what one agent saw, so a headline that rests on it must not speak for the whole cluster:
+ * - If a member list was pasted too (`hasList`), the headline names the log: "web-7.log: TLS fails (likely)".
+ * - Without a list, it gives the problem and how certain it is. If there is no problem, it speaks only of these lines:
+ *   "Nothing wrong in these 80 lines." That sentence is `pasted.allClear`.
+ * A problem has a `finding` if it is a diagnosed fault; `loggedIn` then names the log that shows it, if any. A problem of
+ * the kind "gap" is something that the text leaves unsettled, such as a warning that may be long over.
  */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { isMerge, titleOf } from "../../view/kinds/findingKinds.ts";
@@ -15,14 +17,16 @@ import { uncheckedBy } from "../../view/report/unchecked.ts";
 
 export function withPastedHeadline(report: Report, pasted: PastedSummary): Report {
   const { problems, steps, survey } = report;
+  // The lists are of separate pools, and nothing is wrong. `allClear` says both, while "This pool is healthy" would not.
   if (pasted.hasList && pasted.hasSeveralPools === true && problems.length === 0)
     return { ...report, headline: pasted.allClear };
   if (pasted.hasList)
     return { ...report, headline: (problems[0] && besideList(problems[0])) ?? report.headline };
 
-  // A log also names members that failed long ago, so a detector's finding is preferred to failed members.
+  // There is no member list. A log also names members that failed long ago, so a diagnosed fault is put before those.
   const first =
     (problems[0]?.kind === "failed" ? problems.find(({ finding }) => finding) : undefined) ?? problems[0];
+  // Nothing is wrong, but a log alone can't prove health, so the headline adds what wasn't checked.
   if (first === undefined)
     return {
       ...report,
@@ -40,8 +44,11 @@ export function withPastedHeadline(report: Report, pasted: PastedSummary): Repor
 }
 
 /**
- * The headline for text that includes a member list: the log in which the problem was found, or the sentence of a gap
- * that is a warning or an error. Undefined if the usual headline should stay.
+ * The headline for text that includes a member list. Undefined if the usual headline should stay.
+ * - For an error line in a log, it is the log's name and the sentence about that error.
+ * - For another fault that a log shows, it is the log's name and the fault's title. Two pools that have merged are the
+ *   exception, and keep the usual headline.
+ * - For a gap that is a warning or an error, it is the gap's own sentence.
  */
 function besideList({ kind, status, sentence, finding }: Problem): Message | undefined {
   if (finding?.loggedIn !== undefined && kind === "loggedError")
@@ -52,8 +59,9 @@ function besideList({ kind, status, sentence, finding }: Problem): Message | und
 }
 
 /**
- * The headline for text without a member list. It begins with "Can't tell" for a question or for missing input, but not
- * for the `clue`, which is a sentence that explains a log line.
+ * The headline for text without a member list. It begins with "Can't tell:" if the problem is a question to the user, or
+ * something that couldn't be checked. The exception is the `clue`, a sentence that explains one of the log's lines: it does
+ * tell the user something, so it is shown as it is.
  */
 function withoutList({ kind, status, sentence, finding }: Problem, { clue }: PastedSummary): Message {
   if (finding !== undefined) return findingTitle(finding);

@@ -1,9 +1,10 @@
 /**
- * Offers the commands that remove a dead datacenter's servers from the WAN pool, or those of a dead Nomad region.
- * `nextStep.ts` adds them to the report's advice: "If ams is gone for good, run this on a server of fra", followed by
- * `consul force-leave -wan srv-1.ams` for each server.
- *
- * The commands are offered only if all those servers are listed as failed, and nothing suggests that one still runs.
+ * Offers the commands that remove a dead datacenter's servers from Consul's WAN pool, or those of a dead Nomad region.
+ * `nextStep.ts` adds them to the advice (a `Step`) at the end of a health report: "If ams is gone for good, run this on a
+ * server of fra", followed by `consul force-leave -wan srv-1.ams` for each server.
+ * The commands are offered only for the problem `datacenterCut` (a datacenter can't be reached), only if all its servers are
+ * listed as failed, and only if nothing suggests that one still runs. The `Survey` that is checked for this is a summary of
+ * everything that was read of the cluster.
  */
 import { msg } from "../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
@@ -15,8 +16,10 @@ import { leadershipOf, placeOf, type Survey } from "../../view/cluster/survey.ts
 export const PLAIN_NAME = /^\w[\w.-]*$/;
 
 /**
- * Offers nothing while a merge or a split is suspected. The unreachable datacenter may then be running: as the other
- * side of the merge, or cut off on purpose to undo one.
+ * The commands for `problem`, marked as an alternative to its main advice; empty if there are none.
+ * Nothing is offered while any of the report's `problems` suggests that two gossip pools have merged by accident, or that
+ * one has split. The unreachable datacenter may then be running: it may belong to the other pool, or be blocked on purpose
+ * to separate the two.
  */
 export function remediesFor(problem: Problem, problems: readonly Problem[], survey: Survey): Step {
   if ((suspectedMerge({ problems }) ?? suspectedSplit({ problems })) !== undefined) return [];
@@ -26,16 +29,21 @@ export function remediesFor(problem: Problem, problems: readonly Problem[], surv
 function toRetire({ kind, finding, names }: Problem, survey: Survey): Step {
   const forceLeave = PRODUCTS[survey.kind].commands?.forceLeave;
   const servers = failedNames(finding);
+  // Names in the WAN pool end with their datacenter, as in srv-1.ams.
   const datacenter = servers[0]?.split(".").at(-1);
   if (kind !== "datacenterCut" || forceLeave === undefined || datacenter === undefined) return [];
 
   const { running = 0, leader = "" } = leadershipOf(datacenter, survey);
+  // `others` are the datacenters where the command could be run: those that the user pointed us at (`home`), or else all
+  // whose members we have listed (`clusters`), except the dead one.
   const home = survey.home ?? survey.clusters;
   const others = home.filter((name) => name !== datacenter);
+  // Whether we still get a current member list from inside that datacenter.
   const isAnswering =
     survey.lists?.some(
       (list) => (list.poolType === "lan" || !hasWanPool(survey.kind)) && list.datacenter === datacenter,
     ) === true;
+  // The datacenter may be running if one of its servers isn't listed as failed, is counted as running, leads, or answers.
   const mayRun = servers.length < names.length || running > 0 || leader !== "" || isAnswering;
   if (mayRun || others.length === 0) return [];
 
@@ -53,6 +61,7 @@ function toRetire({ kind, finding, names }: Problem, survey: Survey): Step {
   ];
 }
 
+/** The members that the diagnosis (`finding`) names and that are listed as failed, without those whose names are unsafe. */
 function failedNames(finding: Problem["finding"]): readonly string[] {
   return finding?.brief?.failed?.filter((name) => PLAIN_NAME.test(name)) ?? [];
 }

@@ -1,7 +1,10 @@
 /**
- * Words one problem as the headline of a report: what is wrong, and where. `headline.ts` chooses the problem, and calls
- * `trouble` or `question`. Examples are "Client web-7 of fra has failed", "fra has probably lost its quorum: srv-2 and
+ * Words one problem as the headline of a health report: what is wrong, and where. `headline.ts` chooses the problem, and
+ * calls `trouble` or `question`. Examples are "Client web-7 of fra has failed", "fra has probably lost its quorum: srv-2 and
  * srv-3 are down", and "Are fra and ams meant to be one pool?"
+ * A problem has a `finding` if it was diagnosed, with a certainty, and isn't just a member's state. A "merge" is two gossip
+ * pools, its "sides", that have become one by accident: of the kind `pools`, or `raft` if Raft is affected too. "Leftovers"
+ * are clients that failed long ago. The `Survey` summarizes what was read of the cluster.
  */
 import { listed, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
@@ -13,7 +16,7 @@ import type { Problem } from "../../view/report/report.ts";
 import { placeOf, type Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 
-/** The pieces from which the headline for a detector's finding is made. */
+/** The pieces from which the headline for a finding is made. */
 interface Words {
   /** Where the problem is, such as `fra` or `this pool`. */
   readonly place: Message;
@@ -90,6 +93,7 @@ export function trouble(problem: Problem, survey: Survey, named: readonly string
   const place = places.length > 0 ? listed(places) : placeOf(survey);
   const sides = problem.merge?.sides.map(({ name }) => name) ?? (named.length > 0 ? named : places);
 
+  // `cure` is set while the user follows our runbook to separate the sides. Its `alarm` says why that has stopped, if so.
   const { cure } = problem.merge ?? {};
   if (cure !== undefined)
     return cure.alarm === ""
@@ -116,6 +120,7 @@ function ofFinding(
   const who = listed(names, NAMES_MAX);
   const isCertain = finding.certainty === "certain";
 
+  // For these, the finding's own sentence serves as the headline.
   if (
     kind === "datacenterCut" ||
     (kind === "bridge" && finding.mayAccept) ||
@@ -132,6 +137,7 @@ function ofFinding(
   const what = msg`${titleOf(finding.kind)} in ${place}`;
   const title = count === 0 ? what : msg`${what}: ${who}`;
   if (finding.certainty === "possible") return msg`${title}?`;
+  // Servers that we see only through the WAN pool may be running, and merely be out of reach.
   if (
     check === "wan" &&
     survey.poolTypes.includes("wan") &&
@@ -152,7 +158,7 @@ function ofFinding(
   return problem.because === undefined ? effect : msg`${effect}: ${problem.because}`;
 }
 
-/** The headline for a problem without a detector's finding, such as a member's state. */
+/** The headline for a problem without a finding, such as a member's state. */
 function ofState(
   { kind, check, sentence, names, failedForMs }: Problem,
   place: Message,
@@ -170,6 +176,7 @@ function ofState(
       : msg`${down} failed a while ago`;
   if (kind === "disagreement") return splitIn(place);
 
+  // A `gap` is something that is unsettled. Outside the WAN, and without logs, it gets a general headline.
   if (kind !== "gap" || check === "wan" || survey.hasLogs) return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`
