@@ -2,6 +2,7 @@
  * Turns what Lanekeeper has read of a cluster into a `Report`: a headline such as "Server srv-3 of fra is down", a status
  * line ("row") for each check (Members, Servers, Leader, ...), and one piece of advice (the next "step"). The command line,
  * the editor and the dashboard all show this report. Other folders may import no other file of `engine/judge`.
+ *
  * The work is done on "reasons", which are problems that have no severity or rank yet (`reason.ts`). They pass through the
  * subfolders in this order:
  * - `gather` lists them.
@@ -9,8 +10,10 @@
  * - `accept` sets aside what the user has accepted as known, as with `--accept web-7`.
  * - `rate` gives them statuses and an order.
  * - `word` writes the headline and the step.
+ *
  * The "survey" travels with them: it says what was read, and has counts such as how many members are alive. `background` has
  * what the user has accepted, and what earlier reports remember.
+ *
  * Finding nothing wrong isn't enough to say "healthy". Whatever couldn't be read or explained is a "gap", and each gap is a
  * problem too.
  */

@@ -2,10 +2,12 @@
  * Defines `Reason`, the type that all of `engine/judge` works on to make a cluster's health report. A reason is a problem
  * before it is rated: it has a kind, a sentence and a subject (what it is about), but no final severity or rank.
  * `rate/severity.ts` turns it into a `Problem`.
+ *
  * A reason comes from one of these:
  * - a "finding", which is a conclusion of the diagnosis: "fra has lost its quorum";
  * - a member's state: "web-7 has failed";
  * - a "gap", which is something that Lanekeeper couldn't read: "No member of ams LAN answers".
+ *
  * A "merge" is two gossip pools, its "sides", that have become one by accident. A "cut" is a lost connection between
  * datacenters.
  */

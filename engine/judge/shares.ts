@@ -1,8 +1,10 @@
 /**
  * Picks the problems (`Reason`) of a cluster that concern one of its gossip pools: that pool's "share". `makeReport` makes a
  * separate health report of each share, because JSON and the metrics have an answer for each pool.
+ *
  * For example, "web-7 has failed" in fra concerns only the LAN pool of fra. A failed server of fra concerns the WAN pool
  * too.
+ *
  * A `view` is a pool's member table, and `cluster.own` is the pool whose address the user gave. `surveyPool` summarizes what
  * was read of a pool. A "merge" is two pools that have become one by accident.
  */

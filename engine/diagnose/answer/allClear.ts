@@ -3,6 +3,7 @@
  * was detected (no "findings"): the text must also prove each of `CONDITIONS`. Whatever leaves a condition unproved is a
  * "gap", such as a member list that was filtered with `grep`. `diagnosis.ts` calls this file, and passes the result on to
  * `makeReport`.
+ *
  * A `Case` is the whole parsed input: all member lists, logs and Raft peers. A "lane" is a group of members that the user
  * declares to be one gossip pool, as with `--lane 10.1.0.0/16`.
  */

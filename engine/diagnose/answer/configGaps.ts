@@ -1,6 +1,7 @@
 /**
  * Reports what the config linter finds in agent configs that were pasted into `lanekeeper diagnose`. This folder may not
  * import the linter, so the command or the editor passes it in as `LintConfigs`.
+ *
  * The results are "gaps": reasons why the diagnosis can't say that all is well. Even a config without a mistake is one,
  * because its agent may have more files that weren't pasted.
  */

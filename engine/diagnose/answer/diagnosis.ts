@@ -186,6 +186,7 @@ function presentIn({ lists }: Evidence): ReadonlySet<string> {
  * If two pools have merged by accident, returns a selector for each of them, such as "fra" and "10.2.0.0/16".
  * - If the user declared two lanes, those are used, unless they would cut through one cluster.
  * - Otherwise the census groups that match the most certain merge are used.
+ *
  * Undefined if a member has no address, or if the two lanes don't divide the members between them.
  */
 function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {

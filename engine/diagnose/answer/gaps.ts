@@ -2,6 +2,7 @@
  * Defines the gap, and finds the gaps in member lists and unread input. A "gap" is something that the pasted text leaves
  * unproved. It isn't a detected problem (a "finding"), but it keeps the diagnosis from saying that all is well (an
  * "all-clear"). It comes with a command whose output may supply what is missing.
+ *
  * For example, the output of `consul members | grep web` gives "Filtered or incomplete: a.txt. Members that are missing
  * there may still be in the pool." `allClear.ts` calls these checks, and those in the other `…Gaps.ts` files.
  * - A `Pool` is one pasted member list. `from` says where it was found, `reporter` is the host on which it was taken, and

@@ -133,9 +133,11 @@ export class LogHistory {
 
   /**
    * The logs in which to look for problems, without evidence that may be out of date.
+   *
    * If the agent has restarted since, its log is marked `isOutdated`. It loses its `symptoms` (such as missed probes and
    * suspicions), its failed joins, and the members that it only mentions. In products without Raft, it also loses members
    * that were force-left and haven't been seen since. All other facts stay, because no restart undoes a merge of Raft.
+   *
    * A log with neither INFO lines nor joins, leaves and failures can't show a recovery, so it loses its missed probes and
    * suspicions.
    */

@@ -2,6 +2,7 @@
  * Brings older member lists up to date, so that only the latest state counts. People paste `consul members` from before and
  * after a fault: if srv-1 first lists srv-2 as alive and then as failed, srv-2 has failed. `diagnosis.ts` calls this before
  * it looks for problems. A "text" is one pasted input, such as a file.
+ *
  * The order of two lists is known only if they were taken on the same agent (`reporter`), and either have timestamps or are
  * in the same text. If the order is unknown, the list that looks worse counts. `health/fromEvidence.ts` makes that choice
  * for member lists, and this file for lists of Raft peers.

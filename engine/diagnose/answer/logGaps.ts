@@ -2,10 +2,12 @@
  * Finds the "gaps" in logs: the reasons why they don't prove that a pool is healthy. A gap isn't a detected problem, but it
  * keeps the diagnosis from saying that all is well; `allClear.ts` collects them. Each has a sentence (`what`), and a command
  * that may settle it (`ask`).
+ *
  * A log shows who is in the pool only when a member joins, fails or leaves (a "member event"). So it shows the whole pool
  * only if it includes the agent's start. For example, an excerpt with the join of web-1 and "Suspect web-3 has failed" gives
  * "srv-1.log, line 12 names web-3, but the log doesn't show when it joined." When in doubt there is a gap, even for a line
  * that only may be a member event, but wasn't understood.
+ *
  * A `Case` is the whole parsed input, and `pools` are its member lists. `from` is the name of a pasted text, which may hold
  * several logs. A "lane" is a group of members that the user declares to be one pool, with `--lane`.
  */

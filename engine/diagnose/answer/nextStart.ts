@@ -113,11 +113,10 @@ function hasOnlyOwnServers({ members }: StartFile, present: ReadonlySet<string>)
 function onePerLane(members: readonly StartMember[], lanes: readonly Lane[]): string[] {
   return lanes.flatMap((lane) => {
     const found = members.find((member) => isInLane(lane, member));
+    // A lane with `allBut` is the implied lane of all other members. It is named like "outside fra", so it gets no "of".
     return found === undefined
       ? []
-      : // A lane with `allBut` is the implied lane of all other members. Its name already reads as a phrase, so it gets no
-        // "of".
-        [
+      : [
           lane.allBut === undefined
             ? t`${namesOf([found])} of ${lane.name}`
             : t`${namesOf([found])} ${lane.name}`,

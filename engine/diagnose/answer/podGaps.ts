@@ -3,6 +3,7 @@
  * or none of its members runs in those pods. Pods alone don't show who is in a gossip pool, so each such input is a "gap": a
  * reason why `lanekeeper diagnose` can't say that all is well (`allClear.ts`). The gap has a sentence (`what`), and a
  * command that fetches the member list (`ask`).
+ *
  * A `Case` is the whole parsed input: `texts` are the pasted files, and `pools` the member lists found in them.
  */
 import { msg } from "../../base/message.ts";

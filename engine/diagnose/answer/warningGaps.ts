@@ -1,9 +1,11 @@
 /**
  * Turns logged warnings into "gaps": reasons why `lanekeeper diagnose` can't say that all is well, although it has detected
  * no definite problem (no "finding"). `allClear.ts` collects them.
+ *
  * For example, a single "No cluster leader" is too little for a finding, since it may be long over. But nothing shows that
  * it has ended (it is "open"), so it becomes the gap "This agent couldn't find a cluster leader.", with the usual causes and
  * a command that checks it. Such a line is an "effect": it shows that something failed, but not why.
+ *
  * A `Case` is the whole parsed input, and `pools` are its member lists. The warnings come from `warnings.ts`, the worst
  * first; the mildest are "notices". The "catalog" (`../catalog`) has the known log messages, with their fix (`todo`) and
  * their usual causes (`usually`).

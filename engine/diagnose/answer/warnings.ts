@@ -4,6 +4,7 @@
  * - "error" needs a person: "no space left on device".
  * - "warning" keeps us from saying that all is well: a single "failed to heartbeat to".
  * - "notice" is only worth knowing, or is over: "No cluster leader", followed by an election.
+ *
  * The "catalog" (`../catalog`) has the known messages (a group's `match`), and the known reasons inside them (`causes`);
  * `of` is the catalog's entry for either. A cause is "lasting" if it stays until somebody acts, such as a full disk, and
  * "passing" if it may go away by itself, such as a timeout. A message is "open" if `history.ts` finds nothing that ended it;

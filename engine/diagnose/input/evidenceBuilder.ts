@@ -3,6 +3,7 @@
  * for problems. `parser.ts` feeds it log messages and blocks. A block is one or more lines that one of the parser's
  * functions (a "reader") recognized: table rows, a JSON value, a typed command, a heading. Lines that none recognized are
  * "unread"; a list's `coverage` has those that may be its rows.
+ *
  * The builder remembers the context that a single block lacks, and so decides which rows form one list, and which agent a
  * list or a log comes from. For example, after the line `ops@srv-1:~$ consul members -wan`, the next table becomes a list of
  * the WAN pool with srv-1 as its `reporter` (the agent that was asked).

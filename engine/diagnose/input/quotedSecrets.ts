@@ -9,6 +9,7 @@
  * - `text`, a quoted line, and `more`, its further lines;
  * - `to`, the target of a failed call;
  * - `names` in a match of a known log message (`{ of, names }`): the groups that its pattern captured.
+ *
  * Member names and addresses stay as they are, because the diagnosis depends on them. Unchanged parts keep their identity.
  */
 export function hideInQuotes<Data>(data: Data, hide: (text: string) => string, isQuote = false): Data {

@@ -3,6 +3,7 @@
  * a missing leader, an empty ring (the hash ring of Loki, Mimir or Tempo). So the finding says only what the agent saw, and
  * what usually causes that. For example, "dial tcp 10.1.0.3:8300: i/o timeout" becomes "This agent got no answer from
  * 10.1.0.3:8300."
+ *
  * `detectors/loggedEffects.ts` reports an effect that is known to still happen. `answer/warningGaps.ts` uses the same
  * sentences for one that may be over.
  * - A warning or failure is "open" if nothing shows that it has ended.
@@ -60,6 +61,7 @@ const EFFECTS: readonly (readonly [FailureCase, FindingKind, (targets: Message) 
 
 /**
  * Returns one effect for each category of failure in the input. Effects for which an agent logged a reason come first.
+ *
  * With "current", only failures that are known to still happen count, such as a timeout that repeats up to the end of the
  * log. With "open", every failure counts that isn't known to be over, such as a single "No cluster leader".
  */

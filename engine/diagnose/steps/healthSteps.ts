@@ -6,6 +6,7 @@
  * the other end of a broken path. For example, `start` gives "Start srv-2 with its data, or check its network." In a
  * message, `${count}{its|their}` picks the singular or the plural. `stepParts.ts` explains `say`, `caution` and
  * `detail`.
+ *
  * A "first step" is the advice on what to do first about a detected problem. A "ring" is the hash ring of Loki, Mimir or
  * Tempo, and to "forget" an instance is to remove it from the ring.
  */

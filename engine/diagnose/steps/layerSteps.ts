@@ -53,6 +53,7 @@ export const KEEP_SERVERS = caution(msg`Don't force-leave a server or delete its
 /**
  * The last resort for a cluster without a leader: recovery with peers.json. `condition` introduces the command, as in "Only
  * if they are lost for good:".
+ *
  * The command must be told which cluster to read. If we know the datacenter only through another datacenter's agent
  * (`isReadFromAfar`), it gets a placeholder for the URL of one of the datacenter's own servers. Otherwise `needsSource`
  * makes the report append the address or files that the user gave on the command line.

@@ -2,6 +2,7 @@
  * If the advice for a problem (its "first step") is to check a firewall, this works out which traffic must get through, and
  * between whom. `firstStep.ts` attaches the result to the problem, so that the report can offer rules that open the ports. A
  * `Candidate` is the problem as it was detected.
+ *
  * For example, the step `openUdp` for web-2 in datacenter fra gives `{ traffic: "udp", at: ["web-2.fra"], to: [] }`. `at`
  * and `to` are the two ends. An empty `at` means all members, and an empty `to` means all that exchange this traffic with
  * `at`. `HERE` is the machine that runs Lanekeeper.

@@ -5,8 +5,10 @@
  * - of another datacenter: `--accept ams`
  * - of the link between two datacenters: `--accept fra:ams`
  * - of a number of "leftovers", which are clients that failed long ago: `--accept leftovers=20`
+ *
  * An accidental merge of two gossip pools can never be accepted. Nor can an outage of the "home" datacenter, which is the
  * one whose address the user gave.
+ *
  * A `Reason` is a problem that has no severity yet, and its `subject` is what it is about. The `Survey` summarizes what was
  * read of the cluster, such as how many servers run.
  */

@@ -1,6 +1,7 @@
 /**
  * A user can tell the health report that something is known to be absent, as in `--accept srv-1`. This file resolves such a
  * name to a member or a datacenter of the cluster. `setAside.ts` then finds the problems that the name covers.
+ *
  * `Gathered` has the problems found so far (`reasons`), and a summary of what was read (`survey`). In a `WholeCluster`,
  * `pools` are the gossip pools that we read, and `view` is their combined member table. "Home" is the datacenter whose
  * address the user gave.

@@ -4,6 +4,7 @@
  * - `stillOpen` filters the "reasons", which are the problems before they get a severity: "web-7 has failed" must go.
  * - `withoutAccepted` filters the "survey", the counts that the report's status lines show: the line Members must say "41
  *   alive" instead of "41 alive; web-7 failed".
+ *
  * "Leftovers" are clients that failed long ago. A "cut" is a lost connection between datacenters. "Home" is the datacenter
  * whose address the user gave, and a field called `cluster` holds a datacenter's name.
  */

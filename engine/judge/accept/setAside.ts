@@ -6,6 +6,7 @@
  * - "Leftovers" are clients that failed long ago.
  * - "Home" is the datacenter whose address the user gave.
  * - A "cut" is a lost connection between datacenters.
+ *
  * Each condition also gets a state, for the report's "Accepted:" line:
  * - `applies`: the condition is in effect.
  * - `back`: the member, datacenter or link is there again.
@@ -58,6 +59,7 @@ type Outcome = Omit<SetAside, "condition">;
 
 /**
  * For `leftovers=max`. The `members` that are accepted by name don't count toward `max`.
+ *
  * If there are more leftovers than `max`, they are reported as a warning again. The error that many clients have failed (the
  * reason with a `finding`) comes back only if the clients that it names exceed `max` by themselves.
  */

@@ -2,10 +2,12 @@
  * Removes duplicate problems, so that a health report tells of each trouble once. For example, we may read datacenter fra
  * both by gossip and through an agent's HTTP API, and learn from both that srv-3 is down. `makeReport` calls this before it
  * links causes to effects.
+ *
  * A `Reason` is a problem that has no severity yet. Only two sorts are compared, and only if they were read in different
  * ways (see `sourceOf`):
  * - those with a `finding`, which is a conclusion of the diagnosis and is "certain", "likely" or "possible";
  * - the `question` to the user whether two groups of members are meant to be one pool.
+ *
  * `pool` is the gossip pool in which a reason was seen, and `live` is its finding together with that pool's member table. A
  * "merge" is two pools that have become one by accident; the former pools are its "sides".
  */

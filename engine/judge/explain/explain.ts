@@ -2,6 +2,7 @@
  * Links each problem in a health report to the problem that causes it, by the rules in `explanations.ts`. A `Reason` is a
  * problem that has no severity yet. For example, if datacenter fra has lost its quorum and has no leader, the `noLeader`
  * reason gets the `quorumLost` reason as its `explainedBy`.
+ *
  * Nothing is removed here. `rate/severity.ts` later hides the explained problems, unless their rule has `keepsRow`.
  */
 import { groupBy } from "../../base/collections.ts";

@@ -1,6 +1,7 @@
 /**
  * The table of which kind of problem causes which, so that a health report shows a cause and not each of its effects.
  * `explain.ts` applies it, and `view/kinds/problemKinds.ts` describes each kind.
+ *
  * For example, `{ causes: ["quorumLost"], effects: ["noLeader"], share: "datacenter" }` says that a lost quorum explains a
  * missing leader, if both are in the same datacenter.
  * - A "merge" means that two gossip pools which should be separate have become one; each former pool is a "side". The user

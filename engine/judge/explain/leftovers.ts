@@ -7,6 +7,7 @@
  * - We didn't see it fail in the last ten minutes.
  * - It isn't part of a "wave" that is still being alerted on. A wave is the failure of at least five clients and a third of
  *   all. `Background` remembers the waves from earlier reports.
+ *
  * A "count" below is a problem that says that many clients are down: `clientsDown` or `networkDown`. The `survey` summarizes
  * what was read of the cluster, and `home` is the datacenter whose address the user gave.
  */

@@ -2,6 +2,7 @@
  * Keeps the old name of a rebuilt server from being reported as a problem. Say srv-0 was rebuilt as srv-3 at the same
  * address. Gossip still lists srv-0 as failed, which looks like a dead server, or like two members with one address. But
  * Raft is complete without srv-0, so that name is "retired".
+ *
  * `makeReport` drops the problems (`reasons`) about a retired name, and prints one line instead: "Retired: srv-0 was rebuilt
  * as srv-3." This is done for the whole cluster, because the WAN pool lists the old name too, and can't read Raft. The
  * `survey` summarizes what was read, including the rebuilt servers; its `cluster` fields name a datacenter.

@@ -2,9 +2,11 @@
  * Tests whether two problems in a health report are related closely enough for one to cause the other. Each rule in
  * `explanations.ts` names one of these tests in its `share`. With `share: "datacenter"`, for example, a lost quorum in fra
  * explains a missing leader in fra, but not one in ams.
+ *
  * A `Reason` is a problem that has no severity yet. Its `subject` says what it is about: members, a datacenter, a link
  * between two datacenters, or a "source" (an address from which we read the cluster). `pool` is the gossip pool in which it
  * was seen.
+ *
  * A "merge" is two pools that have become one by accident, and its "sides" are the former pools. The "near" side is the one
  * through which we read, and a "block" is the firewall rules that separate it from the "far" side. To "accuse" a member is
  * to list it as failed.
@@ -101,6 +103,7 @@ function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
  * Whether the servers that are reported missing (`count`) belong to the other side of the merge. That is so if:
  * - that side has failed as a whole, and includes them; or
  * - `count` names no server, since only some of that side's servers were ever listed here.
+ *
  * A `count` that is certain rests on Raft's voters, and is never explained this way.
  */
 function isOfOtherSide(merge: Reason, count: Reason): boolean {

@@ -1,6 +1,7 @@
 /**
  * Collects the problems for a health report from a one-time examination (`Examined`): either of pasted text, such as the
  * output of `consul members`, or by a health check that has pinged the members of a pool.
+ *
  * An examination has `findings` (diagnosed faults), `gaps` (what it couldn't read or settle), and a `survey` (a summary of
  * what it did read). Findings, gaps and failed members all become "reasons": problems that have no severity yet.
  * `makeReport` also uses this file to combine a health check with the "watched" pools, which Lanekeeper reads continuously.

@@ -2,12 +2,14 @@
  * Keeps a merge in the health report until it is undone. A "merge" is two gossip pools, its "sides", that have become one by
  * accident. The diagnosis sees it only while both sides gossip. Once a firewall blocks them, one side just looks failed, but
  * the pools merge again as soon as the block is lifted.
+ *
  * A side is "clean" if we have read its member list, and that no longer has the other side as alive or failed. For two pools
  * called cache and queue, the report says:
  * - while they gossip in one pool: "merged", as the diagnosis last worded it;
  * - once they are blocked, or one is down: "were merged", and that cache still lists queue-1;
  * - if cache is clean, but queue can't be read: "were merged", and that queue may still try to reconnect;
  * - after both have been clean for a minute: nothing, and the merge is forgotten.
+ *
  * The `known` merges come from the previous report, and reach the next one through `Problem.merge`. A merge has a `cure`
  * while the user follows our runbook to separate its sides, and then stays until that is finished. `near` is the side
  * through which we read the pool, and `far` the other. A `Reason` is a problem that has no severity yet, and its `finding`

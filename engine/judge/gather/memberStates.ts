@@ -1,9 +1,11 @@
 /**
  * Makes a problem for the health report of each member whose state is worth reporting: it has failed, is suspected, has just
  * come back, or is a server that has just left. A `Reason` is such a problem before it gets a severity.
+ *
  * At first each member has a reason of its own, such as "web-7 has failed.", so that each can be traced to a cause, or be
  * accepted by the user, separately. `makeReport` then calls `joinStates`, which combines them: "web-7 and web-9 have
  * failed."
+ *
  * A `view` is a member table: of one gossip pool, or the combined one of the whole cluster. A "row" is a member's index in
  * the combined table, and a "place" is the same member in the table of one pool. A pool's `reporters` are the agents that we
  * asked for their member lists.

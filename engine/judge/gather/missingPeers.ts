@@ -1,10 +1,12 @@
 /**
  * Reports a missing peer in a pool without Raft, such as Loki's or Alertmanager's: it doesn't answer us, and no other peer
  * lists it as running.
+ *
  * Such pools don't know how many members they should have. So the user "names" the peers by giving the address of each. Each
  * address is a "source" that we read separately, and that yields a `view`: the member list as that peer has it. If the user
  * gave 10.0.0.1, 10.0.0.2 and 10.0.0.3, and the third is down, the result is a `Reason` (a problem for the health report)
  * that says "Peer 10.0.0.3 is missing: it doesn't answer, and no other peer reaches it."
+ *
  * The address of a load balancer or a tunnel belongs to no member, so its silence isn't reported as a missing peer.
  */
 import { withPort } from "../../base/hostPort.ts";

@@ -2,6 +2,7 @@
  * Reports Consul servers that are alive in their LAN pool, but not in the WAN pool. Such a server runs, so the likely cause
  * is a closed WAN gossip port. The result is a `Reason` (a problem for the health report) of the kind `offWan`: "srv-2 runs,
  * but is out of reach over the WAN." `watched.ts` collects it.
+ *
  * A `view` is the member table of one pool, and a "finding" is a fault that was diagnosed in it. A "row" is a member's index
  * in the cluster's combined table, and its "places" are its entries in the tables of the single pools.
  */

@@ -2,6 +2,7 @@
  * Reports on federated Consul datacenters whose LAN pools Lanekeeper doesn't read. An agent of fra can forward API requests
  * to ams, which gives us the servers of ams (from Autopilot) and its failed clients (from Consul's catalog).
  * `cluster.forwarded` has one member table (`view`) for each datacenter that is known this way.
+ *
  * `federatedProblems` returns the problems (`Reason`) for the health report: "Server srv-2 of ams is down." The other
  * exports supply text for the report's status line "WAN" (a "row"), and for a note below the rows. They take a `Survey`, the
  * summary of what was read, in which `remote` names these datacenters.

@@ -1,6 +1,7 @@
 /**
  * Helpers for comparing the member lists of the peers in a pool without Raft, such as Loki's or Alertmanager's.
  * `missingPeers.ts`, `peersApart.ts` and `refusingPeers.ts` use them.
+ *
  * Such pools don't know how many members they should have. So the user "names" the peers by giving the address of each, such
  * as 10.0.0.1:7946 and 10.0.0.2:7946. Each address is read separately, and yields one `PoolView`: the member list as that
  * peer has it, with the address in `named`. A `MemberRow` is one entry of such a list.

@@ -1,6 +1,7 @@
 /**
  * Reports on Consul's cluster peerings, which connect two clusters over gRPC, without gossip. Their states come from
  * Consul's API, and arrive here in the `Survey`, the summary of what was read.
+ *
  * A peering that is failing or still connecting becomes a `Reason`, which is a problem for the health report: "The peering
  * of fra with oslo is failing." The others get a clause in the report's status line "WAN": "peered with oslo".
  */

@@ -1,5 +1,6 @@
 /**
  * Detects a split in a pool without Raft, such as Loki's: its peers all answer us, but don't all list each other.
+ *
  * The user "names" the peers by giving the address of each, and each address yields a `view`: the member list as that peer
  * has it. Most such pools forget a failed member, so a split may show only when the lists are compared. If loki-0 and loki-1
  * list each other, and loki-2 lists only itself, the result is a `Reason` (a problem for the health report) that says

@@ -1,6 +1,7 @@
 /**
  * Passes the "findings" of each observed gossip pool (diagnosed faults, such as a lost quorum) on to the cluster's health
  * report, each as a `Reason`: a problem that has no severity yet. `watched.ts` collects them.
+ *
  * A cluster can have several pools that list the same member, so a finding is dropped if another pool knows better. For
  * example, the WAN pool may find that a server of ams is down. If the LAN pool of ams is read too, that pool decides.
  * A `PoolFinding` (often called `live`) has the `finding`, the member table of its pool (`view`), and a copy of the finding

@@ -4,9 +4,11 @@
  * - The pool doesn't answer: "No member of ams LAN answers."
  * - Its member list may be incomplete, or its API withholds something, for example because of ACLs.
  * - Only the user can say whether two groups of its members are meant to be one pool.
+ *
  * Each gap becomes a `Reason`, a problem for the report. The report has a status line (a "row") each for members, servers,
  * leader, WAN and so on, and the reason's `effect` says which row gets which status. `watched.ts` collects the gaps of all
  * pools.
+ *
  * A pool's `view` is its member table, and `reporters` are the agents that we asked for it. A pool `isStale` if it no longer
  * gives a member list. `isRaftOnly` means that its API gives no list, but still says who leads.
  */

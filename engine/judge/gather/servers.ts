@@ -3,9 +3,11 @@
  * servers run, a server isn't ready, or our request to the leader has failed. For example: "There is no leader in fra. An
  * election may be under way." A `Reason` is such a problem, and its `effect` says which of the report's status lines gets
  * which status.
+ *
  * The input is `survey.servers`, with one `Leadership` for each datacenter (`cluster`): its leader ("" for none, undefined
  * if not read), how many servers it should have (`size`), and how many run. `proof` is the outcome of our test request to
  * the leader.
+ *
  * These problems appear at once, without waiting for a diagnosis. If the diagnosis then finds the cause, such as a lost
  * quorum, `explain/explanations.ts` shows that cause in their place.
  */

@@ -2,8 +2,10 @@
  * Builds the `Survey` of a cluster that is observed live: a summary of what was read and what was counted. For example: this
  * is Consul, the members of fra are listed, only the servers of ams are known, 41 members are alive, web-7 has failed, and
  * srv-2 leads. `view/cluster/survey.ts` describes each field.
+ *
  * The health report's status lines get their facts from the survey, and may say "ok" only for what it shows was read.
  * `surveyPool` summarizes one gossip pool, and `surveyCluster` all pools of a cluster.
+ *
  * A `view` is a pool's member table, and the pool `isStale` if that is out of date. `forwarded` are the views of datacenters
  * that we know only through requests that another datacenter's agent forwards. A field called `cluster` names a datacenter
  * or region. A "ring" is the hash ring of Loki, Mimir or Tempo.

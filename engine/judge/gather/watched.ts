@@ -3,6 +3,7 @@
  * health report (`makeReport`). Each problem is a `Reason`; it gets its severity later. Most come from the other files of
  * this folder: diagnosed faults such as a lost quorum, whatever couldn't be read, and members that are down. With them goes
  * the `survey`, a summary of what was read.
+ *
  * This file detects one problem itself. We ask several members of a gossip pool for their member lists. Each of those is a
  * `Reporter`, whose `states` has the state in which it lists each member, by member id. If web-1 and web-2 both answer us,
  * but each lists the other as failed, the report says "The pool is split in two: both sides run, but don't reach each
@@ -79,6 +80,7 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
 /**
  * The one member that `side` lists as down while `other` lists it as alive. For example, web-1 lists only web-2 as failed,
  * and web-2 lists itself as alive: the result is web-2.
+ *
  * Undefined if there are several such members, or if `side` lists nobody but itself as alive. A single member isn't reported
  * as one half of a split, because the diagnosis reports it as cut off once it has lost all others.
  */

@@ -1,6 +1,7 @@
 /**
  * Carries the result of the editor's “Check Pool Health” over into the live health report of the same cluster. That check
  * pings the members once, and so finds faults that merely observing the pool doesn't, such as blocked UDP.
+ *
  * `makeReport` calls this once it has the problems of the observed pools (`reasons`), and the summary of what was read there
  * (`survey`). Each problem of the check becomes one more reason, whose sentence begins with "Checked at" and the time.
  */

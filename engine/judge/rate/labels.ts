@@ -2,6 +2,7 @@
  * Gives a problem of the health report a label of a few words, for the status bar, the side bar and a tab: "web-7 failed",
  * "Quorum lost in ams", "likely merged with ams". `severity.ts` calls this for each problem that doesn't bring a label of
  * its own.
+ *
  * A problem has a `finding` if it was diagnosed, like a lost quorum, and isn't just a member's state. A finding that is only
  * "possible" gets a question mark. A "merge" is two gossip pools that have become one by accident, and "leftovers" are
  * clients that failed long ago.

@@ -4,6 +4,7 @@
  * The status decides first (error, warning, unchecked), then the tier (`TIERS`), and then mainly the rank of the kind in
  * `view/kinds/problemKinds.ts`. For example, among errors, a dead server in the user's own datacenter comes before another
  * datacenter that has long been gone.
+ *
  * A problem's `check` is the report's status line that it belongs to, such as "wan". Its `tone` is its colour on screen. It
  * has a `finding` if it was diagnosed, with a certainty. `reason` is the same problem before it was rated.
  */

@@ -2,7 +2,9 @@
  * A cluster's health report has one status line, or "row", for each of Members, Servers, Leader, WAN, Rings, Merges and
  * Network. This file computes each row's status and its plain text (`facts`); `rows.ts` then adds the problems. For example,
  * the Servers row may get `ok` and "3 of 3 run; none is behind; one may fail".
+ *
  * A row is `ok` only if what it claims was really read. Otherwise it is `unchecked`, and usually says how to check it.
+ *
  * The input is the `Survey`, a summary of what was read (`view/cluster/survey.ts` describes each field):
  * - `clusters` are the datacenters whose members are listed, and `remote` those of which only the servers are known.
  * - A `Leadership` describes the servers of one datacenter (`cluster`). It should have `size` servers, of which `running`
@@ -105,6 +107,7 @@ function members(survey: Survey): RowFacts {
 /**
  * Combines the facts of several datacenters into one row: "fra (srv-1), ams (srv-4)". The row has room for two, so those
  * with the worst status come first.
+ *
  * Facts that are the same everywhere are given once, without names. With `isRemote`, each datacenter is always named.
  */
 function ofEach(

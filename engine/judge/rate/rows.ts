@@ -3,6 +3,7 @@
  * Leader, and so on. A row combines the plain text from `rowFacts.ts` (its `facts`) with the problems that belong to its
  * check, and takes the worst status among them. For example, the Members row may be a warning that says "41 alive; web-7
  * failed". `makeReport` calls this.
+ *
  * The `Survey` summarizes what was read of the cluster. The problem `silent` means that no member answers us any more. A
  * "merge" is two gossip pools, its "sides", that have become one by accident.
  */

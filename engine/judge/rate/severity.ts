@@ -3,9 +3,11 @@
  * - a `check`: the report's status line that it belongs to, such as "servers";
  * - a `status`: error, warning, unchecked or ok;
  * - a `tone`: its colour and icon on screen.
+ *
  * `makeReport` calls this, and no other code rates. The defaults for each kind are in `view/kinds/problemKinds.ts`, and a
  * reason can override them with its `effect` (check and status) and its `tone`. For example, a lost quorum is an error with
  * the tone `outage`, and one failed client is a warning with the tone `trouble`.
+ *
  * A reason has a `finding` if it was diagnosed, with a certainty. Its "nature" is its broad category, such as "outage",
  * "cut" (datacenters don't reach each other) or "merge" (two gossip pools have become one by accident). The `survey`
  * summarizes what was read of the cluster.

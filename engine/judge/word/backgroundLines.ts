@@ -4,6 +4,7 @@
  * - The old name of a rebuilt server: "Retired: srv-0 was rebuilt as srv-3."
  * - Clients that failed long ago: "Leftovers: 4 clients failed at an unknown time, or over ten minutes ago."
  * - What the user has declared as known with `--accept`: "Accepted: up to 12 leftovers (10 now); the absence of ams."
+ *
  * A problem's `check` is the report's status line that it belongs to; "merges" is about two gossip pools that have become
  * one by accident. The `Survey` summarizes what was read of the cluster.
  */
@@ -42,6 +43,7 @@ export function retiredLine(
 /**
  * `isListRead`: the member list is complete. Only then is the removal offered, because otherwise the failed clients could
  * belong to another pool that has merged with this one unnoticed.
+ *
  * `leaveAll` is the command that removes all failed members. `isOneLook`: we read the cluster once, and don't observe it.
  */
 export function leftoversLine(

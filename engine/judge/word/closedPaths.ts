@@ -2,8 +2,10 @@
  * Offers firewall rules for problems in a health report that a closed port may cause. `withClosedPaths` gives such a problem
  * a `ClosedPath`, which says what traffic is missing between which ends (`at` and `to`). `toOpenPorts` turns that into a
  * part of the report's advice (a `Step`).
+ *
  * For example, if web-7 of fra has just failed, the advice says "If a firewall is in the way", and gives a command that ends
  * in `--only gossip:web-7.fra --format nftables`. The command writes rules that open this path.
+ *
  * A "block" is a set of firewall rules that the user has saved to keep two pools apart on purpose. `hints.openPorts` is the
  * beginning of the command, and `HERE` stands for the machine that runs Lanekeeper.
  */

@@ -6,6 +6,7 @@
  * - The most urgent problem, as `troubleWords.ts` words it: "Server srv-3 of fra is down".
  * - The text of the worst row, if that has a warning or an error.
  * - Good news that claims no more than was read: "fra is healthy", or "Gossip in fra is healthy; the leader wasn't checked".
+ *
  * The status `unchecked` means that something couldn't be read. A "merge" is two gossip pools that have become one by
  * accident.
  */

@@ -2,6 +2,7 @@
  * If one problem in a health report is known to cause another, gives the effect the advice (`step`) of its cause. Say srv-3
  * doesn't follow the leader, and large packets don't reach it. The headline and the severity stay those of the server that
  * doesn't follow. But the advice is "Check the MTU", and no firewall rules are offered (`closedPaths.ts`).
+ *
  * The rules in `explain/explanations.ts` do the opposite: they hide a lesser effect, and show only its cause.
  */
 import { msg, type Message } from "../../base/message.ts";

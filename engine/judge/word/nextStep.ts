@@ -2,6 +2,7 @@
  * Writes the advice at the end of a cluster's health report, called the next "step". It is about the most urgent problem,
  * and is a list of parts, each a text with optional commands. For a failed client, it says "If it is gone for good, run this
  * in fra:" and gives `consul force-leave web-7`. `makeReport` calls this.
+ *
  * A problem that was diagnosed, such as a lost quorum, has a `finding`, and brings its own step (worded in
  * `diagnose/steps/steps.ts`). This file adds urgent warnings from other problems, and further remedies. It also supplies a
  * step for problems without a finding, such as a member that is simply listed as failed.

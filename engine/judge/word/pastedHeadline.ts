@@ -1,10 +1,12 @@
 /**
  * Adjusts the headline of a health report that was made from pasted text, such as logs or the output of `consul members`,
  * and not from a running cluster. `makeReport` applies this to the finished report.
+ *
  * A log shows only what one agent saw, so a headline that rests on it must not speak for the whole cluster:
  * - If a member list was pasted too (`hasList`), the headline names the log: "web-7.log: TLS fails (likely)".
  * - Without a list, it gives the problem and how certain it is. If there is no problem, it speaks only of these lines:
  *   "Nothing wrong in these 80 lines." That sentence is `pasted.allClear`.
+ *
  * A problem has a `finding` if it is a diagnosed fault; `loggedIn` then names the log that shows it, if any. A problem of
  * the kind "gap" is something that the text leaves unsettled, such as a warning that may be long over.
  */

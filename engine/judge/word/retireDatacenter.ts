@@ -2,6 +2,7 @@
  * Offers the commands that remove a dead datacenter's servers from Consul's WAN pool, or those of a dead Nomad region.
  * `nextStep.ts` adds them to the advice (a `Step`) at the end of a health report: "If ams is gone for good, run this on a
  * server of fra", followed by `consul force-leave -wan srv-1.ams` for each server.
+ *
  * The commands are offered only for the problem `datacenterCut` (a datacenter can't be reached), only if all its servers are
  * listed as failed, and only if nothing suggests that one still runs. The `Survey` that is checked for this is a summary of
  * everything that was read of the cluster.
@@ -17,6 +18,7 @@ export const PLAIN_NAME = /^\w[\w.-]*$/;
 
 /**
  * The commands for `problem`, marked as an alternative to its main advice; empty if there are none.
+ *
  * Nothing is offered while any of the report's `problems` suggests that two gossip pools have merged by accident, or that
  * one has split. The unreachable datacenter may then be running: it may belong to the other pool, or be blocked on purpose
  * to separate the two.

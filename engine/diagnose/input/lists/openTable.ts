@@ -1,6 +1,7 @@
 /**
  * Collects the rows of one pasted member or Raft table for `../evidenceBuilder.ts`. A table is "open" while more rows may
  * follow. Its "head" is what is known about its columns, and `form` says which command's layout it has.
+ *
  * Blank lines, log lines and lines that weren't understood don't end a table. If a list with members of both fra and ams
  * were split at a blank line, two clusters that have merged by accident could look like two healthy ones. So a table ends
  * only where something else surely begins, such as a new header or a repeated member name. Lines that may be damaged rows

@@ -3,10 +3,13 @@
  * JSON, YAML, HTML and unusual tables into records (plain objects), and this file recognizes those by the names of their
  * fields. For example, `[{ "Name": "web-7", "Addr": "10.1.0.7", "Status": 1 }]` is a list with one alive member. Under a key
  * such as `members`, a record needs only a name.
+ *
  * A member's `known` says how much its record showed: all its "tags", only its "type" (role and datacenter), or "nothing".
  * `unread` has the items of a list that couldn't be understood in full.
+ *
  * A "ring" is a hash ring of Loki, Tempo or Mimir. Their page /memberlist lists the gossip members (`SortedMembers` in
  * JSON), and a ring's own page lists its "instances".
+ *
  * Source: consul api/agent.go, catalog.go, operator_raft.go, operator_autopilot.go; serf cmd/serf/command/members.go; dskit
  * kv/memberlist/status.gohtml, ring/ring_status.gohtml.
  */

@@ -5,8 +5,10 @@
  * - truncated JSON, and values as Go, Python or Ruby print them (`notation.ts`)
  * - tables with other columns (`otherTables.ts`), and HTML tables (`ringPages.ts`)
  * - one field per line, as in YAML (`fieldLines.ts`)
+ *
  * Each of these yields plain objects, in which `records.ts` finds the members. A value may also hold pods, or a whole table
  * in a string, as in Ansible's `{"stdout": "Node  Address  Status …"}`.
+ *
  * The result is a "block": what was found, the index of the `next` line to parse, and the indexes of lines that couldn't be
  * parsed (`unreadAt`). `command` is the shell command above the output, such as `consul members -wan`.
  */

@@ -2,10 +2,12 @@
  * Sorts the log messages of one pasted text into an `AgentLog` for each "run" of each agent (from one start to the next),
  * and limits how much of them stays in memory. `../evidenceBuilder.ts` feeds it, and the result is later checked for
  * problems. For example, a systemd journal with lines of srv-1 and srv-2, in which srv-1 restarts once, gives three logs.
+ *
  * A log doesn't keep its lines, only what they say:
  * - "facts" about membership and Raft, such as "web-7 joined from 10.1.0.7"
  * - "symptoms" of a member's health, such as "web-7 was suspected"
  * - "unread" lines, which seem to be about a member but couldn't be parsed
+ *
  * The product "ring" stands for Loki, Tempo and Mimir.
  */
 import { ipOf } from "../../../base/hostPort.ts";

@@ -3,9 +3,11 @@
  * example, `Failed to join 10.1.0.3: dial tcp 10.1.0.3:7946: connect: connection refused` is a `join` to port 7946 of
  * 10.1.0.3 with the error `refused`. `messageGroups.ts` passes each message to the `FailureCounter`, which counts equal
  * failures as one.
+ *
  * Each message has already been looked up in our catalog of known log lines (`../../catalog`). `match` is the entry for the
  * whole message, and `causes` are the known errors inside it. For both, `of` is the catalog's record, and `of.fails` says
  * which failure it stands for.
+ *
  * The functions at the end of the file shorten error messages for quoting.
  */
 import { detached } from "../../../base/json.ts";
