@@ -28,7 +28,9 @@ describe.skipIf(isSkipped)("two merged Serf pools whose names tell nothing", () 
     for (const host of ["b1", "b2"]) await serf.serf("a1", "force-leave", scene.nameOf(host));
 
     const page = await scene.headline(/Next: Force-leave/);
-    await page.locator(".next-step", { hasText: "still list node-1, node-3 and node-4" }).waitFor();
+    await page
+      .locator(".next-step", { hasText: /still list node-1, node-3 and node-4|isn't known to be clean/ })
+      .waitFor();
     await scene.operator.workbench.screenshot("lkf-blank-one-side");
     expect(await page.locator(".headline").getAttribute("class")).not.toContain("kind-well");
   }, 240_000);

@@ -32,6 +32,7 @@ import {
   isClean,
   isPoolOf,
   separationOf,
+  type Cure,
   type KnownMerge,
   type Separation,
 } from "../../view/separation/knownMerge.ts";
@@ -161,7 +162,7 @@ function reasonFor(
     merge: { ...merge, cleanSinceMs, separation },
     pool: live?.pool ?? views[0] ?? cluster.own,
     ...(live?.live && { live: live.live }),
-    ...(cure && { step: [{ text: cure.alarm || whatRemains(separation, true) }] }),
+    ...(cure && { step: [{ text: cure.alarm || whatRemains(separation, cure) }] }),
     ...(isCut && { behindBlock: far.members.filter((name) => !atHome.has(name)) }),
   };
 
@@ -189,26 +190,27 @@ function pastMerge(
     kind: "pastMerge",
     subject: { kind: "sides", datacenters },
     label: isMixed ? msg`being separated` : mergeLabel(undefined, far.name),
-    sentence: whatRemains(separation, cure !== undefined),
+    sentence: whatRemains(separation, cure),
     names,
     step: toFinish(separation, pool),
     ...(finding && {
-      finding: { ...finding, members: names, sentence: whatRemains(separation, cure !== undefined) },
+      finding: { ...finding, members: names, sentence: whatRemains(separation, cure) },
     }),
   };
 }
 
-function whatRemains({ isMixed, near, far }: Separation, hasCure: boolean): Message {
+function whatRemains({ isMixed, near, far }: Separation, cure: Cure | undefined): Message {
   if (isMixed) return msg`Members of ${near.name} and ${far.name} still gossip in one pool.`;
 
   const [side, other] = near.stillLists.length > 0 ? [near, far] : [far, near];
   if (side.stillLists.length > 0)
     return msg`The pools were merged. Agents of ${side.name} still list ${listed(side.stillLists)} of ${other.name}, and keep trying to reconnect.`;
   if (isClean(near) && isClean(far)) return msg`The pools were merged. Both sides have been read clean.`;
+  if (cure?.isCleaned === true) return msg`The pools were merged. Both sides have been cleaned.`;
   if (!near.isRead) return msg`The pools were merged. No whole member list of ${near.name} was read.`;
-  return hasCure
-    ? msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}, but the separation isn't finished.`
-    : msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} can't be read from here, and may still try to reconnect.`;
+  return cure === undefined
+    ? msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} can't be read from here, and may still try to reconnect.`
+    : msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} isn't known to be clean, and may still try to reconnect.`;
 }
 
 function toFinish({ near, far }: Separation, { info }: PoolView): Step {

@@ -61,6 +61,8 @@ export interface Cure {
   readonly alarm: Message;
   /** The user has confirmed that the rules are in place, or that one side is stopped. Saving the rules isn't enough. */
   readonly isApplied: boolean;
+  /** The force-leaves have worked on both sides, by the runbook's own readings or the user's word. */
+  readonly isCleaned?: boolean;
 }
 
 /** How far apart the sides of a known merge are. */

@@ -38,8 +38,10 @@ export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | 
   // The sides are apart once the firewall step is done (`isolate`), or, in a runbook without a firewall, once one side is
   // stopped (`stopAll`).
   const isApplied = verified.isolate !== undefined || verified.stopAll !== undefined;
+  const isCleaned = journal.leftAtMs !== undefined;
+
   // A headline must not say "Remove the rules" before that is safe.
   const isTooEarly = status.current.id === "lift" && status.actions.length === 0;
   const nextStep = isTooEarly ? msg`Keep the rules, and wait` : status.current.title;
-  return { ...merge, cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, isApplied } };
+  return { ...merge, cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, isApplied, isCleaned } };
 }
