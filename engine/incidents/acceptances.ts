@@ -1,6 +1,6 @@
 /**
  * Keeps the list of conditions that the user has accepted as known, and lets them expire. `track.ts` updates the list
- * with every report.
+ * with every new health report of the cluster.
  *
  * For example, after `--accept web-7`, the absence of web-7 raises no alarm. Once web-7 has been back for ten minutes
  * (`NEWS_MS`), the acceptance lapses, so that its next failure alarms again.
@@ -26,11 +26,13 @@ export function withoutLapsed(
   report: Report,
   nowMs: number,
 ): Acceptance[] {
+  // No member answers, or none has answered yet.
   const isSilent = hasProblem(report, "silent", "waiting");
 
   return acceptances.flatMap(({ condition, backForMs = 0, readAtMs = nowMs }) => {
     const { state, problems = [] } =
       report.accepted.find((each) => conditionText(each.condition) === conditionText(condition)) ?? {};
+    // Absent again: reset the count. A "gap" only says that something wasn't read, so it is no sign of absence.
     if (!isSilent && problems.some((problem) => !hasNature(problem, "gap"))) return { condition };
     if (isSilent || state !== "back") return { condition, ...(backForMs > 0 && { backForMs }) };
 
@@ -39,7 +41,10 @@ export function withoutLapsed(
   });
 }
 
-/** Adds or removes conditions. A new number of leftovers replaces the old one. */
+/**
+ * Adds or removes conditions. `leftovers=20` accepts up to 20 clients that failed long ago; there is only one such
+ * limit, so a new one replaces the old.
+ */
 export function withConditions(
   known: readonly Acceptance[],
   conditions: readonly Condition[],

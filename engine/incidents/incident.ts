@@ -1,10 +1,13 @@
 /**
- * The types of an incident and of its events. A report describes one moment; an incident follows one trouble over time,
- * from its first symptom until it has recovered. `track.ts` opens, updates and ends incidents.
+ * The types of an incident and of its events. Lanekeeper keeps making health reports of a cluster, and each lists the
+ * problems of one moment. An incident follows one trouble across those reports until it has recovered, so that a person
+ * is alerted ("paged") once, and not with every report. `track.ts` opens, updates and ends incidents.
  *
- * A "symptom" is what an incident remembers of one problem of a report. For example, "srv-1 of ams is down" and, a
- * minute later, "ams has no leader" are two symptoms of one incident. To "page" is to alert a person, by a webhook or a
- * notification.
+ * Each problem that an incident remembers is a "symptom". For example, "srv-1 of the datacenter ams is down" and, a
+ * minute later, "ams has no leader" are two symptoms of one incident.
+ *
+ * A problem can vanish from the reports just because Lanekeeper has lost the pool or API that showed it. That isn't a
+ * recovery: the incident stays open, and is called "unread" until that data can be read again.
  */
 import type { Message } from "../base/message.ts";
 import type { Problem } from "../view/report/report.ts";
@@ -14,54 +17,66 @@ import type { Symptom, Topic } from "./symptom.ts";
 
 export interface Incident {
   readonly id: string;
-  /** Identifies the watched cluster: the `Tracking.watch` under which the incident was opened. */
+  /** The id of the monitored cluster that the incident belongs to. It stays the same when Lanekeeper restarts. */
   readonly watch: string;
-  /** The topic of the first symptom. `blind` gives way to the topic of a later symptom that explains the lost source. */
+  /**
+   * The incident's category, such as `servers` or `members`, taken from its first symptom. The category `blind` means
+   * that a pool or an API has stopped answering Lanekeeper. If the cause is found later, such as a dead server, the
+   * incident takes the category of that cause.
+   */
   readonly topic: Topic;
-  /** The label of the incident at its worst, such as `Quorum lost in ams`. */
+  /** A short description of the incident at its worst, such as `Quorum lost in ams`. */
   readonly label: Message;
   readonly startedAtMs: number;
   /** The symptoms that haven't recovered for long enough yet. The incident ends when none is left. */
   readonly symptoms: readonly Tracked[];
-  /** For a mass failure of clients: how many had failed at the last page. Twice as many page again. */
+  /** For a mass failure of clients: how many had failed at the last alert. If that number doubles, we alert again. */
   readonly pagedClients?: number | undefined;
-  /** The servers that its symptoms have named, until each is back. */
+  /** The servers that were in trouble during this incident, and whose return hasn't been announced yet. */
   readonly awaited?: readonly AwaitedServer[] | undefined;
-  /** If the incident is about a source that Lanekeeper can't read: the kind of failure, such as `tls` or `timeout`. */
+  /** If the incident is that Lanekeeper can't read a pool or an API: the kind of error, such as `tls` or `timeout`. */
   readonly failure?: string | undefined;
-  /**
-   * Since when it can't be told whether the incident is over: the report no longer shows it, but the data that would
-   * show it isn't being read.
-   */
+  /** Since when the incident is unread (see above). Undefined while we can tell whether it goes on. */
   readonly unreadSinceMs?: number | undefined;
 }
 
 export interface AwaitedServer {
   readonly name: string;
+  /** The server's datacenter. */
   readonly place: string;
   /** Since when it has been seen to work without a break. */
   readonly backSinceMs?: number | undefined;
 }
 
-/** A symptom of an open incident, with what is needed to tell when it is over. */
+/**
+ * A symptom of an open incident, with what is needed to tell when it is over. `Headcount` is the number of servers or
+ * clients that its datacenter should have.
+ */
 export interface Tracked extends Symptom, Headcount {
-  /** What must be read again before the symptom can count as over, such as `["leader", "ams"]`. */
+  /**
+   * The data that Lanekeeper must be able to read before the symptom can count as over. For example, `["leader",
+   * "ams"]` means that a server of ams must say who leads.
+   */
   readonly needs: readonly FactReading[];
   /** Since when the reports have shown without a break that the symptom is gone. */
   readonly goodSinceMs?: number | undefined;
-  /** If its servers have vanished: since when the rest has been a full, healthy set without a break. */
+  /**
+   * For servers that dropped out of the member lists without coming back: since when the remaining ones have been a
+   * complete, healthy cluster, such as three of formerly five. After ten minutes of that, the symptom ends.
+   */
   readonly fullSinceMs?: number | undefined;
-  /** The symptom was taken over from an earlier process, and this process hasn't seen it yet. */
+  /** The symptom was restored from an earlier run of Lanekeeper, and no report of this run has shown it yet. */
   readonly isInherited?: boolean;
 }
 
 /**
+ * A change to an incident, from which alerts and notifications are made.
  * - `opened`: a new incident.
- * - `worsened`: a further symptom does new harm, as when a datacenter with a dead server loses its leader.
- * - `changed`: a further symptom that isn't worth another page.
- * - `eased`: some of its servers are back, and others aren't.
- * - `unread`: it can no longer be told whether the incident is over.
- * - `ended`: the incident has recovered, the user has accepted it, or its members are no longer listed.
+ * - `worsened`: a further symptom makes it worse, as when a datacenter with a dead server loses its leader.
+ * - `changed`: a further symptom that isn't worth another alert.
+ * - `eased`: the servers in `names` are back, but others aren't.
+ * - `unread`: we can no longer tell whether the incident is over.
+ * - `ended`: the incident has recovered, or it ends without a recovery (`isAccepted`, `isUnlisted`).
  */
 export type IncidentEvent =
   | {
@@ -76,9 +91,12 @@ export type IncidentEvent =
       readonly kind: "ended";
       readonly incident: Incident;
       readonly endedAtMs: number;
+      /** The user has said that the trouble is known and needs no alarm, as with `--accept web-7`. */
       readonly isAccepted?: boolean;
-      /** Its members weren't seen to come back: they were removed, or the product no longer keeps them. */
+      /**
+       * The failed members never came back, but are no longer in the member lists: they were removed, or have expired.
+       */
       readonly isUnlisted?: boolean;
-      /** With `isUnlisted`: what runs without them, such as "fra now has 3 servers." */
+      /** With `isUnlisted`: a sentence about what is left, such as "fra now has 3 servers." */
       readonly remains?: Message | undefined;
     };

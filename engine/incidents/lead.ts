@@ -1,7 +1,11 @@
 /**
  * Decides which troubles the editor and the dashboard show, and in which order. The first is the "lead", which gives
- * the headline. The troubles are the current report's problems, plus the incidents that the report no longer shows, but
- * that are still recovering or can't be checked. For an incident "nyc is cut off":
+ * the headline. The troubles come from two places:
+ * - The problems in the cluster's current health report.
+ * - The incidents (troubles followed across earlier reports) that the report no longer shows, but that are still
+ *   recovering, or are "unread": the data that would show them can't be read.
+ *
+ * For an incident "nyc is cut off":
  *
  *     the report says                the incident is    the lead is
  *     nyc is cut off                 open               nyc: lasting
@@ -10,7 +14,8 @@
  *     web-7 has failed               open, or ended     web-7: lasting
  *     all is healthy                 ended              none
  *
- * A "trace" is a problem that is only the aftermath of a repair, such as "nyc-1 has just come back". A "leftover" is a
+ * An incident's "symptoms" are the problems that it remembers. A "cut" is a network failure between datacenters. A
+ * "trace" is a problem that is only the aftermath of a repair, such as "nyc-1 has just come back". A "leftover" is a
  * client that failed long ago and is still listed. This file keeps no state. `shownReport.ts` applies its result to a
  * report.
  */
@@ -55,8 +60,10 @@ export function leadOf(report: Report, incidents: readonly Incident[], nowMs: nu
 
 /** The report's problems and what the incidents add to them, in the order of the screens. */
 export function troublesOf(report: Report, incidents: readonly Incident[], nowMs: number): Lead[] {
+  // No member answers, or none has answered yet. The report says so, and there is nothing to add.
   if (hasProblem(report, "silent", "waiting")) return [];
 
+  // `unlisted` are the troubles that only the incidents know, and `listed` are those in the report.
   const unlisted = incidents.flatMap((incident) => ofIncident(incident, report, nowMs) ?? []);
   const listed = report.problems.map((problem) => ofProblem(problem, incidents, unlisted, nowMs));
   const added = unlisted.filter((each) => isWorthShowing(each, listed, nowMs));
@@ -65,8 +72,10 @@ export function troublesOf(report: Report, incidents: readonly Incident[], nowMs
 }
 
 /**
- * Whether to add an incident that the report no longer shows. An unread one is always added. A recovering one isn't if
- * it goes on as another error, or if it has been gone for `GOOD_MS.trouble` and none of its traces is left.
+ * Whether to add an incident that the report no longer shows. An unread one is always added. A recovering one is added
+ * unless one of these holds:
+ * - The report has another error that belongs to the same incident.
+ * - It has been gone for `GOOD_MS.trouble`, and none of its traces is left.
  */
 function isWorthShowing({ incident, goodSinceMs }: Lead, listed: readonly Lead[], nowMs: number): boolean {
   if (goodSinceMs === undefined) return true;
@@ -125,6 +134,7 @@ function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | u
   const problem = remembered(incident, report);
   if (problem === undefined) return undefined;
 
+  // Some data can't be read. Show the incident as unread, unless all its symptoms were already seen to be gone.
   if (states.includes("unread"))
     return symptoms.every(({ goodSinceMs }) => goodSinceMs !== undefined)
       ? undefined
@@ -184,7 +194,7 @@ function isCrossed(problem: Problem, report: Report): boolean {
   return others.every((each) => each === name || linkMark(report, [name, each]).tone === "well");
 }
 
-/** Whether the problem is only what a repair leaves behind, while lists and findings catch up. */
+/** Whether the problem is only what a repair leaves behind, while the member lists and the diagnosis catch up. */
 function isTrace(problem: Problem, { problem: repaired, goodSinceMs }: Lead, nowMs: number): boolean {
   if (goodSinceMs === undefined) return false;
   if (nowMs - goodSinceMs >= (problem.status === "error" ? WAIT_MS.aftermath : TRACES_MS)) return false;
@@ -192,7 +202,10 @@ function isTrace(problem: Problem, { problem: repaired, goodSinceMs }: Lead, now
   const before = symptomOf(repaired);
   const isNear = arePlacedAlike(before, symptomOf(problem));
   const wasCut = hasNature(repaired, "cut");
+  // These two kinds say that members have just come back, or were just suspected.
   if (isKind(problem, "returned", "unsteady")) return isNear || wasCut;
+  // A server that is still catching up is a trace after a cut, or after trouble of that server or its datacenter's
+  // servers.
   if (problem.kind === "serverUnready")
     return (
       wasCut ||

@@ -1,17 +1,24 @@
 /**
- * Carries the merges that aren't undone from one report to the next. `judge/gather/knownMerges.ts` decides what becomes
- * of each. This file only keeps its answer, and adds what the user's runbooks know.
+ * Remembers merges from one health report of a cluster to the next, until they are undone. A merge means that two
+ * gossip pools which should be separate (its "sides") have joined. It must be remembered because a firewall between the
+ * sides hides it, although the pools would merge again without the firewall.
+ *
+ * `judge/gather/knownMerges.ts` decides what becomes of each merge. This file only keeps that result, and adds what is
+ * known from the user's runbooks: the guided procedures that separate the sides.
  */
 import { hasMerge, hasProblem, knownMergesIn, mergesIn, type Report } from "../view/report/report.ts";
 import { areOneMerge, type KnownMerge } from "../view/separation/knownMerge.ts";
 import type { Incident } from "./incident.ts";
 
-/** A runbook that separates two sides. It has a `cure` until it is finished, and then `endedAtMs`. */
+/** A merge as its runbook knows it. `cure` has the runbook's progress until it is finished; then `endedAtMs` is set. */
 export interface RunbookMerge extends KnownMerge {
   readonly endedAtMs?: number | undefined;
 }
 
-/** What to remember after this report. Until the cluster answers, a report says nothing about its merges. */
+/**
+ * The merges to remember after this report: only those that were diagnosed, since runbooks keep their own. Before the
+ * cluster's first answer (`report.whole` is undefined), the earlier ones are kept.
+ */
 export function mergesAfter(before: readonly KnownMerge[], report: Report): readonly KnownMerge[] {
   if (report.whole === undefined) return before;
   return knownMergesIn(report)
@@ -19,14 +26,15 @@ export function mergesAfter(before: readonly KnownMerge[], report: Report): read
     .map(({ cure: _cure, separation: _separation, ...merge }) => merge);
 }
 
-/** Two sources that turn out to be one cluster may each have remembered its merge. */
+/** Removes duplicates. Two observed addresses that turn out to be one cluster may each have remembered the same merge. */
 export function distinctMerges(merges: readonly KnownMerge[]): KnownMerge[] {
   return merges.filter((merge, at) => !merges.slice(0, at).some((earlier) => areOneMerge(earlier, merge)));
 }
 
 /**
- * A finished runbook ends the merge that it was about, but not a later one of the same sides. An open runbook brings its
- * own sides, which the user may have corrected. `runbooks` has the newest first.
+ * Combines the remembered merges with the runbooks, which come newest first.
+ * - A finished runbook ends the merge that it was about, but not a later merge of the same sides.
+ * - An unfinished runbook's sides replace the remembered ones, because the user may have corrected them.
  */
 export function withRunbooks(known: readonly KnownMerge[], runbooks: readonly RunbookMerge[]): KnownMerge[] {
   const lasting = known.filter(
@@ -41,14 +49,21 @@ export function withRunbooks(known: readonly KnownMerge[], runbooks: readonly Ru
   return distinctMerges([...open, ...lasting]);
 }
 
-/** Once the sides no longer gossip, their incident forgets what the merge has cost. So it pages again if they merge again. */
+/**
+ * Once the sides no longer gossip (`pastMerge`), makes the merge's incident alert again if they merge again. An
+ * incident alerts only for `harms` that its symptoms (the problems that it remembers) lack, so this drops the symptoms
+ * that have any.
+ */
 export function afterSeparation(incident: Incident, report: Report): Incident {
   const harmless = incident.symptoms.filter(({ harms }) => harms.length === 0);
   const isApart = incident.topic === "merge" && hasProblem(report, "pastMerge") && !hasMerge(report);
   return isApart && harmless.length > 0 ? { ...incident, symptoms: harmless } : incident;
 }
 
-/** Whether the incident is about a merge that has just expired. Nobody saw it end, so it gets no "Over". */
+/**
+ * Whether the incident is about a merge that was remembered for so long that it has just expired. Nobody saw that merge
+ * end, so it must not be announced as recovered.
+ */
 export function isGivenUp(
   { topic }: Incident,
   before: readonly KnownMerge[],

@@ -1,11 +1,15 @@
 /**
- * Finds out what has become of the members that an incident's symptom named, once the report no longer shows the
- * symptom. `recovery.ts` asks here before it calls a symptom over.
+ * Finds out what has become of failed members once the cluster's health report no longer mentions them. An incident
+ * remembers each of its problems as a "symptom", such as "srv-3 of ams is down". `recovery.ts` asks here before it
+ * calls a symptom over.
  *
  * A failed member can disappear without recovering: an agent that restarts forgets the failed members, and Consul's
  * Autopilot marks a crashed server as left. So a symptom remembers a headcount. If srv-3 of ams failed when ams had
  * three servers, the symptom is over once srv-3 is back or three servers run again, and not when srv-3 merely drops out
  * of the list. It also ends, without a recovery, if somebody prunes srv-3 and the rest is enough.
+ *
+ * A "place" is a datacenter. `report.whole` is the combined member list of a live cluster, and a "row" is an index into
+ * it. `report.survey` has the datacenters that were read, and their server counts.
  */
 import { memoize } from "../base/collections.ts";
 import { hasForceLeave } from "../base/products.ts";
@@ -29,6 +33,10 @@ export interface Headcount {
   readonly clients?: number | undefined;
 }
 
+/**
+ * The data that must be read again before a symptom can end, such as `["leader", "ams"]`. Only the datacenter matters
+ * here.
+ */
 interface Needs {
   readonly needs: readonly (readonly [fact: string, datacenter: string])[];
 }
@@ -70,6 +78,7 @@ export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fa
     condition.kind === "name" ? condition.name : [],
   );
   const datacenters = unlistedDatacenters(symptom, report);
+  // A whole datacenter has vanished from the lists.
   if (datacenters.length > 0) {
     const open = datacenters.filter((name) => !accepted.includes(name));
     if (open.length === 0) return "accepted";
@@ -88,12 +97,17 @@ export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fa
   const { running = 0, size = 0 } = leadershipOf(place, survey);
   if (running >= symptom.servers || (symptom.names.length > 0 && absent.length === 0)) return "accounted";
 
+  // Fewer servers run than before. That is intended only if the absent ones were pruned, and all that are still
+  // expected run.
   const arePruned = open.length > 0 && open.every((name) => isPruned(name, place, whole));
   // Two servers are less safe than one, so nobody plans to keep two of three.
   return arePruned && running >= size && running !== 2 ? "removed" : "forgotten";
 }
 
-/** Whether any source saw an agent drop the server. A prune is gossip, so other agents may have missed it. */
+/**
+ * Whether any observed pool saw an agent drop the server, as by `force-leave -prune`. A prune is gossip, so other
+ * agents may have missed it.
+ */
 function isPruned(name: string, place: string, { pools }: WholeCluster): boolean {
   return pools.some(({ view }) => {
     const id = findMember(view, fullName(name, place)) ?? findMember(view, name);
@@ -130,7 +144,7 @@ export function forgottenIn(symptoms: readonly (Symptom & Headcount & Needs)[], 
   return [...new Set(names)];
 }
 
-/** The datacenters that the symptom is about, and that no source lists any more. */
+/** The datacenters that the symptom is about, and that no pool or API lists any more. */
 export function unlistedDatacenters(
   { subject, needs }: Symptom & Needs,
   { survey, whole }: Report,
@@ -161,7 +175,8 @@ function isRetired(name: string, { pools }: WholeCluster): boolean {
 
 /**
  * The fate of the clients that are still `absent`. Those that have vanished from the list matter only while the
- * datacenter is short of its headcount; for a mass failure (`clientsDown`), only while it is short by enough to be one.
+ * datacenter has fewer clients than its headcount. If the symptom is a mass failure (`clientsDown`), they matter only
+ * while so many are lacking that it would still be a mass failure (`isWave`).
  */
 function ofClients(
   absent: readonly string[],

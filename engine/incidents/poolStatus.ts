@@ -1,11 +1,11 @@
 /**
- * Condenses a cluster's report into a `PoolStatus`: a colour (`tone`), the labels of the main problems, and member
- * counts. The status bar, the side bar, tab titles and the dashboard's list of clusters show it, for example as "merged
- * with dc2 · web-1 failed". This file also has the order in which clusters are listed.
+ * Condenses a cluster's health report into a `PoolStatus`: a colour (`tone`), the labels of the main problems, and
+ * member counts. The status bar, the side bar, tab titles and the dashboard's list of clusters show it, for example as
+ * "merged with dc2 · web-1 failed". This file also has the order in which clusters are listed.
  *
- * A status also carries to the dashboard what a pool's view lacks: the cluster's incidents and story, and the further
- * inputs of its report. A cluster may have several observed pools; its "main pool" is the one from which the others
- * were found.
+ * A status also carries to the dashboard what a pool's view (its member table) lacks: the cluster's incidents (troubles
+ * followed over time), their history, and the further inputs of its report. A cluster may have several observed pools;
+ * its "main pool" is the one from which the others were found.
  */
 import { textOf } from "../base/message.ts";
 import type { Background } from "../view/report/background.ts";
@@ -36,9 +36,9 @@ export interface PoolStatus {
   /** The address at which Lanekeeper reads the pool. */
   readonly address: string;
   readonly environment: PoolInfo["environment"];
-  /** Merges that the user has marked as intended. */
+  /** Groups of members that look like two merged pools, but that the user has declared to be one pool on purpose. */
   readonly meant?: readonly MeantPool[];
-  /** The pool is no longer polled, or a problem keeps the observer from polling it. */
+  /** The pool is no longer polled, or a problem keeps Lanekeeper from polling it. */
   readonly isFailing?: boolean;
   /** The id of the cluster's main pool; undefined if this is the main pool. */
   readonly partOf?: string | undefined;
@@ -53,6 +53,10 @@ export interface PoolStatus {
   /**
    * This field and the next three are inputs of the report that no view contains. The dashboard makes its own report,
    * and needs them to come to the same result.
+   * - `compared`: what was diagnosed by comparing this pool with other observed pools.
+   * - `background`: what is already known, such as the failures that the user has accepted.
+   * - `gaps`: what couldn't be read.
+   * - `pings`: the results of an earlier health check.
    */
   readonly compared?: readonly FindingRow[];
   readonly background?: Background | undefined;
@@ -63,8 +67,8 @@ export interface PoolStatus {
   readonly incidents?: readonly Incident[];
   readonly tone: Tone;
   /**
-   * Every error, and the first problem of each kind, in the report's order. Problems with the tone `known` or
-   * `recovering` are left out, unless one of them is the report's first.
+   * Every error, and the first problem of each kind, in the report's order. Problems that are old or accepted (the tone
+   * `known`) or `recovering` are left out, unless one of them is the report's first.
    */
   readonly problems: readonly BriefProblem[];
   /** ms since 1970 of the last answer; 0 before the first. */
@@ -76,7 +80,10 @@ export interface PoolStatus {
 }
 
 export interface BriefProblem extends Pick<Problem, "kind" | "tone" | "subject" | "label" | "sentence"> {
-  /** The certainty of the problem's finding, if it has one. */
+  /**
+   * How certain the diagnosis is, such as "likely". Undefined for a problem that isn't a diagnosis, such as a member's
+   * state.
+   */
   readonly certainty: FindingRow["certainty"] | undefined;
 }
 
@@ -147,7 +154,10 @@ export function worstText({ problems }: PoolStatus): string {
   });
 }
 
-/** Whether the pool needs attention even while the user is looking at another one. */
+/**
+ * Whether the pool needs attention even while the user is looking at another one. That is so for an outage, for a merge
+ * with another pool, and if all pools (`silent`) or one (`unheard`) have stopped answering.
+ */
 export function needsAttention(status: PoolStatus): boolean {
   return status.tone === "outage" || hasMerge(status) || hasProblem(status, "silent", "unheard");
 }

@@ -1,9 +1,15 @@
 /**
- * Decides whether a symptom (a problem that an incident remembers) is over. `track.ts` asks for every new report.
+ * Decides whether a symptom is over. A symptom is a problem of an earlier health report that an open incident
+ * remembers. `track.ts` asks for every new report.
  *
- * That a report no longer has the problem proves nothing, because Lanekeeper may have lost the source that showed it.
- * So each symptom remembers which "facts" were being read when it appeared, and all of them must be read again. For
- * example, "ams has no leader" needs `["leader", "ams"]`: it can't end while no server of ams says who leads.
+ * That a report no longer has the problem proves nothing, because Lanekeeper may have lost the pool or API (the
+ * "source") that showed it. So each symptom remembers which "facts" were being read when it appeared, and all of them
+ * must be read again. For example, "ams has no leader" needs `["leader", "ams"]`: it can't end while no server of ams
+ * says who leads.
+ *
+ * A report's `survey` says what was read. A problem with the status `unchecked` says that something couldn't be read,
+ * and a symptom with the topic `blind` is that a source has stopped answering. A "finding" is a conclusion of the
+ * diagnosis.
  */
 import { lastAnswerMs, RETURNED_WITHIN_MS } from "../view/members/poolFacts.ts";
 import { isKind, isLeftovers, isPeering, PROBLEMS } from "../view/kinds/problemKinds.ts";
@@ -53,7 +59,7 @@ type Fact = (typeof FACTS)[number];
  */
 export type FactReading = readonly [fact: Fact, datacenter: string];
 
-/** For each row of the report, the facts that can show a problem in that row. */
+/** For each check of the report, such as "servers", the facts that can show a problem there. */
 const NEEDED: Readonly<Record<Check, readonly Fact[]>> = {
   members: ["list", "wholeList", "gossip"],
   network: ["list", "gossip"],
@@ -85,13 +91,16 @@ export function readingsBehind(
 }
 
 /**
- * `bad`: the report still shows the symptom. `good`: it doesn't, and all that the symptom `needs` was read. `unread`:
- * the report can't tell, because a needed fact wasn't read, or the symptom's members have vanished from the lists.
+ * What the report says about the symptom:
+ * - `bad`: it still shows the symptom.
+ * - `good`: it doesn't, and all facts that the symptom `needs` were read.
+ * - `unread`: it can't tell, because a needed fact wasn't read, or the symptom's members have vanished from the lists.
  */
 export function recoveryOf(
   symptom: Symptom & Headcount & { readonly needs: readonly FactReading[] },
   report: Report,
 ): "bad" | "unread" | "good" {
+  // No member answers, or none has answered yet.
   const isSilent = hasProblem(report, "silent", "waiting");
   if (symptom.topic !== "blind" && isSilent) return "unread";
   if (isSilent || report.problems.some((problem) => keepsOpen(problem, symptom))) return "bad";
@@ -148,6 +157,7 @@ export function steadySinceMs(problem: Problem | undefined): number | undefined 
  * trouble: a likely merge is now only possible, or the slow member has now failed.
  */
 function keepsOpen(problem: Problem, symptom: Symptom): boolean {
+  // "Leftovers" are clients that failed long ago and are still listed. A few of them are no sign of anything.
   if (isLeftovers(problem) && problem.status !== "error") return false;
 
   const other = symptomOf(problem);
@@ -158,19 +168,22 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   // An outage isn't over while requests to the leader of that datacenter still fail.
   if (problem.status === "unchecked")
     return problem.subject.kind === "datacenter" && isOutage(symptom) && arePlacedAlike(symptom, other);
+  // While the user is still being asked whether the members are one pool or two, a merge of two pools isn't over.
   if (problem.kind === "question") return symptom.topic === "merge";
+  // That members have just come back, or were just suspected, doesn't keep a symptom open.
   if (isKind(problem, "returned", "unsteady") || !isOneTrouble(symptom, other)) return false;
 
   // After a mass failure, the clients stay listed as failed for days, even once replaced. That doesn't keep it open.
   if (isWaveKind(symptom.kind)) return false;
   if (other.kind === symptom.kind) return true;
   if (isOutage(symptom)) return isOutage(other);
+  // The diagnosis has ended, but a member list still shows all of the symptom's members in trouble.
   return problem.finding === undefined && symptom.names.every((name) => other.names.includes(name));
 }
 
 /**
- * For a cut link: whether requests to the far datacenter still fail. The report may describe the same cut as another
- * problem by now, such as that no other datacenter is reached.
+ * For a broken link between two datacenters: whether requests to the far one still fail. The report may describe the
+ * same failure as another problem by now, such as that no other datacenter is reached.
  */
 function doRequestsFail({ subject, harms }: Symptom, { survey }: Report): boolean {
   const far = subject.kind === "link" && harms.includes("cut") ? subject.between[1] : undefined;

@@ -1,8 +1,11 @@
 /**
- * Notices that one of an incident's servers is back while another isn't. All servers of a datacenter share an incident,
- * so without this, srv-3 would get no end for as long as srv-5 stays away.
+ * Notices that one of an incident's servers is back while another isn't. All server trouble in a datacenter is one
+ * incident. If srv-3 and srv-5 fail, then without this file, nobody would be told that srv-3 is back for as long as
+ * srv-5 stays away.
  *
- * The symptoms then forget that server, so that its next failure makes the incident worse again.
+ * An incident remembers its problems as "symptoms". Each has `harms`: keys such as `server/ams/srv-3`, and a key that
+ * is new to the incident causes another alert. So a server that is back is removed from the symptoms, and its next
+ * failure alerts again. A "place" is a datacenter.
  */
 import { msg } from "../base/message.ts";
 import { isKind } from "../view/kinds/problemKinds.ts";
@@ -28,6 +31,7 @@ export function withReturns(
   const all = new Map([...named, ...before].map((server) => [harmOf(server), server]));
   if (all.size === 0) return { incident, names: [] };
 
+  // A return counts only if the incident has no outage, and the data that showed each symptom is being read.
   const isReadable = symptoms.every((symptom) => !isOutage(symptom) && areRead(symptom.needs, report));
   const awaited = [...all.values()].slice(0, AWAITED_MAX).map((server) => ({
     ...server,
@@ -35,7 +39,8 @@ export function withReturns(
   }));
   const back = awaited.filter(({ backSinceMs = nowMs }) => nowMs - backSinceMs >= GOOD_MS.trouble);
 
-  // If no other is missed, the whole incident is about to end.
+  // Look for a server that is still away. If there is none, the whole incident is about to end, so announce nothing
+  // here.
   const missed = symptoms
     .filter(({ goodSinceMs }) => goodSinceMs === undefined)
     .flatMap(serversIn)
@@ -66,7 +71,10 @@ function harmOf({ place, name }: AwaitedServer): string {
   return serverHarm(place, name);
 }
 
-/** Whether it is alive, and the report has nothing against it but that it has just returned. */
+/**
+ * Whether the server is alive, and no problem names it, apart from those that say that it has just returned or been
+ * suspected.
+ */
 function works({ name, place }: AwaitedServer, report: Report): boolean {
   const troubles = [...report.problems, ...report.explained].filter(
     (each) => !isKind(each, "returned", "unsteady"),

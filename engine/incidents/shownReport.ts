@@ -1,10 +1,12 @@
 /**
- * Adjusts a report for the editor and the dashboard with what the incidents remember. A plain report knows only the
- * present: it turns healthy the moment ams has a leader again, and forgets an outage once its source stops answering.
- * The shown report says "ams is recovering" or "Quorum lost in ams (can't tell whether it is over)" instead.
+ * Adjusts a cluster's health report for the editor and the dashboard with what the incidents (troubles followed across
+ * earlier reports) remember. A plain report knows only the present: it turns healthy the moment ams has a leader again,
+ * and forgets an outage once the pool or API that showed it stops answering. The shown report says "ams is recovering"
+ * or "Quorum lost in ams (can't tell whether it is over)" instead.
  *
- * `lead.ts` decides which troubles are shown, and in which order. The first is the "lead", which gives the headline.
- * Alarms, commands and exit codes use the plain report.
+ * `lead.ts` decides which troubles are shown, and in which order. The first is the "lead", which gives the headline. A
+ * trouble is `lasting`, `recovering`, or `unread` (the data that would show it can't be read). Alarms, commands and
+ * exit codes use the plain report.
  */
 import { worstMark, type Mark } from "../base/document.ts";
 import { listed, msg, type Message } from "../base/message.ts";
@@ -20,7 +22,8 @@ export function shownReport(report: Report, incidents: readonly Incident[], nowM
   const problems = troubles.map((each) => shownProblem(each, report, each === lead));
   if (lead === undefined || problems.every((each, at) => each === report.problems[at])) return report;
 
-  // The report's headline and step still fit if the lead is the report's own first problem, and is still going on.
+  // The report's headline and advice (`step`) still fit if the lead is the report's own first problem, and is still
+  // going on.
   const isUsual = lead.state === "lasting" && lead.problem === report.problems[0];
   return {
     ...withProblems(report, problems),
@@ -32,7 +35,8 @@ function shownProblem({ state, problem }: Lead, report: Report, isLead: boolean)
   if (state === "unread")
     return { ...problem, sentence: msg`${problem.label} (can't tell whether it is over)` };
 
-  // `unsteady` gets the colour of a suspicion, so that the screen doesn't flicker between one suspicion and the next.
+  // `unsteady` (running members that were just suspected) gets the colour of a suspicion, so that the screen doesn't
+  // flicker between one suspicion and the next.
   if (state === "lasting") return problem.kind === "unsteady" ? { ...problem, tone: "trouble" } : problem;
 
   const label = recoveringText(problem);
@@ -45,6 +49,7 @@ function shownProblem({ state, problem }: Lead, report: Report, isLead: boolean)
   };
 }
 
+/** The report with these problems instead of its own, and with the status of each row (such as "Servers") updated. */
 function withProblems(report: Report, problems: readonly Problem[]): Report {
   const statusOf = (some: readonly Problem[]): Mark => worstMark(some.map(({ status }) => status));
   const rows = report.rows.map((row) => {
@@ -69,9 +74,9 @@ function recoveringText({ subject }: Problem): Message {
 }
 
 /**
- * The next step for the lead. It always comes from the current report, because an incident's earlier advice may have
- * become harmful. An unread lead gets the step that restores the reading, and a recovering one only the report's
- * cautions.
+ * The advice for the lead. It always comes from the current report, because an incident's earlier advice may have
+ * become harmful. An unread lead gets the advice on how to make the data readable again. A recovering one gets only the
+ * cautions: the warnings that protect data.
  */
 function stepFor({ state, problem }: Lead, { problems, steps, step }: Report): Step {
   const cautions = step.filter(({ caution }) => caution !== undefined);

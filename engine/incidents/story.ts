@@ -7,8 +7,10 @@
  *     10:39:05  ams-server-2 became the leader of ams
  *     10:51:40  Not watched for 20 min
  *
- * Call `continueStory` with each new report. It runs the incident tracking of `track.ts`, and updates the entries from
- * the result. A "symptom" is a problem that an incident remembers. A "cut" is a network failure between datacenters.
+ * Call `continueStory` with each new health report. It runs the incident tracking of `track.ts`, and updates the
+ * entries from the result. An "incident" is one trouble followed across reports, and its "symptoms" are the problems
+ * that it remembers. It is "unread" while the data that would show it can't be read. A "finding" is a conclusion of the
+ * diagnosis. A "cut" is a network failure between datacenters.
  */
 import { groupBy } from "../base/collections.ts";
 import { msg, type Message } from "../base/message.ts";
@@ -78,7 +80,7 @@ interface IncidentEntry {
   readonly isUnlisted?: boolean;
 }
 
-/** A longer time without a reading counts as not watched. */
+/** A longer time without an answer from the cluster counts as not watched. */
 const UNWATCHED_MS = 15_000;
 /** A datacenter that has died looks like a possible cut for up to this long. */
 const FIRST_SIGN_MS = 180_000;
@@ -88,7 +90,10 @@ const FIRST_SIGN_MS = 180_000;
  */
 const ENTRIES_MAX = 30;
 
-/** `earlier` are the stored story of this cluster, and those of sources that have turned out to belong to it. */
+/**
+ * Starts the story of the cluster with the id `watch`. It continues the `earlier` ones: the stored story of this
+ * cluster, and those of other observed addresses that have turned out to belong to it.
+ */
 export function startStory(watch: string, earlier: readonly Story[] = []): Story {
   const readAt = earlier.flatMap(({ readAtMs }) => readAtMs ?? []);
   return {
@@ -114,6 +119,7 @@ export function continueStory(
   nowMs: number,
 ): { story: Story; events: IncidentEvent[] } {
   const { tracking, events } = track(story.tracking, report, nowMs, isWorthTelling);
+  // False if no member answers, or none has answered yet.
   const isRead = !hasProblem(report, "silent", "waiting");
   const { readAtMs = nowMs } = story;
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
@@ -189,7 +195,7 @@ export function startOf(
 
 /**
  * Moves a start time back to when the first of the finding's members went down, by at most `FIRST_SIGN_MS`. A finding
- * comes later than that, because its detector waits to rule out a restart.
+ * comes later than that, because the diagnosis waits to rule out a restart.
  */
 function withFirstFailure(sinceMs: number, { live }: Problem): number {
   if (live === undefined) return sinceMs;
@@ -284,14 +290,17 @@ function followed(
     };
   if (incident.unreadSinceMs !== undefined) return { ...entry, state: "unread", isEndUnseen: true };
 
+  // Only the entry of an outage, or of two merged pools, is reworded as more becomes known.
   const mayChange = entry.isOutage || incident.topic === "merge";
   const { label, sentence } = (mayChange ? bestAccount(incident, report, events) : undefined) ?? entry;
   return { ...entry, label, sentence, state: "lasting", isEndUnseen: false };
 }
 
 /**
- * The problem whose label and sentence should replace those of the incident's entry, if any: one that has just renamed
- * the incident, or else the current outage, if it says at least as much as every earlier outage of the incident.
+ * The problem whose label and sentence should replace those of the incident's entry, if any:
+ * - A problem that has just renamed the incident.
+ * - Or else the current outage, if it says at least as much as every earlier outage of the incident: it is the same,
+ *   names more members, or blames a datacenter where a link was blamed.
  */
 function bestAccount(
   incident: Incident,

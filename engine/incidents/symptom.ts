@@ -1,10 +1,15 @@
 /**
- * A symptom is what an incident remembers of one problem of a report: its kind, where it is, whom it names, and what
- * harm it does. It is plain data, so it can be stored and compared with the problems of later reports.
+ * An incident follows one trouble across a cluster's successive health reports. A symptom is what it remembers of one
+ * problem of such a report: its kind, where it is, whom it names, and what harm it does. It is plain data, so it can be
+ * stored and compared with the problems of later reports.
  *
  * `track.ts` uses the comparisons here to decide whether a problem is already known (`isSame`), belongs to an open
  * incident (`isOneTrouble`), or makes that incident worse (`isWorse`). For example, "ams has no leader" belongs to the
  * incident of "srv-1 of ams is down", and makes it worse, because it adds the harm `outage/ams`.
+ *
+ * A "place" is a datacenter. A "cut" is a network failure between datacenters or members. A "wave" is a mass failure of
+ * clients. A "source" is a pool or an API that Lanekeeper reads, and a problem with the status `unchecked` says that
+ * something couldn't be read.
  */
 import { forbidsCut, isAboutHealth } from "../view/kinds/findingKinds.ts";
 import { hasNature, PROBLEMS } from "../view/kinds/problemKinds.ts";
@@ -71,6 +76,7 @@ export function isPossibleCut({ kind, status }: Problem): boolean {
 
 function topicOf(problem: Problem): Topic {
   const { status, check } = problem;
+  // An "arrival" is a second full set of servers that appeared in the pool, which suggests a merge.
   if (isOrWasMerge(problem) || isAboutArrival(problem)) return "merge";
   // Failing requests to a datacenter are often the start of its outage, so they count as `servers` and not as `blind`.
   if (status === "unchecked") return problem.subject.kind === "datacenter" ? "servers" : "blind";
@@ -104,8 +110,8 @@ function harmsOf(problem: Problem, { topic, subject, names }: Symptom): string[]
 }
 
 /**
- * A merge gains a harm, and so gets worse, each time it becomes more certain, and when it turns out to forbid a
- * firewall cut.
+ * A merge of two pools gains a harm, and so alerts again, each time it becomes more certain. It gains `raft` when it
+ * turns out that separating the pools with firewall rules would make things worse.
  */
 function harmsOfMerge({ kind, finding }: Problem): string[] {
   if (kind === "pastMerge" || finding === undefined) return [];
@@ -141,7 +147,10 @@ export function isWorse(symptom: Symptom, others: readonly Symptom[]): boolean {
   return symptom.harms.some((harm) => !known.includes(harm)) || isWiderCut(symptom, others);
 }
 
-/** Whether a cut now has a whole datacenter that the others didn't: fra didn't reach ams, and now it reaches nobody. */
+/**
+ * Whether a cut has spread to a whole datacenter that `others` didn't blame: fra didn't reach ams, and now reaches
+ * nobody.
+ */
 function isWiderCut({ harms, subject }: Symptom, others: readonly Symptom[]): boolean {
   const lost = others.filter(isOutage).flatMap((each) => whereIs(each.subject));
   return harms.includes("cut") && subject.kind === "datacenter" && !lost.includes(subject.name);
@@ -166,6 +175,7 @@ export function isSame(a: Symptom, b: Symptom): boolean {
 export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   const isOfMembers = ({ topic }: Symptom): boolean => topic === "servers" || topic === "members";
   if (known.topic !== next.topic && !(isOfMembers(known) && isOfMembers(next))) return false;
+  // "Leftovers" (clients that failed long ago and are still listed) never share an incident with fresh trouble.
   if ((known.kind === "leftovers") !== (next.kind === "leftovers")) return false;
   if (known.kind === "peering" || next.kind === "peering") return isSame(known, next);
   if (known.topic === "blind") return isSame(known, next) || isOneSource(known.subject, next.subject);
@@ -174,6 +184,7 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   const check = checkOf(known) === checkOf(next) ? checkOf(known) : undefined;
   if (check === "rings") return arePlacedAlike(known, next);
   if (check === "wan" && areOneCut(known.subject, next.subject)) return true;
+  // Two different links are separate troubles, and so are symptoms in different datacenters.
   if ((known.subject.kind === "link" && next.subject.kind === "link") || !arePlacedAlike(known, next))
     return false;
 
@@ -186,8 +197,9 @@ function isOneSource(a: Subject, b: Subject): boolean {
 }
 
 /**
- * Whether two symptoms are about the same merge. They aren't if `next` involves a further datacenter. If datacenter
- * names don't tell the sides apart, the symptoms must have a member in common, as far as their lists of names can show.
+ * Whether two symptoms are about the same merge. They aren't if `next` involves a further datacenter. If the merge is
+ * within one datacenter, two symptoms of the same kind must also have a member in common, unless one names no members
+ * or the names of `next` were truncated.
  */
 function isOneMerge(known: Symptom, next: Symptom): boolean {
   const sides = placesOf(known.subject);

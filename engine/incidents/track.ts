@@ -1,7 +1,7 @@
 /**
- * Turns the successive reports of one cluster into incidents, so that one trouble alerts once and not with every
+ * Turns the successive health reports of one cluster into incidents, so that one trouble alerts once and not with every
  * report. Call `track` with each new report. It returns the next state, and the events from which pages (alerts to a
- * person), notifications and the lines of `observe` are made:
+ * person), notifications and the output of `lanekeeper observe` are made:
  *
  *     the report says            event
  *     srv-1 of ams is down       opened
@@ -12,8 +12,10 @@
  *     ams is healthy again       ended
  *
  * A "symptom" is what an incident remembers of one problem (`symptom.ts`). A "source" is a pool or an API that
- * Lanekeeper reads. A "wave" is a mass failure of clients. `waits.ts` says how long a problem must last before it
- * counts, and `recovery.ts` when it is over.
+ * Lanekeeper reads; `blind` is the category of a source that has stopped answering. An incident is "unread" while the
+ * data that would show it can't be read. A "merge" means that two pools which should be separate have joined. A "wave"
+ * is a mass failure of clients. `waits.ts` says how long a problem must last before it counts, and `recovery.ts` when
+ * it is over.
  */
 import { msg } from "../base/message.ts";
 import type { Background, Condition } from "../view/report/background.ts";
@@ -51,8 +53,9 @@ export interface Tracking {
   /** The symptoms that haven't lasted long enough yet to open or join an incident. */
   readonly pending: readonly Pending[];
   /**
-   * The rows of the report that were fully checked at least once. If one of them becomes unchecked, a source was lost,
-   * which opens an incident. A row that was never checked only shows a limit of the source.
+   * The rows of the report, such as "servers" or "leader", that were fully checked at least once. If one of them
+   * becomes unchecked, a source was lost, which opens an incident. A row that was never checked only shows a limit of
+   * the source.
    */
   readonly rowsRead: readonly Check[];
   /** What the user has accepted as known. Absent in the state that release 0.2 has stored. */
@@ -119,6 +122,7 @@ export function track(
       incidentFor(problem, symptom, sinceMs, incidents) ?? incidentOfEffect(problem, report, incidents);
     if (own === undefined && isExplained(problem, incidents)) continue;
 
+    // Wait longer if the problem may only come from member lists that lag behind a repair (see `Pending`).
     const isAftermath =
       own === undefined &&
       mayBeAftermath(problem, symptom) &&
@@ -235,8 +239,11 @@ export function inherit(
 }
 
 /**
- * Whether a problem is serious enough for an incident. That is every error, a merge that is at least likely, a source
- * or another datacenter that doesn't answer, and a row in `rowsRead` that can no longer be checked.
+ * Whether a problem is serious enough for an incident. These are:
+ * - every error;
+ * - a merge that is at least likely, or a second set of servers that has arrived in the pool (`isAboutArrival`);
+ * - a source or another datacenter that doesn't answer;
+ * - a row of the report that was checked before (it is in `rowsRead`), but can't be any more.
  */
 export function opensIncident(
   { kind, status, check, finding, names }: Problem,
@@ -389,6 +396,7 @@ function afterOutage(incident: Incident, report: Report): Incident {
       isOutage(each) &&
       each.servers !== undefined &&
       Boolean(leadershipOf(placeOf(each), report.survey).leader) &&
+      // With an expected server count of 0, this asks whether all is well apart from the vanished servers.
       recoveryOf({ ...each, servers: 0 }, report) === "good" &&
       fateOf(each, report) === "forgotten",
   );
@@ -418,6 +426,8 @@ function readAgain(incident: Incident, report: Report, nowMs: number): Incident 
   const symptoms = incident.symptoms.flatMap(({ fullSinceMs = nowMs, ...symptom }, at): Tracked | [] => {
     if (states[at] === "bad") return { ...symptom, goodSinceMs: undefined, isInherited: false };
     if (states[at] === "unread") {
+      // Its servers may have been retired: end the symptom once the rest has been a complete, healthy set for long
+      // enough.
       const isFull = hasFullSet(symptom, report) && areRead(symptom.needs, report);
       if (isExpired(symptom) || (isFull && nowMs - fullSinceMs >= RETIRED_MS)) return [];
       return { ...symptom, goodSinceMs: undefined, ...(isFull && { fullSinceMs }) };

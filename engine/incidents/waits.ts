@@ -2,11 +2,13 @@
  * The delays that keep incidents from flapping: how long a problem must last before it opens or joins an incident, and
  * how long it must be gone before it counts as over. `track.ts` applies them.
  *
- * For example, a finding that a server is down counts after 5 s. But trouble of members that appears just after an
- * outage was repaired must last 90 s, because the member lists may still be catching up ("aftermath").
+ * For example, a finding (a conclusion of the diagnosis) that a server is down counts after 5 s. But trouble of members
+ * that appears just after an outage was repaired must last 90 s, because the member lists may still be catching up
+ * ("aftermath").
  *
- * A "symptom" is what an incident remembers of a problem. A "source" is a pool or an API that Lanekeeper reads, and the
- * topic `blind` means that one has stopped answering. A "cut" is a network failure between datacenters or members.
+ * An "incident" follows one trouble across a cluster's health reports, and a "symptom" is what it remembers of a
+ * problem. A "source" is a pool or an API that Lanekeeper reads, and the topic `blind` means that one has stopped
+ * answering. A "cut" is a network failure between datacenters or members.
  */
 import { countsServers } from "../view/kinds/findingKinds.ts";
 import type { Problem, Report } from "../view/report/report.ts";
@@ -17,9 +19,12 @@ import { recoveryOf } from "./recovery.ts";
 import { arePlacedAlike, isOutage, isWaveKind, type Symptom } from "./symptom.ts";
 
 /**
- * How long a problem must last. A `finding` waits only briefly, because its detector has already waited out an election
- * or a restart. A bare `state` from a member list hasn't had such a wait. `silence` is for when no source answers at
- * all.
+ * How long a problem must last, by its type:
+ * - `merge`: two pools that should be separate have joined, or are about to.
+ * - `finding`: only briefly, because the diagnosis has already waited out an election or a restart.
+ * - `state`: a bare state from a member list, which hasn't had such a wait.
+ * - `silence`: no source answers at all.
+ * - `lostSource`: one source, or a part of its data, can't be read.
  */
 export const WAIT_MS = {
   merge: 0,
@@ -34,7 +39,7 @@ export const WAIT_MS = {
 
 /**
  * How long a symptom must be seen to be gone. One that is `inherited` from an earlier process waits longest, because
- * after a start, some detectors need a minute to find their trouble again.
+ * after a start, the diagnosis may need a minute to find the trouble again.
  */
 export const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 
@@ -76,6 +81,7 @@ export function mayBeStaleList({ kind }: Symptom): boolean {
  * lists stay wrong for a minute or two after the repair.
  */
 export function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incident[]): boolean {
+  // Only an answer from an API has a `proof` (a test request to the leader), so these are the agents whose APIs we ask.
   const asked = (live?.view.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
   return incidents
     .flatMap(({ symptoms }) => symptoms)
@@ -85,6 +91,7 @@ export function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incid
     );
 }
 
+/** Whether the problem was seen in the WAN pool. `offWan`: a server runs, but that pool doesn't list it as alive. */
 export function isOfWanGossip({ kind, live }: Problem): boolean {
   return kind === "offWan" || live?.view.info.poolType === "wan";
 }

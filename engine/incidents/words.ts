@@ -1,5 +1,7 @@
 /**
- * Words an incident's event as one line, for an alert or for the output of `observe`. For example:
+ * An incident follows one trouble across a cluster's health reports, and remembers its problems as "symptoms". This
+ * file words an event of an incident, such as its start or end, as one line for an alert or for the output of
+ * `lanekeeper observe`. For example:
  *
  *     In dc1: Server srv-3 (10.1.0.6) is down. ... First safe step: Start srv-3 with its data, or check its network. ...
  *     Over after 3 min: Quorum lost in fra
@@ -29,7 +31,10 @@ export function withStep(problem: Problem, report: Report): Message {
   return msg`${joinMessages([sentenceOf(problem), lostBeyond(problem, report)])} First safe step: ${stepOf(problem, report)}`;
 }
 
-/** “fra is cut off from the other datacenters” doesn't say which those are. A sentence about failing requests does. */
+/**
+ * Adds "It doesn't reach ams and nyc." to "fra is cut off from the other datacenters", which doesn't name them. Empty
+ * for other problems, including `forwardingFails`, whose sentence names them already.
+ */
 function lostBeyond({ kind, subject }: Problem, { survey }: Report): Message {
   const isHome = subject.kind === "datacenter" && survey.clusters.includes(subject.name);
   if (!isHome || !hasNature({ kind }, "cut") || kind === "forwardingFails") return "";
@@ -47,9 +52,10 @@ export function sentenceOf(problem: Problem): Message {
 }
 
 function placedSentence({ tone, status, subject, names, label, sentence, cause }: Problem): Message {
+  // The problem is that Lanekeeper can't read something.
   if (status === "unchecked")
     return joinMessages([msg`Lanekeeper may miss an outage.`, sentence, cause?.message ?? ""]);
-  // The sentence of a merge only counts the members that came from the other pool, so add their names.
+  // The sentence about two merged pools only counts the members that came from the other pool, so add their names.
   if (tone === "merge") return names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
   if (tone === "outage") return msg`${label}. ${sentence}`;
 
@@ -66,11 +72,12 @@ export function stepOf(problem: Problem, report: Report): Message {
   );
 }
 
+/** For an incident that may or may not be over, because the data that would show it can't be read. */
 export function unreadSentence({ label, startedAtMs, unreadSinceMs = startedAtMs }: Incident): Message {
   return msg`Not read since ${utcText(unreadSinceMs)}, so it may still last: ${label}`;
 }
 
-/** What would end an incident whose members have vanished from the lists. Undefined if none has. */
+/** Says what would end an incident whose failed members have vanished from the member lists. Undefined if none has. */
 export function whatEnds({ symptoms }: Incident, report: Report): Message | undefined {
   const names = forgottenIn(symptoms, report);
   if (names.length === 0) return undefined;
@@ -82,7 +89,7 @@ export function whatEnds({ symptoms }: Incident, report: Report): Message | unde
   return msg`This ends when ${listed(names)} ${names.length}{is|are} back. If no return is planned, restart Lanekeeper with \`${how}\`.`;
 }
 
-/** What runs without the servers or datacenters that the incident was about. */
+/** For an incident whose servers or datacenters are gone for good: says what is left, such as "fra now has 3 servers." */
 export function whatRemains({ symptoms }: Incident, report: Report): Message | undefined {
   const { clusters, remote } = report.survey;
   if (symptoms.some((symptom) => unlistedDatacenters(symptom, report).length > 0))
@@ -96,6 +103,7 @@ export function whatRemains({ symptoms }: Incident, report: Report): Message | u
   return msg`${place || msg`The cluster`} now has ${running} ${running}{server|servers}.`;
 }
 
+/** For an incident of which some servers are back, while others aren't. */
 export function easedSentence({ incident, names }: IncidentEvent & { kind: "eased" }): Message {
   return msg`${listed(names)} ${names.length}{is|are} back. Still open: ${incident.label}`;
 }
@@ -115,6 +123,7 @@ export function endSentence({
       msg`No longer listed after ${duration}, and not seen to recover: ${label}.`,
       remains ?? "",
     ]);
+  // `blind`: the incident was that a pool or an API had stopped answering Lanekeeper.
   return topic === "blind"
     ? msg`Lanekeeper reads the source again, after ${duration}. It had reported: ${label}`
     : msg`Over after ${duration}: ${label}`;
