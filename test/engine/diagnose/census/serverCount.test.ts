@@ -1,5 +1,6 @@
 /** What a watcher of a URL reports while servers called node-1 to node-9 come and go in one subnet. */
 import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { examine, toExamined } from "../../../../engine/diagnose/examine/examine.ts";
 import { censusesOf } from "../../../../engine/diagnose/examine/poolCensus.ts";
@@ -98,4 +99,18 @@ it("a watch that began with two Rafts in one pool calls them separate only after
     return examine(evidence(lists, { raft: sets.map(raftOf), signals })).findings[0]?.step;
   };
   expect([1_000, 121_000].map(stepAt)).toEqual(["saveRaft", "cut"]);
+});
+
+it("servers that don't follow the leader get no open port while they may be another cluster's", () => {
+  const stepFor = (others: string): string => {
+    const own = servers("3 3 3");
+    const all = [...own, ...servers(others, 4)];
+    const raft = raftOf(all);
+    const peers = raft.peers.map((peer, at) => ({ ...peer, voter: at < own.length }));
+    const health = peers.map(({ address, voter }) => ({ address, isHealthy: voter }));
+    const report = makeReport({ examined: toExamined(examined(all, {}, [{ ...raft, peers, health }])) });
+    return report.step.map(({ text }) => textOf(text)).join(" ");
+  };
+  expect(stepFor("3 3 3")).toContain("open no port");
+  expect(stepFor("3")).toContain("8300");
 });
