@@ -162,7 +162,7 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
 
   const other = symptomOf(problem);
   if (isSame(symptom, other)) return true;
-  if (isOrWasMerge(problem)) return isOneTrouble(symptom, other);
+  if (isOrWasMerge(problem)) return isOneTrouble(symptom, other) || namesEitherSide(symptom, problem);
   if (problem.status === "error" || symptom.topic === "blind") return false;
 
   // An outage isn't over while requests to the leader of that datacenter still fail.
@@ -223,4 +223,10 @@ function ofServers(servers: Leadership): FactReading[] {
 
 function readAt(datacenter: string, facts: Partial<Record<Fact, boolean>>): FactReading[] {
   return FACTS.filter((fact) => facts[fact]).map((fact) => [fact, datacenter]);
+}
+
+/** Each side's source names the other side's members as the merged ones. Both still mean the same merge. */
+function namesEitherSide({ topic, names }: Symptom, { merge }: Problem): boolean {
+  const members = merge?.sides.flatMap((side) => side.members) ?? [];
+  return topic === "merge" && names.some((name) => members.includes(name));
 }

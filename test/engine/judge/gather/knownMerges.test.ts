@@ -37,6 +37,10 @@ describe("a merge that was seen", () => {
     expect(watch.problems).toContain("failed: queue-1");
   });
 
+  it("gets no end in the incident that the other side's source has opened", () => {
+    expect(merged().takeOverFromQueue().watch(300)).toEqual([]);
+  });
+
   it("isn't ended by a block, which is no network outage", () => {
     const watch = merged();
 

@@ -68,6 +68,21 @@ export class MergedWatch {
     return this;
   }
 
+  /** As when queue was observed too, and its source turns out to be of this pool. Its incident names cache's members. */
+  takeOverFromQueue(): this {
+    const { tracking } = this.story;
+    const open = tracking.open.map((incident) => ({
+      ...incident,
+      id: "queue",
+      symptoms: incident.symptoms.map((symptom) => ({ ...symptom, names: CACHE })),
+    }));
+    this.story = startStory("watch", [
+      this.story,
+      { ...startStory("queue"), tracking: { ...tracking, open } },
+    ]);
+    return this;
+  }
+
   /** Returns the events of the incidents, as `kind: sentence`. */
   watch(seconds: number): string[] {
     return Array.from({ length: (seconds * 1_000) / ROUND_MS }).flatMap(() => this.round());
