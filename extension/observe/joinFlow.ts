@@ -6,6 +6,7 @@
 import { hostname } from "node:os";
 import * as vscode from "vscode";
 import { MEMBER_NAME, namedId, refusalOfPool, type JoinPlan } from "../../engine/index.ts";
+import { knownMergesIn } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS, SETTINGS } from "../contributions.ts";
 import { onCommand } from "../workbench/log.ts";
@@ -33,6 +34,13 @@ async function join(services: Services, row: PoolArgument | undefined): Promise<
   const cluster = sessions.stored.nameOf(chosen);
   if (sessionsOf(services, chosen).some(({ view }) => view?.info.attach === "member"))
     return void showInformation(t`Lanekeeper has already joined ${cluster}.`);
+
+  // The member list that a join checks may no longer show a merge that the report remembers.
+  const report = services.statuses.clusterOf(chosen.id)?.report;
+  if (report !== undefined && knownMergesIn(report).length > 0)
+    return void showInformation(
+      t`${cluster} can't be joined until it is separated from the pool that it has merged with. Keep observing it as a guest.`,
+    );
 
   const pool = await poolToJoin(services, chosen);
   if (pool !== undefined) await joinPool(sessions, pool);

@@ -22,6 +22,9 @@ describe.skipIf(isSkipped)("two merged Serf pools with telling names", () => {
     await scene.reload();
     const page = await scene.headline(/Separating cache and queue/);
     await page.getByRole("group", { name: "queue", exact: true }).waitFor();
+
+    await page.getByRole("button", { name: "Join as Observer…" }).click();
+    await scene.operator.workbench.notice("can't be joined until it is separated").waitFor();
   }, 360_000);
 
   it("are cleaned on both sides, end green, and stay apart after the undo", async () => {
