@@ -82,7 +82,7 @@ export function examineText(
     ...(findings.length === 0 ? separatePools(given) : []),
     ...CONDITIONS.flatMap((condition) => [...condition(given)]),
   ];
-  // With no finding and no question for the user, the answer may quote the log line that says the most.
+  // If there is no finding and no question for the user, add a gap that quotes the most informative log line.
   const excerpts = findings.length + questions.length === 0 ? mostTellingLogLine(given, unproved) : [];
 
   const open = gapsToShow([...excerpts, ...unproved]).map((gap) => toReason(gap, findings.length > 0));

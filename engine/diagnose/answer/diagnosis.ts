@@ -183,11 +183,11 @@ function presentIn({ lists }: Evidence): ReadonlySet<string> {
 }
 
 /**
- * If two pools have merged by accident, returns a selector for each of them, such as "fra" and "10.2.0.0/16".
- * - If the user declared two lanes, those are used, unless they would cut through one cluster.
- * - Otherwise the census groups that match the most certain merge are used.
+ * If two pools have merged by accident, returns a selector for each of them, such as "fra" and "10.2.0.0/16". If the
+ * user declared two lanes, those are the selectors, unless they would cut through one cluster. Otherwise `sidesOfMerge`
+ * derives them from the members.
  *
- * Undefined if a member has no address, or if the two lanes don't divide the members between them.
+ * Undefined if a member has no address, or if the user's two lanes leave a member out, overlap, or one of them is empty.
  */
 function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
   const merge = surestMerge(findings);
@@ -204,6 +204,7 @@ function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]
     const inB = members.filter((member) => isInLane(b, member));
     const isEachInOne = members.every((member) => isInLane(a, member) !== isInLane(b, member));
     if (inA.length === 0 || inB.length === 0 || !isEachInOne) return undefined;
+    // Put the lane with the members that the finding names second.
     if (tornBy([inA, inB]) === undefined)
       return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
   }

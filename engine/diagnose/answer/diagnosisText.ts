@@ -8,10 +8,9 @@
  *     all findings, groups of members, warnings and gaps        only with --verbose, and in Markdown
  *     the command to run next
  *
- * A "gap" is something that the pasted text doesn't show, and that prevents an all-clear. A warning is "open" if
- * nothing shows that it has ended. A "census" groups a pool's members by tags, names or networks. If the groups could
- * be two clusters, it raises a "question", which the user answers by declaring each intended pool as a "lane"
- * (`--lane`).
+ * A "gap" is something that the pasted text doesn't show, and that prevents an all-clear. If the members fall into
+ * groups that could be two clusters (a `census`), the diagnosis has a `question`. The user answers it by naming each
+ * intended pool with `--lane`.
  */
 import {
   command,
@@ -108,7 +107,7 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVer
  */
 function evidenceBesideLists(diagnosis: Diagnosis): readonly Message[] {
   const logged = diagnosis.findings.find(({ loggedIn }) => loggedIn !== undefined);
-  return logged ? mainEvidence(logged, diagnosis) : (openLines(diagnosis) ?? []);
+  return logged ? mainEvidence(logged, diagnosis) : (linesQuotedByGap(diagnosis) ?? []);
 }
 
 /** Whether the gap is an error that the linter has found. Each of those is shown, whatever else is wrong. */
@@ -132,14 +131,15 @@ function evidenceInLogs(diagnosis: Diagnosis): readonly Message[] {
   // `withExplanation` has already put this gap's step into the report, so the gap isn't listed again.
   const isInStep = ({ sentence }: Problem): boolean =>
     first.kind === "failed" && sentence === explainedGap(diagnosis)?.what;
-  // If there is a finding, gaps are left out here. Only `--verbose` lists them.
+  // Config errors are printed in a block of their own, further down.
   const isListedBelow = ({ sentence }: Problem): boolean => mistakes.some(({ what }) => what === sentence);
+  // If there is a finding, all gaps are left out here. Only `--verbose` lists them.
   const others = rest.filter((problem) =>
     findings.length > 0 ? problem.kind !== "gap" : !isInStep(problem) && !isListedBelow(problem),
   );
   const inPlaceOfQuotes = mistakes.length > 0 ? [] : [whatWasRead(diagnosis)];
   return [
-    ...(finding ? mainEvidence(finding, diagnosis) : (openLines(diagnosis) ?? inPlaceOfQuotes)),
+    ...(finding ? mainEvidence(finding, diagnosis) : (linesQuotedByGap(diagnosis) ?? inPlaceOfQuotes)),
     ...others.slice(0, OTHERS_MAX).map(({ sentence }) => msg`Also: ${sentence}`),
     others.length > OTHERS_MAX ? msg`${others.length - OTHERS_MAX} more with --verbose.` : "",
   ];
@@ -156,9 +156,9 @@ function pastFailure({ warnings, isExcerpt }: Diagnosis): readonly Message[] {
 }
 
 /**
- * The lines to quote for a finding: its first line of evidence, and the worst open warning of each other pasted text. A
- * finding that shows only that something failed (`isEffect`) gets up to three lines, since the clue may be in any of
- * them.
+ * The lines to quote for a finding: its first line of evidence, and from each other pasted text the worst warning that
+ * hasn't ended. A finding that shows only that something failed (`isEffect`) gets up to three lines, since the clue may
+ * be in any of them.
  */
 function mainEvidence(finding: Finding, { warnings }: Diagnosis): readonly Message[] {
   const { evidence, isEffect, loggedIn } = finding;
@@ -175,7 +175,7 @@ const PICKED_LINES_MAX = 50;
  * The log lines to quote if no finding has any: warnings that didn't become a finding, because they may be old. They come
  * from the first gap that quotes lines.
  */
-function openLines({ gaps, warnings, findings, read }: Diagnosis): readonly Message[] | undefined {
+function linesQuotedByGap({ gaps, warnings, findings, read }: Diagnosis): readonly Message[] | undefined {
   const { quotes, loggedIn } = gaps.find((gap) => gap.quotes !== undefined) ?? {};
   if (quotes === undefined || loggedIn === undefined) return quotes;
 

@@ -45,8 +45,8 @@ function wouldRepeat(group: LogMessageGroup): boolean {
   const { match } = group;
   if (match === undefined) return isSideIssue(group);
 
-  // Silence never ends a line from which a problem is detected, however old it is: two pools that merged stay merged without
-  // a new line. It does end complaints about a sender (`from=…`), and lines that only show a failure (`isEffect`).
+  // Silence ends complaints about a sender (`from=…`), and lines that only show a failure (`isEffect`). It never ends a
+  // line that is evidence for a problem: two pools that have merged stay merged, although nothing more is logged.
   const isEvidence = symptomOf(match) !== undefined || (match.of.fact !== undefined && !isRefusal(group));
   const isAboutSender = match.names["from"] !== undefined;
   return !isEvidence && (isAboutSender || match.of.isEffect === true);
@@ -63,8 +63,8 @@ function recoveriesFrom(attempt: FailedAttempt): readonly Ending[] {
   if (purpose === "join" || error === "notJoined") return ["join", "return"];
   if (error === "noPeers" || error === "noLeader") return ["election", "write", "bootstrap"];
 
-  // An error above the connection level ends when the peer (`to`) returns. For a connection error, the endings depend on
-  // whether the call was gossip or RPC.
+  // An error that isn't about the connection itself, such as a bad certificate, ends when the peer (`to`) returns. For
+  // a connection error, the endings depend on whether the call was gossip or RPC.
   const ofRestart = recoveriesFromRestart(error);
   if (!OF_CONNECTION.includes(error)) return to === "" ? ofRestart : ["return", ...ofRestart];
   if (roleOf(attempt) !== "rpc") return CALL_ENDINGS.gossip;

@@ -20,7 +20,7 @@ import type { LogHistory } from "./history.ts";
 
 /** The failures that this text doesn't show to be over. */
 export function openFailures(text: Paste, history: LogHistory, evidence: Evidence): Failure[] {
-  // Failures that a person mentions in prose, as in a ticket, count only if the text has no real log lines.
+  // Ignore failures that a person mentions in prose, as in a ticket, if the text has real log lines too.
   const logged = text.messages.failures.filter(({ isProse }) => !isProse || !hasLogLines(text.messages));
   const open = logged.flatMap((failure) => {
     // `course` says what became of the failure: whether it has ended, and how many of its lines go on to the log's end.
@@ -35,8 +35,8 @@ export function openFailures(text: Paste, history: LogHistory, evidence: Evidenc
     return alike.map(({ failure, course: { countAtEnd, lastTime, logs, isBefore } }): Failure => {
       const isDenied = logs.length > 0 && logs.every((log) => isContradicted(failure, log, evidence));
 
-      // If "entering follower state" follows "Election timeout reached", there may be a leader: Nomad doesn't log who
-      // won.
+      // If "entering follower state" follows "Election timeout reached", don't call the failure current: there may be a
+      // leader, since Nomad doesn't log who won.
       const mayBeOver = failure.error === "noLeader" && isBefore("following");
       const isLasting = countAtEnd > 0 && repeats >= REPEATED_MIN && !isDenied && !mayBeOver;
       const isBeforeReload = OF_TLS.includes(failure.error) && isBefore("reloaded");

@@ -60,8 +60,8 @@ export interface DiagnosisGap {
   /** The repair, if a line names its cause. */
   readonly todo?: Message;
   /**
-   * The usual causes of the quoted lines, and a command that tells them apart. It is shown in place of `ask`. An empty
-   * step says that we have no advice.
+   * The usual causes of the quoted lines, and a command that tells them apart. It is shown in place of `ask`. Leave it
+   * out to show `ask`; set it to [] to say that we have no advice for these lines.
    */
   readonly step?: Step;
 }
@@ -151,8 +151,8 @@ function damagedLines(parts: readonly { readonly coverage: InputCoverage }[]): T
 }
 
 /**
- * If a member list was given, an unknown address matters only if it has a gossip or Raft port (`POOL_ADDRESS`), or if
- * its line has one of `POOL_WORDS`. Without a list, any address matters.
+ * Which addresses `linesWithUnknownAddress` looks for. Usually only those with a gossip or Raft port, such as
+ * 10.2.0.7:8301. Any address will do if the line has one of `POOL_WORDS`, or if no member list was given.
  */
 const POOL_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?=:(?:830[012]|464[78]|7946|9094)\b)/g;
 const ANY_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d/])/g;

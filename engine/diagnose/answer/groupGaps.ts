@@ -1,11 +1,15 @@
 /**
- * Finds the gaps about which members belong together, which often only the user can say. A "gap" is something that pasted
- * text leaves unproved, so that the diagnosis can't say that all is well; `allClear.ts` collects them. Each has a sentence
- * (`what`), and a command that may settle it (`ask`). A `Case` is the whole parsed input, and `pools` are its member lists.
- * The user declares each intended pool as a "lane": a datacenter, an IP range, or a pattern of names. A "census" groups a
- * pool's members by tags, names or networks, and raises a question if the groups (its `sides`) could be separate clusters.
- * The gap for such a question suggests a command like `lanekeeper diagnose --lane 10.1.0.0/24 --lane 10.2.0.0/24
- * members.txt`.
+ * Finds cases where the pasted text doesn't settle which members belong together, so that the diagnosis can't say that
+ * all is well. Each becomes a "gap": a sentence (`what`), and a command that may settle it (`ask`). `allClear.ts`
+ * collects them.
+ *
+ * For example, a list has members in 10.1.0.0/24 and in 10.2.0.0/24. The census, which groups members by tags, names or
+ * networks, can't tell whether those are two clusters. So the gap asks the user to declare each intended pool as a
+ * "lane":
+ *
+ *     lanekeeper diagnose --lane 10.1.0.0/24 --lane 10.2.0.0/24 members.txt
+ *
+ * A `Case` is the whole parsed input, and its `pools` are the pasted member lists.
  */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { either, joinMessages, msg, textOf } from "../../base/message.ts";
@@ -49,7 +53,8 @@ export function openQuestions({ censuses, evidence, texts }: Case): DiagnosisGap
     if (question === undefined) continue;
 
     const { id, sentence, sides } = question;
-    // A question without sides is only about the number of servers. Raft's peers can answer it, unless they were given.
+    // `sides` are the groups that could be separate clusters. If there are none, the question is only about the number
+    // of servers. Then ask for Raft's peers, unless the input already gives that number.
     const canRaftTell = sides.length === 0 && hasRaft(poolKindOf(pool.program)) && !isSizeKnown;
     const lanes = sides.length === 0 ? [ONE_POOL] : sides;
     const ask = canRaftTell ? askFor(pool.program).raft : askWithLanes(lanes, texts);
@@ -60,8 +65,8 @@ export function openQuestions({ censuses, evidence, texts }: Case): DiagnosisGap
 
 /**
  * Groups the member lists into pools: lists with a running member in common are of one pool. Only lists of the same kind are
- * compared, such as Consul's LAN lists. The result is indexed by kind, then pool, then member, and has only the kinds with
- * more than one pool.
+ * compared, such as Consul's LAN lists. Two unrelated LAN lists give `[[membersOfOne, membersOfOther]]`. A kind whose
+ * lists are all of one pool is left out.
  */
 export const unrelatedLists = memoize(({ pools }: Case): Member[][][] => {
   const lists = pools.filter((pool) => isComplete(pool) && isMemberList(pool) && pool.present.length > 0);

@@ -3,10 +3,9 @@
  * cluster leader" at 09:14 is over if the same agent logs a new leader at 09:15. `endings.ts` says which events end
  * which trouble, and this file searches the logs for them. A trouble that hasn't ended is "open".
  *
- * - A "run" is the log of one agent from one start to the next, or the part of that which was pasted.
- * - A "turn" is a line that may end a trouble, such as an election or a join (`catalog/turns.ts`).
- * - A "peer" is the other agent that a line is about, as a name, an IP address or a node ID; "" if there is none.
- * - A "key" identifies a kind of message or failure. `run.latest` has the last line of each key and turn, by peer.
+ * A "run" is one agent's log from one start to the next. `run.latest` has the last line of each kind of trouble (by its
+ * `key`), and of each event that may end one (a `TurnKind`, such as "elected"). They are kept by `peer`: the name, IP
+ * address or node ID of the other agent that the line is about, or "" if there is none.
  *
  * Invariant: a trouble is over only if it has ended in every run that has it, and for every peer that it names.
  */
@@ -73,7 +72,7 @@ const PERIOD_MAX_MS = 3_600_000;
 /** The longest that Raft waits for a leader, or between two calls to a peer, ms. */
 const ELECTION_MS = 20_000;
 /** How many of the following runs are searched for an ending. */
-const SEQUELS_MAX = 50;
+const LATER_RUNS_MAX = 50;
 
 export class LogHistory {
   private readonly runs: readonly AgentRun[];
@@ -101,7 +100,7 @@ export class LogHistory {
   /** What became of the messages or failures with this key. Any one of the `endings` ends them, and so does a restart. */
   courseOf(text: Paste, key: string, endings: readonly Ending[]): Course {
     const sightings = sightingsIn(text).get(key);
-    // No runs are recorded for a text with too many different messages and peers. The trouble then counts as open.
+    // Nothing was recorded, because the text has too many different messages and peers. Treat the trouble as open.
     if (sightings === undefined)
       return {
         end: undefined,
@@ -132,14 +131,12 @@ export class LogHistory {
   }
 
   /**
-   * The logs in which to look for problems, without evidence that may be out of date.
-   *
-   * If the agent has restarted since, its log is marked `isOutdated`. It loses its `symptoms` (such as missed probes and
-   * suspicions), its failed joins, and the members that it only mentions. In products without Raft, it also loses members
-   * that were force-left and haven't been seen since. All other facts stay, because no restart undoes a merge of Raft.
-   *
-   * A log with neither INFO lines nor joins, leaves and failures can't show a recovery, so it loses its missed probes and
-   * suspicions.
+   * The logs in which to look for problems, without evidence that may be out of date. Two kinds of log are trimmed:
+   * - The log from before a restart is marked `isOutdated`. It loses its `symptoms` (such as missed probes), its failed
+   *   joins, and the members that it only mentions. In products without Raft, it also loses members that were
+   *   force-left and haven't been seen since. Other facts stay, because no restart undoes a merge of Raft.
+   * - A log with only warnings and errors, and no joins, leaves or failures, couldn't show a recovery. It loses its
+   *   missed probes and suspicions.
    */
   logs(): AgentLog[] {
     const { logs, lists } = this.evidence;
@@ -169,7 +166,7 @@ export class LogHistory {
         ?.find(({ line }) => line === first.line);
       return (
         seen === undefined ||
-        !this.sequelsOf(seen.run).some((run) => !runsOf(text).includes(run) && isRestart(seen.run, run))
+        !this.laterRunsOf(seen.run).some((run) => !runsOf(text).includes(run) && isRestart(seen.run, run))
       );
     });
   }
@@ -259,11 +256,11 @@ export class LogHistory {
   }
 
   /**
-   * Whether the agent logged this turn after the line `seen`, in the same run or a later one. Without `peer`, any
-   * counts.
+   * Whether the agent logged this turn after the line `seen`, in the same run or a later one. Without `peer`, it may be
+   * about any agent.
    */
   private shows(seen: Moment & Pick<Sighting, "run">, kind: TurnKind, peer = ""): boolean {
-    return [seen.run, ...this.sequelsOf(seen.run)].some((run) => {
+    return [seen.run, ...this.laterRunsOf(seen.run)].some((run) => {
       const turn = run.latest.get(kind)?.get(peer);
       return turn !== undefined && isAfter(turn, seen);
     });
@@ -273,15 +270,15 @@ export class LogHistory {
    * The runs that begin after this one ends, such as restarts and rotated files, unless they are known to be another
    * agent's.
    */
-  private readonly sequelsOf = memoize((run: AgentRun): AgentRun[] => {
+  private readonly laterRunsOf = memoize((run: AgentRun): AgentRun[] => {
     const next = this.runs.indexOf(run) + 1;
     return this.runs
-      .slice(next, next + SEQUELS_MAX)
+      .slice(next, next + LATER_RUNS_MAX)
       .filter((other) => other.beginMs >= run.endMs && isSameAgent(run, other) !== false);
   });
 
   private wasRestarted(run: AgentRun): boolean {
-    return this.sequelsOf(run).some((other) => isRestart(run, other));
+    return this.laterRunsOf(run).some((other) => isRestart(run, other));
   }
 
   /**
@@ -297,7 +294,8 @@ export class LogHistory {
     if (has("timedOut") || (has("peerless") && !has("bootstrapped") && !has("served"))) return false;
     const leader = this.listedLeader(run);
     const isListed = leader !== undefined && leader !== nameOf(run);
-    // A pasted list may be older than the log. So if the trouble outlasted an election, only a long silence ends it.
+    // If the trouble went on for longer than an election takes, ignore the pasted list, which may be older than the
+    // log, and demand a long silence.
     const hasLasted = lastedMs > ELECTION_MS && atMs - (start.atMs ?? NaN) > ELECTION_MS;
     if (hasLasted) return run.endMs - atMs > QUIET_MS;
     return isListed || run.endMs - atMs > ELECTION_MS;
@@ -317,7 +315,7 @@ export class LogHistory {
    */
   private listedLeader(run: AgentRun): string | undefined {
     const { log } =
-      this.sequelsOf(run)
+      this.laterRunsOf(run)
         .filter((other) => isSameAgent(run, other))
         .at(-1) ?? run;
     return log && this.leaders.find(({ ip }) => lastEventOf(log, ip)?.kind === "memberJoined")?.name;

@@ -244,7 +244,8 @@ function unaccountedMember(from: string, logs: readonly AgentLog[]): Message | u
   const joins = logs.flatMap((log) => factsOf(log, "memberJoined", "serverSeen"));
   const hasStart = logs.some((log) => log.hasStart);
 
-  // Some names don't identify a pool: Docker Swarm's are random, and a single MetalLB speaker may be of any cluster.
+  // Docker Swarm's names are random, and a single MetalLB speaker may be of any cluster. So without the agent's start,
+  // treat such a log like one that has no joins.
   const isSingle = joins.every(({ name }) => name === joins[0]?.name);
   const isAnonymous = logs.some(({ program }) => program === "swarm" || (program === "metallb" && isSingle));
   if (joins.length === 0 || (isAnonymous && !hasStart))
@@ -269,8 +270,8 @@ function namedWithoutJoin(
   const events = memberEvents(log);
   const rolled = new Set(events.flatMap(({ name, ip }) => (rolledMembers(log).has(name) ? [name, ip] : [])));
 
-  // Members whose first event is a failure or a leave, such as "EventMemberFailed: web-3". They are accounted for only
-  // by a rolling restart, or if the text has an agent's start and another of its logs has their join.
+  // Members whose first event is a failure or a leave, such as "EventMemberFailed: web-3". Report them, unless they are
+  // part of a rolling restart, or the text has both their join (in another log) and an agent's start.
   const firstEvents = [...grouped(events, ({ name }) => name).values()].flatMap((own) => own.slice(0, 1));
   const gone = firstEvents.filter(
     ({ kind, name }) => kind !== "memberJoined" && !rolled.has(name) && !(hasStart && known.has(name)),
@@ -289,9 +290,10 @@ function namedWithoutJoin(
 const BURST_MAX = 3;
 
 /**
- * The sentence for logs that may show a second pool arriving: members come from several subnets, or an excerpt begins
- * with many joins at once. Several subnets are fine if a log has its agent's whole start and covers as many, or if the
- * members came one by one, as in a rolling restart.
+ * The sentence for logs that may show a second pool arriving; undefined if they don't. There are two signs:
+ * - Members of several subnets join. That is fine in a rolling restart, or if the logs that have their agent's whole
+ *   start show as many subnets.
+ * - An excerpt begins with many joins at once.
  */
 function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | undefined {
   const networksOf = (some: readonly AgentLog[]): Set<string> =>

@@ -115,7 +115,8 @@ export function* unknownsOf(
       check: checkText("members", first.program),
     };
 
-  // Unless the user has declared the pools, or a merge was found, two clusters with alike names would go unnoticed.
+  // Two clusters with similar names would look like one. Say so, unless the user has declared the pools or a merge was
+  // found.
   if (lanes.length > 0 || findings.some(isMerge)) return;
   if (program === "consul")
     yield { what: msg`Two clusters can have the same datacenter name.`, check: "lanes" };

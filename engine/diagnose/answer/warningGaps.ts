@@ -7,8 +7,8 @@
  * a command that checks it. Such a line is an "effect": it shows that something failed, but not why.
  *
  * A `Case` is the whole parsed input, and `pools` are its member lists. The warnings come from `warnings.ts`, the worst
- * first; the mildest are "notices". The "catalog" (`../catalog`) has the known log messages, with their fix (`todo`) and
- * their usual causes (`usually`).
+ * first. If the catalog of log messages (`../catalog`) knows one, it has its fix (`todo`) and its usual causes
+ * (`usually`).
  */
 import { joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
@@ -41,8 +41,8 @@ export function openWarnings(given: Case): DiagnosisGap[] {
     return [{ ...gap, what: joinMessages([gap.what, next?.sentence ?? ""]) }];
   }
 
-  // Third choice: the worst warning. A notice counts too if it has a fix and the logs are only excerpts (none has its
-  // agent's start): somebody chose to paste that line, and a healthy member list beside it doesn't show it to be fixed.
+  // Third choice: the worst warning. The mildest ones (severity "notice") are normally skipped. But if somebody pasted
+  // an excerpt with such a line, and the catalog has a fix for it, take it: they chose that line for a reason.
   const isExcerpt = !given.evidence.logs.some(({ hasStart }) => hasStart);
   const isPicked = ({ todo, level }: LoggedWarning): boolean =>
     isExcerpt && todo !== "" && WARNING_LEVEL.test(level);
@@ -71,7 +71,7 @@ function aboutWarning(warning: LoggedWarning, given: Case): DiagnosisGap {
   const { todo, isFailure, first } = warning;
   const isAboutRaft = given.pools.length > 0 && hasRaft(given.program) && /raft|leader/i.test(first.text);
   const described = describeWarning(warning, given);
-  // Another quoted line may have usual causes, even if this one has none.
+  // Give no advice (`step: []`) if the catalog has none for this line, and no usual causes for any line quoted with it.
   const isUnknown = hasNoAdvice(warning) && described.usually?.every((causes) => causes === "") === true;
   return {
     ...toGap(described, given),

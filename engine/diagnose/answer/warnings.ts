@@ -5,10 +5,8 @@
  * - "warning" keeps us from saying that all is well: a single "failed to heartbeat to".
  * - "notice" is only worth knowing, or is over: "No cluster leader", followed by an election.
  *
- * The "catalog" (`../catalog`) has the known messages (a group's `match`), and the known reasons inside them (`causes`);
- * `of` is the catalog's entry for either. A cause is "lasting" if it stays until somebody acts, such as a full disk, and
- * "passing" if it may go away by itself, such as a timeout. A message is "open" if `history.ts` finds nothing that ended it;
- * its `Course` says so. A "text" is one pasted input, such as a file.
+ * A group's `match.of` is its entry in the catalog of known messages (`../catalog`), and its `causes` are the known
+ * reasons inside it. A cause is "lasting" if it stays until somebody acts, as a full disk does and a timeout doesn't.
  */
 import { joinMessages } from "../../base/message.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
@@ -45,7 +43,7 @@ export function weighMessages(texts: readonly Paste[], history: LogHistory): Log
 /**
  * Rates the messages of one text. A pasted ticket mixes log lines with prose, which may mention troubles that were
  * fixed long ago. So prose is ignored if the log lines show a trouble. If they show none, prose is at most a "warning".
- * It counts in full only in a text without log lines.
+ * In a text without log lines, prose is rated like a log.
  */
 function weighText(text: Paste, history: LogHistory): LoggedWarning[] {
   const weighAll = (ofProse: boolean): LoggedWarning[] =>
@@ -87,8 +85,9 @@ function weigh(group: LogMessageGroup, text: Paste, history: LogHistory): Logged
 }
 
 /**
- * All open messages that the catalog knows, and that have usual causes or the level of a warning, the worst first.
- * Unlike `weighMessages`, this keeps the mildest too, such as one missed ping. All are returned as notices.
+ * All messages that haven't ended, that the catalog knows, and that have usual causes or the level of a warning, the
+ * worst first. Unlike `weighMessages`, this keeps the mildest too, such as one missed ping. All are returned as
+ * notices.
  */
 export function explainedMessages(texts: readonly Paste[], history: LogHistory): LoggedWarning[] {
   const all = texts.flatMap((text) =>
@@ -172,7 +171,7 @@ function causeOrEffect({ match, causes }: LogMessageGroup): LoggedWarning["shows
 }
 
 /**
- * Whether the message names a cause that somebody must fix. A passing cause gets the benefit of the doubt if it is rare
+ * Whether the message names a cause that somebody must fix. A cause that may go away by itself is excused if it is rare
  * and the agent can recover from it: one "failed to sync: ACL not found" is a normal part of a start.
  */
 function needsFix(group: LogMessageGroup): boolean {

@@ -6,10 +6,9 @@
  *
  * `detectors/loggedEffects.ts` reports an effect that is known to still happen. `answer/warningGaps.ts` uses the same
  * sentences for one that may be over.
- * - A warning or failure is "open" if nothing shows that it has ended.
- * - A "text" is one pasted input, such as a file. `first` is a message's first occurrence, and `first.from` names its text.
- * - The "catalog" (`../catalog`) is our list of known log messages, with what each means and how to fix it.
- * - A finding's "first step" is its advice on what to do first.
+ *
+ * A warning or failure is "open" if nothing shows that it has ended. Its `first` is its first line, and `first.from`
+ * names the pasted text, such as a file, that has it. The "catalog" is our list of known log messages (`../catalog`).
  */
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
@@ -229,8 +228,9 @@ export function inOwnWords(line: Pick<RepeatedLine, "first">, reason: Message = 
 }
 
 /**
- * An effect's step asks for a list: "couldn't find a cluster leader" asks for Raft's peers, for example. If the user has
- * pasted that list too, the step is needless, and the list may add a `remark`: "In peers.txt, srv-2 leads."
+ * The advice for an effect is to fetch a list: for "couldn't find a cluster leader", that of Raft's peers. `isListed`
+ * says that the user has already pasted that list, so the advice is needless. `remark` is what the list shows: "In
+ * peers.txt, srv-2 leads."
  */
 function checkAgainstLists(
   { kind, failure }: Effect,

@@ -53,7 +53,7 @@ export function usuallyOf(group: LogMessageGroup): Message {
   if (reason !== undefined && (failure !== undefined || isBareError || !isEffect(reason.fails)))
     return usuallyOfError(reason.fails, kind);
 
-  // The line states a reason that we don't know, so the usual ones would be a guess against it.
+  // The line gives a reason that the catalog doesn't know. Say nothing, since the usual causes might contradict it.
   if (ownReasonOf(group) !== "") return "";
 
   // Here the line has no cause, or a network error that wasn't recorded as a failed call of this agent, as on an

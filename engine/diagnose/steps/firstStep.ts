@@ -62,13 +62,13 @@ const UNLESS_SEPARATING = caution(
  * - then the rest, the most certain first.
  */
 export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
-  // Firewall rules make some merges worse, such as one with a shared Raft. If there is such a finding, its step
-  // replaces every step that would lead to firewall rules. Below, `reason` is the finding that supplies the step.
-  const forbidding = candidates.find(forbidsCut);
+  // Firewall rules make some merges worse. If, say, one finding shows a shared Raft, then every finding whose step
+  // would be firewall rules takes that finding's step instead. Below, `reason` is the finding that supplies the step.
+  const againstFirewall = candidates.find(forbidsCut);
   return candidates
     .map((candidate) => ({
       candidate,
-      reason: leadsToCut(candidate) ? (forbidding ?? candidate) : candidate,
+      reason: leadsToCut(candidate) ? (againstFirewall ?? candidate) : candidate,
     }))
     .sort(
       (a, b) =>

@@ -72,7 +72,7 @@ function whileMissing(situation: StepSituation, ...step: Parts): Parts {
 }
 
 /**
- * The warning about a stray: a server that is down, and that may have joined by mistake, such as a laptop that was set
+ * The warning about a server (`stray`) that is down, and that may have joined by mistake, such as a laptop that was set
  * up as a cluster of its own. It goes before the step, because most steps about missing servers say to start them.
  */
 export function ifStray({ stray }: StepSituation): Parts {
@@ -122,8 +122,9 @@ export function removePeer(condition: Message, situation: StepSituation): Parts 
 }
 
 /**
- * The step for blocked UDP, either at some members or (`scope` "paths") between them. `where` ends the sentence with
- * the places to check, such as "in NetworkPolicies, each hostPort, and firewalls".
+ * The step for blocked UDP. If `scope` is "paths", packets are lost only between certain members; otherwise the block
+ * is at the members in `who`. `where` names the places to check, such as "in NetworkPolicies, each hostPort, and
+ * firewalls".
  */
 export function openUdp({ scope, who = "", others, port }: StepSituation, where: Message): Parts {
   if (scope !== "paths")

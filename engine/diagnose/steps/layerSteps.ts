@@ -51,12 +51,12 @@ const UNNAMED_SETTINGS = {
 export const KEEP_SERVERS = caution(msg`Don't force-leave a server or delete its data.`);
 
 /**
- * The last resort for a cluster without a leader: recovery with peers.json. `condition` introduces the command, as in "Only
- * if they are lost for good:".
+ * The last resort for a cluster without a leader: recovery with peers.json. `condition` introduces the command, as in
+ * "Only if they are lost for good:".
  *
- * The command must be told which cluster to read. If we know the datacenter only through another datacenter's agent
- * (`isReadFromAfar`), it gets a placeholder for the URL of one of the datacenter's own servers. Otherwise `needsSource`
- * makes the report append the address or files that the user gave on the command line.
+ * The command must be told which cluster to read. Normally `needsSource` makes the report append the address or files
+ * that the user gave. But if the user gave an agent in fra and the trouble is in ams (`isReadFromAfar`), the command
+ * gets a placeholder for the URL of a server in ams.
  */
 export function recover(condition: Message, situation: StepSituation): Parts {
   const target = situation.isReadFromAfar ? targetOf(situation) : undefined;

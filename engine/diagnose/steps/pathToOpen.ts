@@ -1,11 +1,14 @@
 /**
- * If the advice for a problem (its "first step") is to check a firewall, this works out which traffic must get through, and
- * between whom. `firstStep.ts` attaches the result to the problem, so that the report can offer rules that open the ports. A
- * `Candidate` is the problem as it was detected.
+ * Works out which traffic a firewall may be blocking, for a problem whose advice (`step`) is to check the network.
+ * `firstStep.ts` attaches the result to the problem, so that the report can offer firewall rules that let that traffic
+ * through.
  *
- * For example, the step `openUdp` for web-2 in datacenter fra gives `{ traffic: "udp", at: ["web-2.fra"], to: [] }`. `at`
- * and `to` are the two ends. An empty `at` means all members, and an empty `to` means all that exchange this traffic with
- * `at`. `HERE` is the machine that runs Lanekeeper.
+ * The result has the kind of traffic and its two ends, `at` and `to`:
+ *
+ *     UDP doesn't reach web-2 in datacenter fra     { traffic: "udp", at: ["web-2.fra"], to: [] }
+ *     the servers of fra don't reach those of ams   { traffic: "wan", at: ["ams"], to: ["fra"] }
+ *
+ * `to: []` stands for everybody who talks to `at`, and `at: []` for all members.
  */
 import { hasRaft, hasWanPool, poolKindOf } from "../../base/products.ts";
 import { HERE, type ClosedPath, type PathTraffic } from "../../view/kinds/closedPath.ts";
@@ -14,7 +17,15 @@ import { fullName } from "../../view/kinds/subject.ts";
 import { clusterName } from "../evidence/member.ts";
 import type { Candidate } from "../model/finding.ts";
 
-/** The traffic that each step is about. The steps for a split pool are left out, because the split may be intended. */
+/**
+ * The traffic that each piece of advice is about:
+ * - "udp", "tcp": gossip over that protocol, on its way in to `at`
+ * - "gossip": both protocols, in both directions
+ * - "rpc": Raft and requests, on the servers' RPC port
+ * - "wan": everything between the servers of different datacenters
+ *
+ * Advice for a pool that has split in two isn't listed, so it gets no rules: the split may be intended.
+ */
 const TRAFFIC_OF: Partial<Record<FirstStep, PathTraffic>> = {
   openUdp: "udp",
   checkUdpAtBothEnds: "udp",
@@ -32,21 +43,25 @@ const TRAFFIC_OF: Partial<Record<FirstStep, PathTraffic>> = {
   checkRoute: "wan",
 };
 
-/** The most members that a path names. More would make the command unreadable, so the path is then for all members. */
+/** With more members than this, `at` is [] (all members), because the suggested command would be unreadable. */
 const NAMES_MAX = 10;
 
+/** `candidate` is the detected problem. Undefined if firewall rules wouldn't help. */
 export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | undefined {
   const { kind, subject, members, affected = [], program } = candidate;
+  // `members` are those at fault. If none is known to be, use those that suffer from the problem.
   const concerned = members.length > 0 ? members : affected;
   const traffic = trafficOf(candidate, step);
 
   // A peer that refuses our label or gossip key has received our packets, so no firewall is in the way.
   if (traffic === undefined || candidate.refuses !== undefined) return undefined;
 
+  // In `between: ["fra", "ams"]`, fra is the datacenter that can't reach the other.
   if (subject.kind === "link") return { traffic, at: [subject.between[1]], to: [subject.between[0]] };
   if (subject.kind === "datacenter") return { traffic, at: [subject.name], to: [] };
 
   const names = concerned.map((member) => fullName(member.name, hasRaft(program) ? clusterName(member) : ""));
+  // "linkCut": two members can't reach each other. "thisMachine": Lanekeeper's own machine (`HERE`) is the other end.
   if (kind === "linkCut" && members.length === 2)
     return { traffic, at: names.slice(0, 1), to: names.slice(1) };
   return { traffic, at: names.length > NAMES_MAX ? [] : names, to: kind === "thisMachine" ? [HERE] : [] };
@@ -54,10 +69,11 @@ export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | 
 
 function trafficOf({ kind, program, scope, poolType }: Candidate, step: FirstStep): PathTraffic | undefined {
   const usual = TRAFFIC_OF[step];
+  // Requests that are forwarded to another datacenter, and gossip in a WAN pool, both count as "wan".
   if (usual === "rpc") return kind === "forwardingFails" ? "wan" : usual;
   if (usual !== undefined && hasWanPool(poolKindOf(program)) && poolType === "wan") return "wan";
 
-  // "udp" opens the port at one end only. If UDP is lost between members, either end may drop it, and "gossip" opens
-  // both.
+  // With `scope` "paths", UDP is lost between certain members, and either end may be dropping it. So return "gossip",
+  // whose rules are for both ends.
   return usual === "udp" && scope === "paths" ? "gossip" : usual;
 }

@@ -14,7 +14,10 @@ import {
   TABLE_ROW,
 } from "../text/tokens.ts";
 
-/** Fewer consecutive lines with `>` may be shell prompts. They are stripped only if they have a row or a log message. */
+/**
+ * A `>` is stripped if this many consecutive lines have it. Fewer may be shell prompts, and keep it unless one of them
+ * is a table row or a log message.
+ */
 const QUOTE_LINES_MIN = 3;
 
 /** Strips the `>` of a mail or a chat. */

@@ -168,7 +168,8 @@ function joinAtWidth(lines: readonly Line[]): readonly Line[] {
   const wrapped = lines.filter((line, at) => line.width === width && mayBeRest(lines[at + 1]));
   if (wrapped.length < 2 || wrapped.length < full.length / 2) return markTruncated(lines, full);
 
-  // A line that was wrapped at a space has lost it, and is one shorter.
+  // A line that was wrapped at a space has lost that space. So one character less still fills the screen, and `textOf`
+  // puts the space back.
   const isFull = (line?: Line): boolean => line !== undefined && line.width >= width - 1;
   const textOf = (part: Line, at: number): string =>
     (at === 0 ? part.text : part.text.replace(WRAP_MARK, "")) + (part.width < width ? " " : "");

@@ -108,7 +108,7 @@ function joinTagsBelow(table: readonly Line[]): readonly Line[] | undefined {
   const rows = groupRows(table);
   const hasTagsBelow = ([row, tags]: RowLines): boolean =>
     /:\d{1,5} +[a-z]+$/.test(row.text) && /^[\w-]+=[^\s,]*,\S+$/.test(tags?.text ?? "");
-  // More than two lines mean that a terminal wrapped the row, since only a terminal splits the tags.
+  // Give up if the row has more than two lines: only a terminal splits the tags themselves, and `joinAtWidth` handles that.
   if (rows.find(hasTagsBelow)?.length !== 2) return undefined;
   return rows.flatMap((row) => (row.length === 2 && hasTagsBelow(row) ? joinCells(row) : row));
 }
@@ -130,8 +130,8 @@ function joinAtWords([header, headerRest, ...body]: readonly Line[]): readonly L
   if (!words.every((word) => HEADER_WORDS.has(word)) || splitsWord || second.includes("Tags"))
     return undefined;
   const rows = groupRows(body);
-  // A row of three or more lines means that a terminal wrapped the table. The last row is exempt, since any text may
-  // follow it.
+  // Give up if a row has three or more lines, which means that a terminal wrapped the table. The last row is exempt,
+  // since any text may follow it.
   if (rows.slice(0, -1).some(({ length }) => length > 2)) return undefined;
   return [[header, headerRest] as const, ...rows].flatMap((row) => {
     const joined = joinCells(row.slice(0, 2));
@@ -166,7 +166,8 @@ function joinAtWidth(table: readonly Line[], hasHeader: boolean, longest: number
 
   const hasTags = !hasHeader || headerText.endsWith("Tags");
   const rows = groupRows(table.slice(headerLines));
-  // A header without tags is as wide as its rows, so it is wrapped if they are.
+  // A header without a Tags column is as wide as its rows, so the rows were wrapped if the header was. Tags vary in
+  // length, so for those, look at the rows themselves.
   const isWrapped = hasTags ? areWrapped(rows, width) : headerLines > 1;
   if (!isWrapped) return [...header, ...rows.flat()];
 

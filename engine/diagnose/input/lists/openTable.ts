@@ -1,6 +1,7 @@
 /**
  * Collects the rows of one pasted member or Raft table for `../evidenceBuilder.ts`. A table is "open" while more rows may
- * follow. Its "head" is what is known about its columns, and `form` says which command's layout it has.
+ * follow. `TableHead` describes its columns; for example, `form` is "types" for `consul members`, and "tags" for
+ * `serf members`.
  *
  * Blank lines, log lines and lines that weren't understood don't end a table. If a list with members of both fra and ams
  * were split at a blank line, two clusters that have merged by accident could look like two healthy ones. So a table ends
@@ -35,7 +36,7 @@ export const MEMBERS: RowKind<Member> = {
 };
 export const PEERS: RowKind<RaftPeer> = { key: ({ id, address }) => `${id} ${address}`, isCopy: () => false };
 
-/** The default head for a table whose first row couldn't be parsed. */
+/** The columns to assume for a table whose first row couldn't be parsed. */
 export const NO_HEAD = {
   form: "tags",
   hasPartitions: false,
@@ -57,7 +58,9 @@ export class OpenTable<Value> implements TableHead {
   lastNumber: number;
   /** The index of the first line after its last row. */
   private next: number;
-  /** The index of the first line after the table and any empty lines below it. */
+  /**
+   * The index of the first line after the empty lines directly below the table. If there are none, it lags behind `next`.
+   */
   private reach = 0;
   readonly values: Value[] = [];
   /** Whether all rows line up with the first line. Rows with tags that don't may come from another agent's list. */

@@ -74,7 +74,8 @@ function toPod(row: Row): Pod {
     name,
     release: releaseOf((wanted) => labels.find(([label]) => label === wanted)?.[1] ?? ""),
     ips: FINISHED.test(status) ? [] : canonicalIps([ip]),
-    // The table doesn't show this. Host-network pods share an address, and pods with a shared one are ignored.
+    // The table doesn't show this. Guessing false is safe: host-network pods share an address, and pods with a shared
+    // address are ignored anyway.
     isHostNetwork: false,
     node,
     createdAtMs: undefined,

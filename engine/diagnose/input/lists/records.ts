@@ -4,8 +4,8 @@
  * fields. For example, `[{ "Name": "web-7", "Addr": "10.1.0.7", "Status": 1 }]` is a list with one alive member. Under a key
  * such as `members`, a record needs only a name.
  *
- * A member's `known` says how much its record showed: all its "tags", only its "type" (role and datacenter), or "nothing".
- * `unread` has the items of a list that couldn't be understood in full.
+ * A member's `known` says how much its record showed: all its "tags", only its "type" (role and datacenter), or
+ * "nothing". Items of a list that couldn't be understood in full are returned in `unread`.
  *
  * A "ring" is a hash ring of Loki, Tempo or Mimir. Their page /memberlist lists the gossip members (`SortedMembers` in
  * JSON), and a ring's own page lists its "instances".
@@ -283,7 +283,7 @@ function membersOf(values: readonly unknown[], command: TypedCommand, key: strin
     if (member === undefined || !(isOfPeers || isWhole)) unread.push(JSON.stringify(value));
     if (member === undefined) continue;
 
-    // Only Alertmanager's peers have just a name and an address, so this identifies them whatever their names.
+    // Under `peers`, a record with just a name and an address is an Alertmanager, whatever it is called.
     const system = fields.size === 2 ? { system: ALERTMANAGER } : {};
     members.push(isOfPeers ? { ...member, ...system, state: "alive", known: "tags" } : member);
     if (isOfCatalog(fields)) catalogNodes += 1;

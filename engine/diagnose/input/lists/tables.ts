@@ -5,8 +5,9 @@
  *     Node   Address        Status  Type    Build   Protocol  DC
  *     web-7  10.1.0.7:8301  alive   client  1.16.0  2         fra
  *
- * Member tables are also read without their header. Each kind of table is described by a `Table`, which `readTable`
- * applies. A "head" is what is known about a table's columns, and its "form" is which of the layouts it has.
+ * Member tables are also read without their header line. Each command has a `TableSyntax`, which `readTable` applies. A
+ * row's `form` says which columns it has: "types" as above, "tags" for a last column like `dc=fra,role=node`, "nomad"
+ * for Nomad's servers, or "raft" for Raft's peers.
  *
  * Source: consul command/members, command/operator/raft/listpeers; serf cmd/serf/command/members.go; nomad
  * command/server_members.go.
@@ -70,49 +71,55 @@ function row(columns: string, end = ""): RegExp {
 
 type Cells = Readonly<Record<string, string | undefined>>;
 
-interface Table<Value> {
+interface TableSyntax<Value> {
   readonly header: RegExp;
   /** Derives the table's layout from the words of its header. */
-  readonly headOf: (words: readonly string[]) => TableHead;
-  /** The forms that this table may have. Rows without a header continue the table above only if it has one of these. */
+  readonly layoutOf: (words: readonly string[]) => TableHead;
+  /** What this command can print. Rows without a header inherit the layout above them only if its `form` is listed here. */
   readonly forms: readonly TableForm[];
-  /** Parses one row. `head` is the header above, or what the rows above it have shown. */
+  /**
+   * Parses one row; undefined if the line isn't one. `layout` comes from the header or from earlier rows, if there are any.
+   */
   readonly rowOf: (
     line: string,
-    head: TableHead | undefined,
+    layout: TableHead | undefined,
   ) => (Omit<ParsedRow<Value>, "at"> & { readonly form: TableForm }) | undefined;
 }
 
-const PLAIN_HEAD = { hasPartitions: false, hasDatacenters: true };
+const DEFAULT_LAYOUT = { hasPartitions: false, hasDatacenters: true };
 const LINE_CHARS_MAX = 4_000;
 
-/** Reads a table, with or without its header, up to the first line that isn't a row. */
+/**
+ * Reads a table from `lines[at]` up to the first line that isn't a row, whose index is `next`. `layoutAbove` is that of
+ * the table read last, which these rows may continue, for example after a blank line.
+ */
 function readTable<Value>(
-  { header, headOf, forms, rowOf }: Table<Value>,
+  { header, layoutOf, forms, rowOf }: TableSyntax<Value>,
   lines: readonly string[],
   at: number,
-  open: TableHead | undefined,
+  layoutAbove: TableHead | undefined,
 ): { readonly next: number; readonly rest?: string; readonly table: ParsedRows<Value> } | undefined {
   const first = (lines[at] ?? "").slice(0, 1_000);
   const hasHeader = header.test(first);
-  const above = open !== undefined && forms.includes(open.form) ? open : undefined;
-  const head = hasHeader ? headOf(first.trim().split(/\s+/)) : above;
+  const above = layoutAbove !== undefined && forms.includes(layoutAbove.form) ? layoutAbove : undefined;
+  const layout = hasHeader ? layoutOf(first.trim().split(/\s+/)) : above;
 
   const rows: ParsedRow<Value>[] = [];
-  let form = hasHeader ? head?.form : undefined;
+  let form = hasHeader ? layout?.form : undefined;
   let rest: string | undefined;
   let next = hasHeader ? at + 1 : at;
   for (; next < lines.length; next += 1) {
     const line = lines[next] ?? "";
     const end = rowEnd(line);
-    const read = rowOf(line.slice(0, Math.min(end, LINE_CHARS_MAX)), head);
-    // No list has some rows with a type and others with tags.
+    const read = rowOf(line.slice(0, Math.min(end, LINE_CHARS_MAX)), layout);
+    // Stop at a line that isn't a row. Also stop if a row with tags follows rows with a Type column, or the reverse:
+    // that is another command's output.
     if (read === undefined || (form !== undefined && read.form !== form)) break;
 
     form = read.form;
     rows.push({ at: next, value: read.value, ...(read.isTruncated === true ? { isTruncated: true } : {}) });
     if (end === line.length) continue;
-    // The next table's header begins in this line.
+    // The output lacked its final newline, so the next table's header follows in this line. Hand that text back as `rest`.
     rest = line.slice(end);
     break;
   }
@@ -120,7 +127,7 @@ function readTable<Value>(
 
   const column = columnOf(lines[at] ?? "");
   const isAligned = column >= 0 && rows.every((one) => columnOf(lines[one.at] ?? "") === column);
-  const { hasPartitions, hasDatacenters } = head ?? PLAIN_HEAD;
+  const { hasPartitions, hasDatacenters } = layout ?? DEFAULT_LAYOUT;
   const table = { form, hasHeader, hasPartitions, hasDatacenters, column, isAligned, rows };
   return rest === undefined ? { next, table } : { next, rest, table };
 }
@@ -129,22 +136,22 @@ function readTable<Value>(
 const AGENT = row("name endpoint state rest?", "$");
 const TYPED = row("type build:word? protocol:word? datacenter:word? partition:word? segment:word?");
 
-const AGENTS: Table<Member> = {
+const AGENTS: TableSyntax<Member> = {
   header: /^\s{0,12}Node\s+Address\s+Status\s+(?:Type|Tags)\b/,
-  headOf: (words) => ({
+  layoutOf: (words) => ({
     form: words.includes("Type") ? "types" : "tags",
     hasDatacenters: words.includes("DC"),
     hasPartitions: words.includes("Partition"),
   }),
   forms: ["types", "tags"],
-  rowOf: (line, head) => {
+  rowOf: (line, layout) => {
     const cells: Cells | undefined = AGENT.exec(line)?.groups;
-    if (cells === undefined) return maskedAgent(line, head);
+    if (cells === undefined) return maskedAgent(line, layout);
     const { name = "", endpoint = "", state = "", rest = "" } = cells;
     const address = parseHostPort(endpoint, 0);
     const ip = address.ok ? parseIp(address.value.host) : address;
-    if (!address.ok || !ip.ok) return maskedAgent(line, head);
-    return agentOf({ name, ip: ip.value, port: address.value.port, state }, rest, head);
+    if (!address.ok || !ip.ok) return maskedAgent(line, layout);
+    return agentOf({ name, ip: ip.value, port: address.value.port, state }, rest, layout);
   },
 };
 
@@ -155,14 +162,14 @@ const SERVER = row(
 );
 const TRUNCATED_SERVER = row("name address? port state", String.raw`\s`);
 
-const SERVERS: Table<Member> = {
+const SERVERS: TableSyntax<Member> = {
   header: /^\s{0,12}Name\s+Addr(?:ess)?\s+Port\s+Status\s+(?:Leader|Proto)\b/,
-  headOf: () => ({ form: "nomad", ...PLAIN_HEAD }),
+  layoutOf: () => ({ form: "nomad", ...DEFAULT_LAYOUT }),
   forms: ["nomad"],
-  rowOf: (line, head) => {
+  rowOf: (line, layout) => {
     const whole = SERVER.exec(line)?.groups;
     // Without a table above it, a row must have the Leader column (Nomad 0.3 and later), or it could be anything.
-    if (whole?.["flag"] === undefined && head === undefined) return undefined;
+    if (whole?.["flag"] === undefined && layout === undefined) return undefined;
     const cells: Cells | undefined = whole ?? TRUNCATED_SERVER.exec(`${line} `)?.groups;
     if (cells === undefined) return undefined;
 
@@ -186,12 +193,12 @@ const SERVERS: Table<Member> = {
 /** A row of `operator raft list-peers`. Newer versions of Consul add the commit index, after the Raft protocol. */
 const PEER = row("name id:word host role:word voter:flag", String.raw`\b(?:\s+\S+\s+(?<index>\d+))?`);
 
-const PEERS: Table<RaftPeer> = {
+const PEERS: TableSyntax<RaftPeer> = {
   header: /^\s{0,12}Node\s+ID\s+Address\s+State\b/,
-  headOf: () => ({ form: "raft", ...PLAIN_HEAD }),
+  layoutOf: () => ({ form: "raft", ...DEFAULT_LAYOUT }),
   forms: ["raft"],
-  rowOf: (line, head) => {
-    const cells: Cells | undefined = head && PEER.exec(line)?.groups;
+  rowOf: (line, layout) => {
+    const cells: Cells | undefined = layout && PEER.exec(line)?.groups;
     if (cells === undefined) return undefined;
     const { name: node = "", id = "", host: address = "", role, voter, index } = cells;
     if (!parseHostPort(address, 0).ok) return undefined;
@@ -200,13 +207,13 @@ const PEERS: Table<RaftPeer> = {
   },
 };
 
-export const readMembers: BlockReader = (lines, at, _command, open) => {
-  const read = readTable(AGENTS, lines, at, open) ?? readTable(SERVERS, lines, at, open);
+export const readMembers: BlockReader = (lines, at, _command, layoutAbove) => {
+  const read = readTable(AGENTS, lines, at, layoutAbove) ?? readTable(SERVERS, lines, at, layoutAbove);
   return read && { kind: "members", ...read };
 };
 
-export const readPeers: BlockReader = (lines, at, _command, open) => {
-  const read = readTable(PEERS, lines, at, open);
+export const readPeers: BlockReader = (lines, at, _command, layoutAbove) => {
+  const read = readTable(PEERS, lines, at, layoutAbove);
   return read && { kind: "peers", ...read };
 };
 
@@ -216,38 +223,39 @@ const SINGLE_SPACE_BEFORE_STATE = new RegExp(String.raw` (?=${STATE} {2})(?<=\S 
  * Reads a row whose address was masked or removed, such as `web-7  10.x.x.7:8301  alive  client`. The member gets no IP
  * address, but its name and state still count.
  */
-function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typeof agentOf> | undefined {
+function maskedAgent(whole: string, layout: TableHead | undefined): ReturnType<typeof agentOf> | undefined {
   // A mask that is wider than the address may leave only one space before the state. Restore the column gap.
   const line = whole.replace(SINGLE_SPACE_BEFORE_STATE, "  ");
   const cells = cellsOf(line);
   const stateAt = cells.findIndex(({ text }, index) => index > 0 && STATE_CELL.test(text));
   const [name] = cells;
   const address = stateAt > 1 ? (cells[1]?.text ?? "") : "";
-  // A line without columns is prose, unless a port stands before the state.
-  const isRow = hasColumns(line) ? head !== undefined || isMasked(address) : /:\d{1,5}$/.test(address);
+  // Tell a row from a sentence that has a word such as "failed". With column gaps, the line needs a table above it or
+  // an address that looks masked. With single spaces, it needs a port before the state.
+  const isRow = hasColumns(line) ? layout !== undefined || isMasked(address) : /:\d{1,5}$/.test(address);
   if (name === undefined || stateAt < 1 || stateAt > 2 || !isRow) return undefined;
   const port = Number(/:(\d{1,5})$/.exec(address)?.[1] ?? 0);
   const found = { name: name.text, ip: "", port, state: cells[stateAt]?.text ?? "" };
-  return agentOf(found, line.slice(cells[stateAt + 1]?.start ?? line.length), head);
+  return agentOf(found, line.slice(cells[stateAt + 1]?.start ?? line.length), layout);
 }
 
 /** Completes a member from `rest`, the cells after its state: either Consul's Type, Build, Protocol and DC, or tags. */
 function agentOf(
   { name, ip, port, state: written }: Pick<Member, "name" | "ip" | "port"> & { readonly state: string },
   rest: string,
-  head: TableHead | undefined,
+  layout: TableHead | undefined,
 ): Omit<ParsedRow<Member>, "at"> & { readonly form: TableForm } {
   const state = listedState(written);
   const typed: Cells | undefined = TYPED.exec(rest)?.groups;
   if (typed !== undefined) {
     // Every Consul agent has a datacenter, so a row without one was cut off, unless the table has no such column.
     const isTruncated =
-      head?.hasDatacenters !== false && typed["type"] !== "unknown" && typed["datacenter"] === undefined;
-    const agent = typeFacts(typed, head?.hasPartitions === true);
+      layout?.hasDatacenters !== false && typed["type"] !== "unknown" && typed["datacenter"] === undefined;
+    const agent = typeFacts(typed, layout?.hasPartitions === true);
     return { form: "types", value: { name, ip, port, state, agent, known: "type" }, isTruncated };
   }
 
-  if (head?.form === "types" && !rest.includes("="))
+  if (layout?.form === "types" && !rest.includes("="))
     return {
       form: "types",
       value: { name, ip, port, state, agent: { ...NO_FACTS, product: "consul" }, known: "type" },
@@ -280,7 +288,10 @@ function typeFacts(
   };
 }
 
-/** The spaces before a row's name, address, port and state. Nomad's port is a column of its own. */
+/**
+ * Finds where to split rows that were joined into one line: before each run of name, address, port and state. Nomad's
+ * port is a column of its own.
+ */
 const BEFORE_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+:\d{1,5}\s+${STATE}(?:\s|$))`);
 const BEFORE_NOMAD_ROW = new RegExp(String.raw`(?<!\s)\s+(?=\S+\s+\S+\s+\d{1,5}\s+${STATE}(?:\s|$))`);
 const JOINED_CHARS_MAX = 1_000_000;

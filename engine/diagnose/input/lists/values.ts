@@ -68,7 +68,8 @@ class ValueReader {
     const budgetBefore = this.charsLeft;
     const json = this.json(lines, at);
     const jsonBlock = json && this.block(this.stream(lines, json), command);
-    // JSON without a result but with text behind it gets a second try: the `[]` may begin Go's `[]*api.AgentMember{`.
+    // If the JSON had nothing of interest and more text follows it, try the other formats too: a `[]` may be the
+    // beginning of Go's `[]*api.AgentMember{`.
     const isJson = jsonBlock !== undefined || (json !== undefined && json.rest.trim() === "");
     const block = isJson ? jsonBlock : (this.notation(lines, at, command) ?? this.lines(lines, at, command));
     // Only failed attempts count against the budget.

@@ -210,9 +210,11 @@ export class AgentLogs {
   }
 
   /**
-   * Frees memory. Of each repeated member event, only the first and the last are kept. If there are still too many
-   * facts, the same is done for all facts, and then the middle of each log is dropped. Of too many logs, the middle
-   * ones go.
+   * Frees memory, in steps that lose more and more:
+   * - Of a repeated member event, such as the failure of web-7, it keeps only the first and the last.
+   * - If there are still too many facts, it does the same for all facts, and then drops the middle of each log.
+   *
+   * If there are too many logs, it drops those in the middle.
    */
   private shorten(): void {
     if (this.logs.length > LOGS_MAX) {

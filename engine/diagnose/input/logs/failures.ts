@@ -77,7 +77,8 @@ function attemptIn(
   const isCaller = to === "" && peer !== "" && (error === "noTls" || error === "untrusted");
   if (isTls) return isCaller ? { ...found, isIncoming: true } : found;
 
-  // A well-known local port and an arbitrary remote one mean that the other host called. This agent attempted nothing.
+  // Skip a connection from an arbitrary remote port to a well-known local one: the other host called, so this agent
+  // attempted nothing.
   const isIncoming = roleOfPort(fromPort) !== undefined && roleOfPort(port) === undefined;
   // Nomad keeps looking for a local Consul that many hosts don't have, so a mere warning about an API is no failure.
   const isOptional = role === "api" && purpose !== "join" && !["", "ERROR"].includes(level);
@@ -141,8 +142,9 @@ export class FailureCounter {
     const isProse = message.isProse === true;
     let last: FailedAttempt | undefined;
     const record = (attempt: FailedAttempt, line: string, words: RegExp): void => {
-      // A command's error is current, while a logged one may be long over. The exception is "Error joining", which
-      // `join` also prints if it can't reach its own agent: there only the reason that follows counts as current.
+      // A command's error is current, while a logged one may be long over. The words "Error joining" are an exception,
+      // because `consul join` also prints them if it can't reach its own agent. The reason after them is recorded
+      // separately.
       const isCurrent = isOfCommand && attempt.error !== "notJoined";
       const key = JSON.stringify([attempt, isCurrent, isProse]);
 

@@ -42,7 +42,9 @@ export interface LogMessageGroup extends Meaning {
   readonly key: string;
   readonly first: LogMessage;
   readonly count: number;
-  /** The first few messages, to quote. A group without an entry or a level also keeps each one with a new IP address. */
+  /**
+   * The first few messages, to quote. For unknown lines without a level, also every later one that names a new IP address.
+   */
   readonly lines: readonly TextLine[];
   /** The first few members that the messages are about. */
   readonly members: readonly string[];
@@ -102,7 +104,7 @@ interface OpenGroup extends LogMessageGroup {
 
 export class MessageCounter {
   private readonly groups = new Map<string, OpenGroup>();
-  /** How many more groups without an entry may be opened; negative once a message was dropped. */
+  /** How many more groups without an entry may be added; negative once a message was dropped. */
   private readonly room = { warnings: UNKNOWN_GROUPS_MAX, others: UNKNOWN_GROUPS_MAX };
   private readonly addresses = new Set<string>();
   private count = 0;

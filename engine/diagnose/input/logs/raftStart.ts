@@ -15,9 +15,12 @@ const CONFIGURATION = /[Ii]nitial configuration.*\[(?:\{.*\})?\]"?$/;
 const HAD_LEADER = /last-leader(?:-addr)?=\S|timeout from "[^"]/;
 
 /**
- * Returns the peers if the message is the initial configuration, an empty list if it shows that there is or was a leader,
- * and otherwise undefined. `turns` are the events that the message reports: "elected" is a new leader, and "served" a write
- * that went through one.
+ * Returns one of three things:
+ * - the peers, if the message is the initial configuration;
+ * - [], if the message shows that there is or was a leader, so that the peers read earlier may be out of date;
+ * - undefined, if it says nothing about either.
+ *
+ * `turns` are the events in the message: "elected" is a new leader, and "served" a write that went through one.
  */
 export function initialPeersIn(text: string, turns: readonly Turn[]): RaftPeer[] | undefined {
   if (HAD_LEADER.test(text) || turns.some(({ kind }) => kind === "elected" || kind === "served")) return [];

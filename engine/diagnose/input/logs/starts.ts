@@ -145,9 +145,9 @@ class Agent {
   }
 
   /**
-   * Records that the agent is running. `isProved`: a line of `RUNS` says so, as opposed to the agent merely logging on.
-   * Only then is the failed start marked as replaced. Otherwise the errors after it may come from the process that runs
-   * now, and must still count.
+   * Records that the agent is running. `isProved` is true if a line such as "Consul agent running!" says so, and false
+   * if the agent has merely kept logging. In that case the errors logged since the failed start may come from the
+   * process that runs now, so that start isn't marked as replaced.
    */
   run(isProved: boolean): void {
     if (this.failed !== undefined && isProved) this.failed.isReplaced = true;
@@ -199,8 +199,9 @@ export class StartWatcher {
   }
 
   /**
-   * Marks the message's agent as running. Lines without a syslog tag may come from any program on the host, so such a
-   * message marks all of the host's agents, and the agent without a name is always marked.
+   * Marks the message's agent as running. Lines without a syslog tag may come from any program on the host, and are
+   * filed under "". So a line tagged `consul[7]` marks "consul" and "", and an untagged line marks all agents on the
+   * host.
    */
   private markRunning(seen: MessageInContext, isProved: boolean): void {
     const program = programOf(seen);
@@ -278,7 +279,10 @@ function followUnit(seen: MessageInContext, agent: Agent): void {
     agent.fail(agent.lastError ?? { ...errorOf(seen), isOfSystemd: true });
 }
 
-/** A stop can end in `Failed with result 'timeout'` too, so that line counts only if systemd has said nothing before. */
+/**
+ * Records that systemd gave up on a start. `Failed with result 'timeout'` can also end a slow stop, so it is ignored if
+ * systemd has already said something about the unit.
+ */
 function followGivingUp(seen: MessageInContext, agent: Agent): void {
   if (agent.lastOfUnit === undefined || !seen.message.text.includes("'timeout'"))
     agent.noteUnit({ ...errorOf(seen), isOfSystemd: true });

@@ -44,9 +44,9 @@ export interface ApiFlags {
   readonly clientKeyFile?: string;
   readonly tlsServerName?: string;
   /**
-   * Set if the user hasn't said that `tokenFile` is for this very URL, because `http` is one of several URLs or our own
-   * guess. A gateway in front of an agent may answer 404 until it sees the token. With this flag set, a URL that answers 404
-   * doesn't get the token.
+   * Set if `http` is one of several URLs or our own guess, so that `tokenFile` may be meant for another address.
+   * Normally a URL that answers 404 is tried again with the token, since a gateway may hide the agent until it sees
+   * one. With this flag, it isn't.
    */
   readonly isUnpaired?: boolean;
 }
@@ -260,9 +260,9 @@ function ownerOf(isConsul: boolean, isNomad: boolean): RaftKind | undefined {
 }
 
 /**
- * Reads the credentials. `--token-file` is for either product, but each variable is for one. So if the address has no
- * `owner`, the result may be `logins`, with one set per product. `chooseSecret.ts` picks one after detecting the
- * product.
+ * Reads the token and the basic-auth login. `--token-file` is for either product, but each variable is for one. If it
+ * isn't known yet whether the address is Consul's or Nomad's (no `owner`), the result may have both sets, in `logins`.
+ * `chooseSecret.ts` picks one after detecting the product.
  */
 async function readLogin(
   { tokenFile }: ApiFlags,

@@ -59,7 +59,7 @@ export interface PoolAccess extends ApiFlags {
 export interface ClusterAccess {
   /** In the order in which the user gave them. */
   readonly ways: readonly Way[];
-  /** APIs that may be asked for the leader, once they prove to belong to this cluster. Empty if any way is an API. */
+  /** APIs that may be asked for the leader, once they prove to belong to this cluster. Empty if the user named an API. */
   readonly spareApis: readonly SpareApi[];
   /** Besides the ways, only addresses in these ranges are contacted. */
   readonly ranges: readonly string[];

@@ -1,11 +1,11 @@
 /**
- * Observes a live gossip pool by polling one agent's API, without any gossip. `attach.ts` creates it with an `ApiAgent`,
- * which knows the product's requests. This file decides when to poll, and passes each result to an `Observer`, which builds
- * the view (the pool as plain data).
+ * Observes a live gossip pool by polling one agent's API, without any gossip. `attach.ts` creates it with an
+ * `ApiAgent`, which knows the product's requests. This file decides when to poll, and passes each result (an
+ * `AgentReading`) to an `Observer`, which keeps the pool's state.
  *
- * A "round" is one poll, and a "reading" is its result. For example, with an interval of 5 s, a pool of 50 members has
- * its member list read in every round. With 500 members only every fourth round reads the list, and the others ask only
- * about Raft. While requests fail, the pauses grow.
+ * For example, with a round of requests every 5 s, a pool of 50 members has its member list read in every round. With
+ * 500 members only every fourth round reads the list, and the others ask only about Raft. While requests fail, the
+ * pauses grow.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { t } from "../../../base/message.ts";
@@ -35,7 +35,7 @@ export interface ApiAgent {
   read(now: Instant): Promise<Result<AgentReading, PoolProblem>>;
   /**
    * Sends only the small requests about Raft, in a round that skips the member list. Resolves with undefined if a full
-   * `read` is needed instead, for example because the leader has changed.
+   * `read` is needed instead, for example because the leader has changed, and with [] if there is nothing to ask.
    */
   readRaft?(now: Instant): Promise<readonly RaftReport[] | undefined>;
   /** The agent's own gossip counters; absent where they are not read. Never rejects. */

@@ -39,10 +39,7 @@ export class RingAgent implements ApiAgent {
   /** By role, such as "compactor": the URL of each ring page that has been read at least once. */
   private readonly shown = new Map<string, string>();
   private reads = 0;
-  /**
-   * The replication factor. Undefined until /metrics was read; `replicas` stays undefined unless the member is a
-   * distributor.
-   */
+  /** Set once /metrics has been read. `replicas` is the replication factor, which only a distributor shows there. */
   private factor: { readonly replicas: number | undefined } | undefined;
 
   /** An agent for a URL whose product is unknown: it tries /memberlist, and then Alertmanager's status page. */
@@ -120,7 +117,8 @@ export class RingAgent implements ApiAgent {
         continue;
       }
 
-      // An unused ring has no page, or a notice in place of the ring. So report that only if the page has worked before.
+      // The ring couldn't be read. That is normal for an unused ring, which has no page or only a notice. So report it
+      // only if the page has worked before, or if it is the ingesters' ring and the gossiped `keys` show that it exists.
       const shownAt = this.shown.get(role);
       const isOfIngesters = role === "ingester" && ringsOfKeys(keys).some((ring) => ring.role === role);
       if (shownAt !== undefined || isOfIngesters) unreadRings.push({ role, isLost: shownAt !== undefined });

@@ -57,7 +57,8 @@ export interface GuestPoolOptions {
   readonly memory?: PoolMemory | undefined;
   readonly tunnel?: Tunnel | undefined;
   /**
-   * The user said that `seed` is a port forwarded to a member, as with `ssh -L`. Unlike `tunnel`, it leads only there.
+   * The user said that `seed` is a port forwarded to one member, as with `ssh -L`. A `tunnel`, in contrast, reaches all
+   * members.
    */
   readonly isSeedTunnel?: boolean;
   /** Called with a line for each packet and each stream. */

@@ -128,7 +128,10 @@ export class MemberPool extends GuestPool {
     while (!this.isOutOfPool) await this.nextAnswer();
   }
 
-  /** Whether the last list had our member as left. A name that we have lost isn't ours to remove. */
+  /**
+   * Whether the last list had our member as left. Also true if another member has taken over our name: that one will
+   * stay listed, so there is nothing to wait for.
+   */
   private get isOutOfPool(): boolean {
     const own = this.observer.viewBuilder.get("observers")?.find(({ name }) => name === this.identity.name);
     return this.hasLostName || own?.state === "left";

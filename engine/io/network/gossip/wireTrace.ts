@@ -1,7 +1,6 @@
 /**
- * Writes a log line for each packet and TCP stream that Lanekeeper exchanges with a gossip pool that it observes without
- * joining.
- * `GuestPool` uses it if the user has turned tracing on. For example:
+ * Writes a log line for each packet and TCP stream that Lanekeeper exchanges with a gossip pool that it observes
+ * without joining. `GuestPool` uses it if the user has turned tracing on. For example:
  *
  *     -> 10.1.0.4:8301 udp 95 B: ping
  *     <- 10.1.0.4:8301 tcp 70 B

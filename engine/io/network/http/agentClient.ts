@@ -158,7 +158,7 @@ export class HttpClient {
 
       request.on("error", (error: NodeJS.ErrnoException) => {
         const hostFailure = hostError(error, this.isTls);
-        // With a proxy, only the proxy is ever looked up and connected to.
+        // With a proxy, we look up and connect to nothing else, so blame the proxy for these errors.
         if (proxy !== undefined && (error.syscall === "connect" || error.syscall === "getaddrinfo"))
           return end(fail({ ...hostFailure, problem: proxyDown(proxy, error.message) }));
 

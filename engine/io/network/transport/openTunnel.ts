@@ -26,7 +26,8 @@ export async function openTunnel({
   const opening = shared.get(name) ?? logIn(via, sshSocket);
   shared.set(name, opening);
   const opened = await opening;
-  // Forget a failure, so that the next request tries again: the host may be back. A refused login is never retried.
+  // Forget a failure, so that the next request tries again: the host may be back. But keep a refused login, so that
+  // later requests fail without another attempt.
   if (!opened.ok && opened.error.kind !== "login") shared.delete(name);
   return opened;
 }

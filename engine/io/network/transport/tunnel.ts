@@ -1,8 +1,7 @@
 /**
- * The `Tunnel` interface, and its implementation for SOCKS5 proxies. The one for ssh is in `sshTunnel.ts`. A tunnel opens
- * TCP
- * connections to a gossip pool that this machine can't reach directly. The user names it with the option `--via`; `Via` is
- * that option, parsed. It carries no UDP.
+ * The `Tunnel` interface, and its implementation for SOCKS5 proxies. The one for ssh is in `sshTunnel.ts`. A tunnel
+ * opens TCP connections to a gossip pool that this machine can't reach directly. The user names it with the option
+ * `--via`; `Via` is that option, parsed. It carries no UDP.
  *
  * Callers still use the members' real addresses: `connect({ ip: "10.1.0.4", port: 8301 })` returns a stream to that
  * member. A tunnel tells its own failure from that of the target, so that a member isn't blamed for a dead proxy.

@@ -54,8 +54,8 @@ export class BalancerCheck {
     const leader = [...leaders].filter(Boolean).at(-1) ?? "";
     const isAgreed = leaders.size === 1;
 
-    // A single agent also changes its answer during an election, so compare the names of the agents that answer. If the
-    // leaders differ and some names can't be read, assume several agents.
+    // Two different leaders don't prove a balancer: one agent also changes its answer during an election. So ask who is
+    // answering. It is a balancer if the names differ, or if the leaders differed and not all names could be read.
     const names = isAgreed && leader !== "" ? [] : await repeat(() => http.nameAnew(kind));
     const areSeveral = new Set(names).size > 1 || (!isAgreed && names.length < REPEATS);
     this.problem = areSeveral ? severalAgents(http.url, leader) : undefined;

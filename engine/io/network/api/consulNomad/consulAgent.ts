@@ -3,10 +3,10 @@
  * the agent's description of itself (`self`). `RaftReader`, `MeshReader` and `CatalogReader` add the rest.
  *
  * It also works out whether the list is complete, since ACLs hide members silently. For example, if the list has 3
- * members and the agent's own statistics count 40, the reading's `partial` says so.
+ * members and the agent's own statistics count 40, `partial` in the result says so.
  *
- * A "reading" is the result of one round. A "watch" (`AttachRequest.watch`) is a connection that monitors the cluster's
- * health, and so sends more requests than one that only lists the members.
+ * A "watch" (`AttachRequest.watch`) is a connection that monitors the cluster's health, and so sends more requests than
+ * one that only lists the members.
  */
 import { groupBy } from "../../../../base/collections.ts";
 import { fail, ok, type Result } from "../../../../base/result.ts";
@@ -59,8 +59,12 @@ export class ConsulAgent implements ApiAgent {
   private lastRound: { readonly at: Instant; readonly self: string | undefined } | undefined;
 
   /**
-   * For a watch, `scope` is the `OtherServers` to ask when this agent can't answer. "listOnly" skips Raft and the
-   * service mesh. With `otherClients`, the servers and failed clients of other datacenters are read too.
+   * `scope` says how much to read:
+   * - "listOnly": nothing about Raft or the service mesh
+   * - undefined: the agent's own Raft and service mesh too
+   * - an `OtherServers`: everything that a watch needs. Those servers are asked when this agent can't answer.
+   *
+   * With `otherClients`, the servers and failed clients of other datacenters are read too.
    */
   constructor(
     private readonly http: ConsulHttp,
@@ -119,7 +123,8 @@ export class ConsulAgent implements ApiAgent {
       hasAgentRun: first.value.hasAgentRun && list.value.hasAgentRun,
       catalog,
       partial,
-      // Serf's Lamport clock is only useful beside a complete list. With network segments, it covers just one segment.
+      // Pass on Serf's Lamport clock only if it covers the same members as the list: not for a partial list, and not
+      // with network segments, where it covers just one segment.
       clock:
         self.ok && partial === undefined && !this.http.hasSegments
           ? this.stats(self.value)?.clock

@@ -84,7 +84,7 @@ export class ConsulDatacenter {
    */
   private async readMembers(now: Instant, home: Home): Promise<WhyUnread | undefined> {
     const { http, name } = this;
-    const owner = await this.findOwner(now, home);
+    const owner = await this.compareMeshIds(now, home);
     if (owner === "stranger" || owner === "failed") return owner;
 
     const withToken = owner === "ours";
@@ -108,9 +108,13 @@ export class ConsulDatacenter {
   }
 
   /**
-   * Compares the datacenter's mesh ID with ours. "unproved" means that one of the two has no ID, or refuses to show it.
+   * Compares the datacenter's mesh ID with ours. The result is "ours" if they match, and "stranger" if they differ. It
+   * is "unproved" if one of the two has no ID or refuses to show it, and "failed" if the request got no answer.
    */
-  private async findOwner(now: Instant, home: Home): Promise<"ours" | "stranger" | "unproved" | "failed"> {
+  private async compareMeshIds(
+    now: Instant,
+    home: Home,
+  ): Promise<"ours" | "stranger" | "unproved" | "failed"> {
     // Once a stranger, always a stranger. It may have the same name as one of our datacenters, so that a matching ID
     // wouldn't show which of the two gets the next request.
     if (this.hasOtherMesh) return "stranger";

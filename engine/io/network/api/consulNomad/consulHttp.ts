@@ -163,7 +163,9 @@ export class ConsulHttp {
   private leaderNeedsToken = false;
   /** The same for `clusterId`. */
   private idNeedsToken = false;
-  /** For each connection, how many member lists had been read before its first answer. */
+  /**
+   * For each connection, the value of `lists` (the number of member lists read) when it was first used. See `hasAgentRun`.
+   */
   private readonly connections = new WeakMap<object, number>();
   private lists = 0;
   /** Whether all alive members are new enough to send `FILTERED_HEADER`, so that its absence means "nothing hidden". */

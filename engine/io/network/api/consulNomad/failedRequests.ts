@@ -24,7 +24,10 @@ const PATIENCE_MS = 40_000;
 
 export class FailedRequests {
   private readonly failedUntil = new Map<string, { at: Instant; problem: PoolProblem }>();
-  /** The requests that have ever worked. The value is the time of the first refusal since the last success, if any. */
+  /**
+   * Has a key for each request that has ever worked. Its value is undefined while it works, and else the time since
+   * which it has been refused.
+   */
   private readonly worked = new Map<string, Instant | undefined>();
 
   /**

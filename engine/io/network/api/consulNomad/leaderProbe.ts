@@ -1,10 +1,9 @@
 /**
  * Tests whether the asked agent can reach one Raft leader, by sending a request that only the leader can answer.
  * `RaftReader` has one probe for the agent's own cluster, and one for each other datacenter or region. It calls `send`
- * in each poll (a "round"). `LeaderPath` turns the series of attempts into a verdict on whether the leader is reachable,
- * called the proof (`LeaderProof`).
+ * in each poll (a "round"). `LeaderPath` turns the series of attempts into a verdict (a `LeaderProof`).
  *
- * For example, an agent in fra names the leader of ams, but the request to that leader times out: the proof is
+ * For example, an agent in fra names the leader of ams, but the request to that leader times out: the verdict is
  * "failed". After a second timeout it is "broken". An attempt that hangs continues in the background, so it doesn't
  * stall the polling.
  */
@@ -60,8 +59,8 @@ export class LeaderProbe {
   }
 
   /**
-   * The proof to report. It is "unchecked" without a leader. A newly elected leader counts as "failed" until an attempt
-   * has reached it.
+   * The verdict to report. It is "unchecked" without a leader. A newly elected leader counts as "failed" until an
+   * attempt has reached it.
    */
   proofFor(status: Status | undefined): LeaderProof {
     if (status?.ok && status.value.leader === "") return { outcome: "unchecked" };

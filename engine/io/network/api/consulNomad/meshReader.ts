@@ -79,8 +79,8 @@ export class MeshReader implements Home {
     const withId = { ...round, clusterId: this.clusterId };
     if (!this.has.peering) return { ...withId, peerings: [] };
 
-    // Only the leader lists peerings, and they need the same permission as Raft's configuration. Without both, don't
-    // ask.
+    // Don't ask if the leader wasn't reached, since only it lists peerings. Nor if Raft's configuration wasn't read,
+    // since peerings need the same permission.
     if (!isLeaderReached || round.raft === undefined) return withId;
     await this.readPeerings(now);
 
@@ -89,9 +89,9 @@ export class MeshReader implements Home {
       return { ...withId, peerings, isUndecided: round.isUndecided || this.dials.isUndecided };
     if (failure.cause === "disabled") return { ...withId, peerings: [] };
 
-    // Unlike other requests, this one goes through the leader's RPC port even if the asked agent is the leader. So a timeout
-    // here overrides `proof`, the earlier test that the leader is reachable, if the leader answered that test itself
-    // (`isOwn`).
+    // Say we asked srv-1, which is the leader. It passed the test of reaching the leader (`proof`) without using the
+    // network (`isOwn`). But it sends the request for peerings through its own RPC port, so a timeout here shows that
+    // the port is unreachable. Report that test as failed.
     if (round.proof?.isOwn && failure.kind === "timeout")
       return { ...withId, proof: { outcome: "failed", reason: failure.message, isOwn: true } };
 

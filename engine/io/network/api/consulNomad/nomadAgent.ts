@@ -48,8 +48,8 @@ export class NomadAgent implements ApiAgent {
       this.raft.read({ now, status, members, self, federated }),
     ]);
 
-    // A server that is listed as left has shut down gracefully if it answered its leader just before. Gossip takes over
-    // 30 s to notice a crash, so a crashed server would have been silent for longer.
+    // Take a server that is listed as left to have shut down gracefully if it answered its leader just before. Gossip
+    // takes over 30 s to notice a crash, so a crashed server would have been silent for longer.
     const leftGracefully = members
       .filter(({ status }) => status === "left")
       .filter(({ tags }) => this.raft.wasJustHeard(now, tagValue(tags, "id") ?? ""))

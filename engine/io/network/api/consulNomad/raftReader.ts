@@ -103,9 +103,10 @@ export class RaftReader {
   private path: Pick<LeaderProof, "isOwn" | "through"> = {};
 
   /**
-   * Only a watch passes `otherServers`. Without it, this reads only the Raft of the agent's own cluster, and never
-   * waits to read Autopilot a second time. With `home`, which identifies the agent's own service mesh, it reads the members
-   * of Consul's other datacenters too.
+   * `otherServers` is passed only for a watch, so the methods below use it as the test for one. Without it, this reads
+   * only the Raft of the agent's own cluster, and never waits to read Autopilot a second time.
+   *
+   * With `home`, which identifies the agent's own service mesh, it also reads the members of Consul's other datacenters.
    */
   constructor(
     private readonly http: ConsulHttp,
@@ -320,7 +321,8 @@ export class RaftReader {
     if (status?.peers.length === 0) return { problems: [] };
 
     const raft = await failed.ask("raft", now, () => http.raft());
-    // Consul refuses even a stale read until it has heard from a leader since its start.
+    // Consul refuses even a stale read until it has heard from a leader since its start. Then use the peers in its
+    // statistics.
     if (!raft.ok && status?.leader === "" && ownPeers.length > 0) return { raft: ownPeers, problems: [] };
 
     // If Consul refused the configuration, skip Autopilot: it needs the same permission, and Consul logs each refusal.
