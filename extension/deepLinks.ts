@@ -5,8 +5,8 @@
  *     …/pool?name=fra                 shows the dashboard of the pool named fra
  *     …/open?recording=outage.lkrec   opens that recording
  *
- * Links are untrusted. The only thing that a link does unasked is to show a pool that is already attached (being
- * observed). Nothing is sent, attached or opened until the user agrees. No VS Code here.
+ * Links are untrusted. The only thing that a link does unasked is to show a pool that is already attached (being observed).
+ * Nothing is sent, attached or opened until the user agrees. No VS Code here, so plain unit tests can load this file.
  */
 import { fail, ok, type Result } from "../engine/index.ts";
 import { t } from "../webview/l10n.ts";

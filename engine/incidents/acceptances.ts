@@ -18,8 +18,8 @@ export interface Acceptance {
 }
 
 /**
- * Updates each `backForMs` from the report, and drops the acceptances that have lapsed. While the cluster can't be
- * read, the count pauses. Only a new absence resets it.
+ * Updates each `backForMs` from the report, and drops the acceptances that have lapsed. While the cluster can't be read,
+ * that time stands still. Only a new absence resets it.
  */
 export function withoutLapsed(
   acceptances: readonly Acceptance[],
@@ -32,7 +32,8 @@ export function withoutLapsed(
   return acceptances.flatMap(({ condition, backForMs = 0, readAtMs = nowMs }) => {
     const { state, problems = [] } =
       report.accepted.find((each) => conditionText(each.condition) === conditionText(condition)) ?? {};
-    // Absent again: reset the count. A "gap" only says that something wasn't read, so it is no sign of absence.
+    // It is absent again, so `backForMs` starts over. A problem that only says that something wasn't read (a "gap") doesn't
+    // do that.
     if (!isSilent && problems.some((problem) => !hasNature(problem, "gap"))) return { condition };
     if (isSilent || state !== "back") return { condition, ...(backForMs > 0 && { backForMs }) };
 

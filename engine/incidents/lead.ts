@@ -14,10 +14,8 @@
  *     web-7 has failed               open, or ended     web-7: lasting
  *     all is healthy                 ended              none
  *
- * An incident's "symptoms" are the problems that it remembers. A "cut" is a network failure between datacenters. A
- * "trace" is a problem that is only the aftermath of a repair, such as "nyc-1 has just come back". A "leftover" is a
- * client that failed long ago and is still listed. This file keeps no state. `shownReport.ts` applies its result to a
- * report.
+ * A problem that is only the aftermath of a repair, such as "nyc-1 has just come back", is called a "trace". This file
+ * keeps no state. `shownReport.ts` applies its result to a report.
  */
 import { hasNature, isKind, isLeftovers, PROBLEMS } from "../view/kinds/problemKinds.ts";
 import { problemKindOf } from "../view/kinds/publicNames.ts";
@@ -50,8 +48,8 @@ export interface Lead {
 export const TRACES_MS = 2 * WAIT_MS.aftermath;
 
 /**
- * The first trouble, unless it is only leftovers. `incidents` are the open ones, and those that ended within
- * `TRACES_MS`.
+ * The first trouble, unless it is only about clients that failed long ago (`isLeftovers`). `incidents` are the open ones,
+ * and those that ended within `TRACES_MS`.
  */
 export function leadOf(report: Report, incidents: readonly Incident[], nowMs: number): Lead | undefined {
   const [first] = troublesOf(report, incidents, nowMs);
@@ -63,12 +61,12 @@ export function troublesOf(report: Report, incidents: readonly Incident[], nowMs
   // No member answers, or none has answered yet. The report says so, and there is nothing to add.
   if (hasProblem(report, "silent", "waiting")) return [];
 
-  // `unlisted` are the troubles that only the incidents know, and `listed` are those in the report.
-  const unlisted = incidents.flatMap((incident) => ofIncident(incident, report, nowMs) ?? []);
-  const listed = report.problems.map((problem) => ofProblem(problem, incidents, unlisted, nowMs));
-  const added = unlisted.filter((each) => isWorthShowing(each, listed, nowMs));
+  // `pastTroubles` are the troubles that only the incidents know, and `listed` are those in the report.
+  const pastTroubles = incidents.flatMap((incident) => ofIncident(incident, report, nowMs) ?? []);
+  const listed = report.problems.map((problem) => ofProblem(problem, incidents, pastTroubles, nowMs));
+  const added = pastTroubles.filter((each) => isWorthShowing(each, listed, nowMs));
 
-  return [...added, ...listed].sort((a, b) => PLACES.indexOf(placeOf(a)) - PLACES.indexOf(placeOf(b)));
+  return [...added, ...listed].sort((a, b) => RANKS.indexOf(rankOf(a)) - RANKS.indexOf(rankOf(b)));
 }
 
 /**
@@ -81,14 +79,14 @@ function isWorthShowing({ incident, goodSinceMs }: Lead, listed: readonly Lead[]
   if (goodSinceMs === undefined) return true;
 
   const own = listed.filter((each) => each.incident?.id === incident?.id);
-  if (own.some((each) => placeOf(each) === "urgent")) return false;
+  if (own.some((each) => rankOf(each) === "urgent")) return false;
   return nowMs - goodSinceMs < GOOD_MS.trouble || own.some(({ state }) => state === "recovering");
 }
 
 /** The order of the troubles. `urgent` are lasting errors, and `open` the other lasting problems. */
-const PLACES = ["urgent", "unread", "open", "recovering", "leftovers"] as const;
+const RANKS = ["urgent", "unread", "open", "recovering", "leftovers"] as const;
 
-function placeOf({ state, problem }: Lead): (typeof PLACES)[number] {
+function rankOf({ state, problem }: Lead): (typeof RANKS)[number] {
   if (state !== "lasting") return state;
   if (problem.status === "error") return "urgent";
   return isLeftovers(problem) ? "leftovers" : "open";
@@ -96,15 +94,15 @@ function placeOf({ state, problem }: Lead): (typeof PLACES)[number] {
 
 /**
  * The trouble for one of the report's problems. It is `recovering` if the problem is a trace of a repaired incident in
- * `unlisted`, or is about a slow or flapping member that has become steady.
+ * `pastTroubles`, or is about a slow or flapping member that has become steady.
  */
 function ofProblem(
   problem: Problem,
   incidents: readonly Incident[],
-  unlisted: readonly Lead[],
+  pastTroubles: readonly Lead[],
   nowMs: number,
 ): Lead {
-  const [repaired] = unlisted
+  const [repaired] = pastTroubles
     .filter((each) => isTrace(problem, each, nowMs))
     .sort((a, b) => (b.goodSinceMs ?? 0) - (a.goodSinceMs ?? 0));
   if (repaired !== undefined) return { ...repaired, problem };
@@ -124,7 +122,7 @@ function ofProblem(
  * still shows the incident, the user has accepted it, or it isn't about servers or members.
  */
 function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | undefined {
-  // If the incident had an outage, only that counts: its other symptoms may be mere effects of the outage.
+  // `symptoms` are the problems that the incident remembers. If one is an outage, ignore the rest: they may be its effects.
   const { topic } = incident;
   const symptoms = incident.symptoms.some(isOutage) ? incident.symptoms.filter(isOutage) : incident.symptoms;
   const states = symptoms.map((symptom) => recoveryOf(symptom, report));
@@ -182,8 +180,9 @@ function remembered({ symptoms, label }: Incident, { survey }: Report): Problem 
 }
 
 /**
- * For a broken link or a possible cut between datacenters: whether traffic was seen to cross again. Their signs come
- * and go, so a quiet report doesn't show a repair. True for any other problem.
+ * Whether the problem may be shown as recovering. If the link between fra and ams was broken, or ams was possibly cut off,
+ * that takes traffic that was seen to cross again, because the signs of such a failure come and go. True for any other
+ * problem.
  */
 function isCrossed(problem: Problem, report: Report): boolean {
   const { subject, status } = problem;
@@ -204,8 +203,8 @@ function isTrace(problem: Problem, { problem: repaired, goodSinceMs }: Lead, now
   const wasCut = hasNature(repaired, "cut");
   // These two kinds say that members have just come back, or were just suspected.
   if (isKind(problem, "returned", "unsteady")) return isNear || wasCut;
-  // A server that is still catching up is a trace after a cut, or after trouble of that server or its datacenter's
-  // servers.
+  // A server that is still catching up is a trace after a network failure between datacenters (`wasCut`), or after trouble
+  // of that server or its datacenter's servers.
   if (problem.kind === "serverUnready")
     return (
       wasCut ||

@@ -8,8 +8,8 @@
  * three servers, the symptom is over once srv-3 is back or three servers run again, and not when srv-3 merely drops out
  * of the list. It also ends, without a recovery, if somebody prunes srv-3 and the rest is enough.
  *
- * A "place" is a datacenter. `report.whole` is the combined member list of a live cluster, and a "row" is an index into
- * it. `report.survey` has the datacenters that were read, and their server counts.
+ * `report.whole` is the combined member list of a live cluster, and a `row` is an index into it. `report.survey` has the
+ * datacenters that were read, and their server counts.
  */
 import { memoize } from "../base/collections.ts";
 import { hasForceLeave } from "../base/products.ts";
@@ -50,7 +50,10 @@ interface Needs {
  */
 export type Fate = "accounted" | "accepted" | "removed" | "forgotten";
 
-/** The headcount for a new symptom. Empty unless the cluster is live and the symptom is about at most one datacenter. */
+/**
+ * The headcount for a new symptom, taken in its datacenter (`place`). Empty unless the cluster is live and the symptom is
+ * about at most one datacenter.
+ */
 export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headcount {
   const [place = "", other] = whereIs(symptom.subject);
   if (whole === undefined || other !== undefined) return {};
@@ -69,8 +72,8 @@ export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headco
 export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fate {
   const { survey, whole } = report;
   const isOfMembers = symptom.topic === "servers" || symptom.topic === "members";
-  // Products without force-leave, such as Loki, drop every failed member within a minute, so vanishing means nothing
-  // there.
+  // Products without force-leave, such as Loki, drop every failed member within a minute, so don't wait for a member that
+  // has vanished there.
   if (whole === undefined || !isOfMembers || !hasForceLeave(survey.kind) || symptom.kind === "peering")
     return "accounted";
 
@@ -80,27 +83,30 @@ export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fa
   const datacenters = unlistedDatacenters(symptom, report);
   // A whole datacenter has vanished from the lists.
   if (datacenters.length > 0) {
-    const open = datacenters.filter((name) => !accepted.includes(name));
-    if (open.length === 0) return "accepted";
-    return open.every((name) => isRetired(name, whole)) ? "removed" : "forgotten";
+    const unaccepted = datacenters.filter((name) => !accepted.includes(name));
+    if (unaccepted.length === 0) return "accepted";
+    return unaccepted.every((name) => isRetired(name, whole)) ? "removed" : "forgotten";
   }
 
   const [place = ""] = whereIs(symptom.subject);
   const absent = symptom.names.filter((name) => !isActive(stateIn(whole, rowOf(name, symptom, whole))));
-  const open = absent.filter((name) => !accepted.includes(name) && !accepted.includes(fullName(name, place)));
-  if (absent.length > 0 && open.length === 0) return "accepted";
+  const unaccepted = absent.filter(
+    (name) => !accepted.includes(name) && !accepted.includes(fullName(name, place)),
+  );
+  if (absent.length > 0 && unaccepted.length === 0) return "accepted";
 
-  // Without a headcount of servers, a symptom about servers is left to the report. Any other is about clients.
+  // No servers were counted when the symptom appeared. If it is about servers anyway, there is nothing to compare with, so
+  // only the report decides when it is over. Otherwise it is about clients.
   if (symptom.servers === undefined)
-    return countsServers(symptom) ? "accounted" : ofClients(open, symptom, place, whole);
+    return countsServers(symptom) ? "accounted" : ofClients(unaccepted, symptom, place, whole);
 
   const { running = 0, size = 0 } = leadershipOf(place, survey);
   if (running >= symptom.servers || (symptom.names.length > 0 && absent.length === 0)) return "accounted";
 
   // Fewer servers run than before. That is intended only if the absent ones were pruned, and all that are still
   // expected run.
-  const arePruned = open.length > 0 && open.every((name) => isPruned(name, place, whole));
-  // Two servers are less safe than one, so nobody plans to keep two of three.
+  const arePruned = unaccepted.length > 0 && unaccepted.every((name) => isPruned(name, place, whole));
+  // If exactly two are left, keep waiting for the third: two servers are less safe than one, so nobody plans that.
   return arePruned && running >= size && running !== 2 ? "removed" : "forgotten";
 }
 
@@ -174,9 +180,10 @@ function isRetired(name: string, { pools }: WholeCluster): boolean {
 }
 
 /**
- * The fate of the clients that are still `absent`. Those that have vanished from the list matter only while the
- * datacenter has fewer clients than its headcount. If the symptom is a mass failure (`clientsDown`), they matter only
- * while so many are lacking that it would still be a mass failure (`isWave`).
+ * The fate of the clients that are still `absent`. Say fra had 40 clients when web-7 failed, and web-7 has now vanished
+ * from the list. If 40 run again, it is `accounted` for. If 39 run, it is `removed` or `forgotten`.
+ *
+ * After a mass failure (`clientsDown`), it is enough that too few are lacking to be a mass failure (`isWave`).
  */
 function ofClients(
   absent: readonly string[],

@@ -7,9 +7,7 @@
  * must be read again. For example, "ams has no leader" needs `["leader", "ams"]`: it can't end while no server of ams
  * says who leads.
  *
- * A report's `survey` says what was read. A problem with the status `unchecked` says that something couldn't be read,
- * and a symptom with the topic `blind` is that a source has stopped answering. A "finding" is a conclusion of the
- * diagnosis.
+ * A report's `survey` says what was read.
  */
 import { lastAnswerMs, RETURNED_WITHIN_MS } from "../view/members/poolFacts.ts";
 import { isKind, isLeftovers, isPeering, PROBLEMS } from "../view/kinds/problemKinds.ts";
@@ -78,6 +76,7 @@ export function readingsBehind(
   { kind, finding, check, subject, status, live }: Problem,
   { survey }: Report,
 ): FactReading[] {
+  // The problem is itself that a source can't be read. It is over as soon as the report no longer has it.
   if (status === "unchecked" && subject.kind === "source") return [];
   if (isPeering({ kind })) return [["peerings", ""]];
 
@@ -111,7 +110,8 @@ export function recoveryOf(
   const fate = fateOf(symptom, report);
   if (fate === "forgotten") return "unread";
 
-  // Nothing can be read of a datacenter that is gone, and it may have taken the last link with it.
+  // Don't wait for facts about a datacenter that was removed or accepted as gone. Don't wait for pings between datacenters
+  // then either, since only one datacenter may be left.
   const gone = fate === "accounted" ? [] : unlistedDatacenters(symptom, report);
   const needs = symptom.needs.filter(
     ([fact, place]) => !gone.includes(place) && !(fact === "links" && gone.length > 0),
@@ -130,9 +130,11 @@ export function areRead(needs: readonly FactReading[], report: Report): boolean 
 const LATE_MS = 500;
 
 /**
- * Since when the members of a slow-member or flapping finding have been alive without a suspicion. Undefined for any
- * other problem, and until that has lasted `RETURNED_WITHIN_MS`. Such a finding looks at the last ten minutes, and so
- * outlasts the repair. Screens show that time as recovering, but the incident stays open.
+ * For a diagnosis (`finding`) that members are slow or flapping: since when they have been alive without a suspicion.
+ * Undefined for any other problem, and until that has lasted `RETURNED_WITHIN_MS`.
+ *
+ * The diagnosis looks at the last ten minutes, so it still calls web-7 slow well after the repair. Screens show that time
+ * as recovering, but the incident stays open.
  */
 export function steadySinceMs(problem: Problem | undefined): number | undefined {
   if (problem?.live === undefined) return undefined;
@@ -163,6 +165,7 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   const other = symptomOf(problem);
   if (isSame(symptom, other)) return true;
   if (isOrWasMerge(problem)) return isOneTrouble(symptom, other) || namesEitherSide(symptom, problem);
+  // A different error doesn't prolong this symptom. Nor does any other problem prolong that a source is lost (`blind`).
   if (problem.status === "error" || symptom.topic === "blind") return false;
 
   // An outage isn't over while requests to the leader of that datacenter still fail.

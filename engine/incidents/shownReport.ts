@@ -82,6 +82,7 @@ function stepFor({ state, problem }: Lead, { problems, steps, step }: Report): S
   const cautions = step.filter(({ caution }) => caution !== undefined);
   if (state === "recovering") return cautions;
 
+  // The problem whose advice is shown: the lead itself, or else the first that says that something can't be read.
   const sign = state === "lasting" ? problem : problems.find(({ status }) => status === "unchecked");
   return (sign && steps.get(sign)) ?? cautions;
 }

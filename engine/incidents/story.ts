@@ -7,10 +7,9 @@
  *     10:39:05  ams-server-2 became the leader of ams
  *     10:51:40  Not watched for 20 min
  *
- * Call `continueStory` with each new health report. It runs the incident tracking of `track.ts`, and updates the
- * entries from the result. An "incident" is one trouble followed across reports, and its "symptoms" are the problems
- * that it remembers. It is "unread" while the data that would show it can't be read. A "finding" is a conclusion of the
- * diagnosis. A "cut" is a network failure between datacenters.
+ * Call `continueStory` with each new health report. It runs the incident tracking of `track.ts`, and updates the entries
+ * from the result. An "incident" is one trouble followed across reports, and its "symptoms" are the problems that it
+ * remembers.
  */
 import { groupBy } from "../base/collections.ts";
 import { msg, type Message } from "../base/message.ts";
@@ -64,10 +63,14 @@ interface IncidentEntry {
   /** The incident's id. */
   readonly incident: string;
   readonly isOutage: boolean;
-  /** The entry is about a possible cut or failed requests, which may turn out to be the start of a datacenter's outage. */
+  /**
+   * The entry says that a datacenter may be cut off, or that requests to it fail, which may turn out to be the start of a
+   * datacenter's outage.
+   */
   readonly isFirstSign?: boolean;
   readonly label: Message;
   readonly sentence: Message;
+  /** `unread`: we can't tell whether it goes on. `recovering`: it was seen to be gone, but not for long. */
   readonly state: "lasting" | "unread" | "recovering" | "over";
   readonly fromMs: number;
   /** When the recovery was first seen. */
@@ -82,7 +85,7 @@ interface IncidentEntry {
 
 /** A longer time without an answer from the cluster counts as not watched. */
 const UNWATCHED_MS = 15_000;
-/** A datacenter that has died looks like a possible cut for up to this long. */
+/** A datacenter that has died seems to be merely cut off for up to this long. */
 const FIRST_SIGN_MS = 180_000;
 /**
  * The most entries that are kept of each kind. Separate limits keep elections and reloads from pushing out the
@@ -194,8 +197,8 @@ export function startOf(
 }
 
 /**
- * Moves a start time back to when the first of the finding's members went down, by at most `FIRST_SIGN_MS`. A finding
- * comes later than that, because the diagnosis waits to rule out a restart.
+ * Moves a start time back to when the first of the problem's members went down, by at most `FIRST_SIGN_MS`. The diagnosis
+ * (`finding`) comes later than that, because it waits to rule out a restart.
  */
 function withFirstFailure(sinceMs: number, { live }: Problem): number {
   if (live === undefined) return sinceMs;
@@ -208,8 +211,8 @@ function withFirstFailure(sinceMs: number, { live }: Problem): number {
 }
 
 /**
- * Which problems get into the story: all that would alert a person, and also a possible cut. A cut that only pings show
- * stays a warning however long it lasts, so it would otherwise never appear.
+ * Which problems get into the story: all that would alert a person, and also that datacenters may not reach each other. If
+ * only pings show that, it stays a warning however long it lasts, so it would otherwise never appear.
  */
 function isWorthTelling(problem: Problem, rowsRead?: readonly Check[]): boolean {
   return opensIncident(problem, rowsRead) || isPossibleCut(problem);
@@ -275,7 +278,8 @@ function followed(
   }
 
   const worst = problemOf(incident, report);
-  // The report may show an outage that is too new to be a symptom: the servers are back, but have no leader yet.
+  // The servers are back, but have no leader yet. That outage may be too new to be among the symptoms, so ask the report
+  // too, and don't mark the entry as recovering yet.
   const isStillDown = entry.isOutage && worst?.tone === "outage";
   const steadyMs = entry.isOutage ? undefined : steadySinceMs(worst);
   const toMs = steadyMs ?? Math.max(...symptoms.map(({ goodSinceMs = Infinity }) => goodSinceMs));

@@ -6,10 +6,6 @@
  * `track.ts` uses the comparisons here to decide whether a problem is already known (`isSame`), belongs to an open
  * incident (`isOneTrouble`), or makes that incident worse (`isWorse`). For example, "ams has no leader" belongs to the
  * incident of "srv-1 of ams is down", and makes it worse, because it adds the harm `outage/ams`.
- *
- * A "place" is a datacenter. A "cut" is a network failure between datacenters or members. A "wave" is a mass failure of
- * clients. A "source" is a pool or an API that Lanekeeper reads, and a problem with the status `unchecked` says that
- * something couldn't be read.
  */
 import { forbidsCut, isAboutHealth } from "../view/kinds/findingKinds.ts";
 import { hasNature, PROBLEMS } from "../view/kinds/problemKinds.ts";
@@ -39,8 +35,8 @@ export interface Symptom {
   /** The full number of members, if the symptom was restored from an alert that kept only the first `names`. */
   readonly sampleOf?: number | undefined;
   /**
-   * Keys for the harm that the problem does, such as `outage/ams`, `server/ams/srv-1`, or `cut` for a network cut that
-   * stops service. A symptom with a new key makes its incident worse.
+   * Keys for the harm that the problem does, such as `outage/ams`, `server/ams/srv-1`, or `cut` for a network failure
+   * between datacenters or members that stops service. A symptom with a new key makes its incident worse.
    */
   readonly harms: readonly string[];
 }
@@ -78,7 +74,8 @@ function topicOf(problem: Problem): Topic {
   const { status, check } = problem;
   // An "arrival" is a second full set of servers that appeared in the pool, which suggests a merge.
   if (isOrWasMerge(problem) || isAboutArrival(problem)) return "merge";
-  // Failing requests to a datacenter are often the start of its outage, so they count as `servers` and not as `blind`.
+  // Something couldn't be read, which is `blind`. But failing requests to a datacenter are often the start of its outage,
+  // so they count as `servers`.
   if (status === "unchecked") return problem.subject.kind === "datacenter" ? "servers" : "blind";
   if (check === "merges") return "nearMerge";
 
@@ -140,7 +137,10 @@ export function isOutage({ harms, subject }: Symptom): boolean {
   return harms.includes("cut") || harms.includes(outageIn(placesOf(subject).join()));
 }
 
-/** Whether the symptom does a harm that none of `others` does. Always false if they include an outage in the same place. */
+/**
+ * Whether the symptom does a harm that none of `others` does. Always false if they include an outage in the same
+ * datacenter.
+ */
 export function isWorse(symptom: Symptom, others: readonly Symptom[]): boolean {
   const known = others.flatMap(({ harms }) => harms);
   if (known.includes(outageIn(whereIs(symptom.subject).join()))) return false;
@@ -197,9 +197,10 @@ function isOneSource(a: Subject, b: Subject): boolean {
 }
 
 /**
- * Whether two symptoms are about the same merge. They aren't if `next` involves a further datacenter. If the merge is
- * within one datacenter, two symptoms of the same kind must also have a member in common, unless one names no members
- * or the names of `next` were truncated.
+ * Whether two symptoms are about the same merge of two pools.
+ * - After fra has merged with ams, a merge that involves nyc is another one.
+ * - Within one datacenter, a merge that names dev-1 and one of the same kind that names only test-1 are different too. If a
+ *   list of names is empty, or that of `next` was truncated, we can't tell, and assume that they are the same.
  */
 function isOneMerge(known: Symptom, next: Symptom): boolean {
   const sides = placesOf(known.subject);

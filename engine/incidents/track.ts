@@ -11,11 +11,9 @@
  *     our certificate expired    unread; a second incident opens, with the topic `blind`
  *     ams is healthy again       ended
  *
- * A "symptom" is what an incident remembers of one problem (`symptom.ts`). A "source" is a pool or an API that
- * Lanekeeper reads; `blind` is the category of a source that has stopped answering. An incident is "unread" while the
- * data that would show it can't be read. A "merge" means that two pools which should be separate have joined. A "wave"
- * is a mass failure of clients. `waits.ts` says how long a problem must last before it counts, and `recovery.ts` when
- * it is over.
+ * Each problem that an incident remembers is a `Symptom` (`symptom.ts`). `unread` means that we can't tell whether the
+ * incident goes on, and `blind` that a pool or an API that we read (a "source") has stopped answering. `waits.ts` says how
+ * long a problem must last before it counts, and `recovery.ts` when it is over.
  */
 import { msg } from "../base/message.ts";
 import type { Background, Condition } from "../view/report/background.ts";
@@ -53,14 +51,13 @@ export interface Tracking {
   /** The symptoms that haven't lasted long enough yet to open or join an incident. */
   readonly pending: readonly Pending[];
   /**
-   * The rows of the report, such as "servers" or "leader", that were fully checked at least once. If one of them
-   * becomes unchecked, a source was lost, which opens an incident. A row that was never checked only shows a limit of
-   * the source.
+   * The report's status lines, such as "servers" or "leader", that were fully checked at least once. If we could read the
+   * leader yesterday and can't today, that opens an incident. If we never could, it doesn't.
    */
   readonly rowsRead: readonly Check[];
   /** What the user has accepted as known. Absent in the state that release 0.2 has stored. */
   readonly accepted?: readonly Acceptance[];
-  /** The merges that aren't undone yet. Absent in what releases up to 0.4 have stored. */
+  /** The accidental merges of two pools that aren't undone yet. Absent in what releases up to 0.4 have stored. */
   readonly merges?: readonly KnownMerge[];
 }
 
@@ -81,7 +78,7 @@ export function startTracking(watch: string, accepted: readonly Condition[] = []
   return { watch, open: [], pending: [], rowsRead: [], accepted: withConditions([], accepted) };
 }
 
-/** What `makeReport` must know of the past: the accepted conditions, and the clients of the waves that are still open. */
+/** What `makeReport` must know of the past: the accepted conditions, and the clients of ongoing mass failures ("waves"). */
 export function backgroundOf({ open, accepted = [], merges = [] }: Tracking): Background {
   const waves = open.flatMap(({ symptoms }) => symptoms).filter(({ kind }) => isWaveKind(kind));
   const namesIn = (some: readonly Symptom[]): string[] => [
@@ -110,7 +107,7 @@ export function track(
   const pending: Pending[] = [];
   const events: IncidentEvent[] = [];
 
-  // Each new problem opens an incident, joins an open one (`own`), or stays pending until it has lasted.
+  // Each new problem opens an incident, joins an open one (`joined`), or stays pending until it has lasted.
   for (const problem of report.problems.filter((each) => opens(each, before.rowsRead))) {
     const symptom = symptomOf(problem);
     const incidents = [...open.values()];
@@ -118,13 +115,13 @@ export function track(
 
     const earlier = before.pending.filter((each) => isOneTrouble(each, symptom));
     const sinceMs = Math.min(nowMs, ...earlier.map((each) => each.sinceMs));
-    const own =
+    const joined =
       incidentFor(problem, symptom, sinceMs, incidents) ?? incidentOfEffect(problem, report, incidents);
-    if (own === undefined && isExplained(problem, incidents)) continue;
+    if (joined === undefined && isExplained(problem, incidents)) continue;
 
     // Wait longer if the problem may only come from member lists that lag behind a repair (see `Pending`).
     const isAftermath =
-      own === undefined &&
+      joined === undefined &&
       mayBeAftermath(problem, symptom) &&
       (earlier.some((each) => each.isAftermath) || followsRepair(problem, symptom, incidents, report));
     const isStaleList =
@@ -132,7 +129,7 @@ export function track(
       (earlier.some((each) => each.isStaleList) || wasAskedAgentCutOff(problem, incidents));
     if (
       nowMs - sinceMs <
-      (isAftermath || isStaleList ? WAIT_MS.aftermath : waitFor(problem, symptom, own, report))
+      (isAftermath || isStaleList ? WAIT_MS.aftermath : waitFor(problem, symptom, joined, report))
     ) {
       pending.push({ ...symptom, sinceMs, isAftermath, isStaleList });
       continue;
@@ -140,10 +137,10 @@ export function track(
 
     const tracked = { ...symptom, ...headcountOf(symptom, report), needs: readingsBehind(problem, report) };
     const start = { id: `${watch} ${nowMs}-${open.size}`, watch, startedAtMs: sinceMs };
-    const event = own === undefined ? begin(start, tracked, problem) : addTo(own, tracked, problem);
+    const event = joined === undefined ? begin(start, tracked, problem) : addTo(joined, tracked, problem);
     open.set(event.incident.id, event.incident);
     // Announce an incident only once per report: two servers that fail together must not page twice.
-    const isTold = events.some(({ kind, incident }) => kind !== "changed" && incident.id === own?.id);
+    const isTold = events.some(({ kind, incident }) => kind !== "changed" && incident.id === joined?.id);
     events.push(isTold ? { kind: "changed", incident: event.incident, problem } : event);
   }
 
@@ -277,7 +274,7 @@ function incidentFor(
   sinceMs: number,
   incidents: readonly Incident[],
 ): Incident | undefined {
-  // A wave gets an incident of its own, even if one of its clients already has one.
+  // A mass failure of clients gets an incident of its own, even if one of its clients already has one.
   const fits = ({ symptoms }: Incident): boolean =>
     symptom.kind !== "clientsDown" || symptoms.some(({ kind }) => isWaveKind(kind));
   const isLostTogether = ({ topic, failure, startedAtMs }: Incident): boolean =>
@@ -344,8 +341,8 @@ function begin(
 }
 
 /**
- * Adds a symptom to an open incident. The event is `worsened` if the symptom does new harm, if a wave has doubled since
- * the last page, or if the symptom explains a lost source. Otherwise it is `changed`.
+ * Adds a symptom to an open incident. The event is `worsened` if the symptom does new harm, if a mass failure of clients
+ * has doubled since the last alert, or if the symptom explains a lost source. Otherwise it is `changed`.
  */
 function addTo(known: Incident, symptom: Tracked, problem: Problem): IncidentEvent {
   const clients = clientsIn(symptom);

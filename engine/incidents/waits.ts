@@ -6,9 +6,8 @@
  * that appears just after an outage was repaired must last 90 s, because the member lists may still be catching up
  * ("aftermath").
  *
- * An "incident" follows one trouble across a cluster's health reports, and a "symptom" is what it remembers of a
- * problem. A "source" is a pool or an API that Lanekeeper reads, and the topic `blind` means that one has stopped
- * answering. A "cut" is a network failure between datacenters or members.
+ * A `Symptom` is what an incident remembers of a problem. Its topic is `blind` if a pool or an API that we read (a
+ * "source") has stopped answering.
  */
 import { countsServers } from "../view/kinds/findingKinds.ts";
 import type { Problem, Report } from "../view/report/report.ts";
@@ -53,8 +52,8 @@ export function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
 }
 
 /**
- * Whether an outage in the same place has just ended. After a cut, any problem in the WAN pool's gossip counts as in
- * the same place, except `notFollowing`, which is about Raft.
+ * Whether an outage in the same datacenter has just ended. If the outage was a network failure (`cut`), this is also true
+ * of a problem in the WAN pool that is about any other datacenter, except `notFollowing`, which is about Raft.
  */
 export function followsRepair(
   problem: Problem,
@@ -109,8 +108,8 @@ export function waitFor(
   if (status === "unchecked")
     return topic === "blind" && mayHaveCause(problem, report) ? WAIT_MS.cause : WAIT_MS.lostSource;
 
-  // The WAN pool notices the servers of a dead datacenter one by one, so give its count time to settle during an
-  // outage.
+  // The WAN pool notices the servers of a dead datacenter one by one, so during an outage, wait longer for its number of
+  // dead servers to settle.
   const isRecount =
     own?.symptoms.some(isOutage) && live?.view.info.poolType === "wan" && countsServers(live.finding);
   if (isRecount) return WAIT_MS.state;

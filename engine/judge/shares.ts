@@ -32,8 +32,8 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
   if (pool === view) return true;
   if (finding !== undefined && isMerge(finding))
     return cluster.findings.some((each) => each.view === view && isMerge(each.finding));
-  // The problem is with our own access (a "source"). If it names no pool, it concerns the user's own pool and that pool's
-  // API. Otherwise a silent API also concerns the pool that it belongs to.
+  // The problem is that we can't read an address (a "source"). If it has no `pool`, show it for the user's own pool and
+  // that pool's API. If the API of fra has stopped answering, also show that for the gossip pool of fra.
   if (subject === undefined || subject.kind === "source") {
     if (pool === undefined) return view === cluster.own || isApiOf(cluster.own, view);
     return kind === "unheard" && isApiOf(view, pool);

@@ -4,10 +4,10 @@
  *
  * - *Diagnose Pasted Output…* reads the selection, the open file or the clipboard.
  * - *Check for Merged Gossip Pools* reads the files that it is invoked on.
- * - *Name the Pools and Diagnose Again…* repeats the last diagnosis with lanes.
+ * - *Name the Pools and Diagnose Again…* repeats the last diagnosis, after asking which pools there should be.
  *
- * A lane is the user's statement of which members are meant to form one pool, written as for the command line's
- * `--lane`: `dc1`, `10.4.0.0/16` or `dev-*`. Members of two lanes in one member list mean that two pools have merged.
+ * Each pool in the user's answer is a "lane", written as for the command line's `--lane`: `dc1`, `10.4.0.0/16` or `dev-*`.
+ * Members of two lanes in one member list mean that two pools have merged.
  */
 import path from "node:path";
 import * as vscode from "vscode";

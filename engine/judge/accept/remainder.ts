@@ -5,8 +5,7 @@
  * - `withoutAccepted` filters the "survey", the counts that the report's status lines show: the line Members must say "41
  *   alive" instead of "41 alive; web-7 failed".
  *
- * "Leftovers" are clients that failed long ago. A "cut" is a lost connection between datacenters. "Home" is the datacenter
- * whose address the user gave, and a field called `cluster` holds a datacenter's name.
+ * A field called `cluster` holds a datacenter's name, and `home` is the datacenter whose address the user gave.
  */
 import { compareNames } from "../../view/text/nameOrder.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
@@ -52,8 +51,8 @@ export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], i
   const cuts = reasons.filter(isSignOfCut);
   const isBehindCut = (name: string): boolean =>
     name !== home && cuts.some(({ route }) => route?.at(-1) === name);
-  // A request across an accepted cut is expected to fail, so the outcome of our test request to that datacenter's leader
-  // (`proof` and `failure`) is dropped.
+  // If the user has accepted that fra doesn't reach ams (a "cut"), our test request to the leader of ams is expected to
+  // fail. So drop its outcome (`proof` and `failure`).
   const servers = survey.servers
     .filter(({ cluster }) => isShown(cluster))
     .map(({ proof, failure, ...rest }) =>
@@ -71,7 +70,8 @@ export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], i
   return {
     ...survey,
     acceptedLeftovers: leftovers.flatMap(({ member }) => member?.name ?? []).sort(compareNames),
-    // A mass failure of clients was accepted as leftovers, although it may be fresh. The headline mentions that.
+    // `--accept leftovers=20` is meant for clients that failed long ago, but here it covers a mass failure that may be
+    // fresh. The headline mentions that.
     isWaveAccepted: isOneLook && leftovers.some(({ kind }) => kind === "manyLeftovers"),
     clusters: survey.clusters.filter(isShown),
     remote: survey.remote.filter(isShown),

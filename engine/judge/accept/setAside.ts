@@ -1,18 +1,15 @@
 /**
  * Finds the problems in a health report that the user has accepted as known. Each accepted condition, such as `--accept
  * web-7`, `ams`, `fra:ams` or `leftovers=20`, yields one `SetAside` with the problems that it covers. `remainder.ts` then
- * takes those out of the report.
- * - A `Reason` is a problem that has no severity yet, and the `survey` summarizes what was read of the cluster.
- * - "Leftovers" are clients that failed long ago.
- * - "Home" is the datacenter whose address the user gave.
- * - A "cut" is a lost connection between datacenters.
+ * takes those out of the report. A `Reason` is a problem that has no severity yet, and the `survey` summarizes what was
+ * read of the cluster.
  *
  * Each condition also gets a state, for the report's "Accepted:" line:
  * - `applies`: the condition is in effect.
  * - `back`: the member, datacenter or link is there again.
  * - `unknown`: no member list has this name.
- * - `home`: it names the home datacenter, which can't be accepted.
- * - `exceeded`: there are more leftovers than accepted.
+ * - `home`: it names the datacenter whose address the user gave, which can't be accepted.
+ * - `exceeded`: more clients failed long ago ("leftovers") than `leftovers=20` allows.
  */
 import type { Condition } from "../../view/report/background.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
@@ -60,8 +57,9 @@ type Outcome = Omit<SetAside, "condition">;
 /**
  * For `leftovers=max`. The `members` that are accepted by name don't count toward `max`.
  *
- * If there are more leftovers than `max`, they are reported as a warning again. The error that many clients have failed (the
- * reason with a `finding`) comes back only if the clients that it names exceed `max` by themselves.
+ * Say `max` is 20, and 25 clients are listed as failed. They are then reported as a warning again. If 18 of them also make
+ * up the error that many clients have failed (the reason with a `finding`), that error stays hidden, because 18 is within
+ * `max`.
  */
 function ofLeftovers(max: number, members: ReadonlySet<string>, { reasons, survey }: Gathered): Outcome {
   const all = reasons.filter(isLeftovers);
@@ -83,8 +81,8 @@ function ofLink(between: readonly string[], gathered: Gathered): Outcome {
     return isSignOfCut(reason) && between.every((end) => ends.includes(end));
   });
 
-  // If the link leads from home to a datacenter that we see only through it, the report can say nothing about that
-  // datacenter.
+  // Say the user gave an address in fra, and accepts `fra:ams`. If we see ams only through fra, return ams as `datacenter`,
+  // so that the report leaves it out.
   const far = between.includes(homeOf(survey))
     ? between.find((end) => survey.remote.includes(end))
     : undefined;
@@ -99,7 +97,8 @@ function ofLink(between: readonly string[], gathered: Gathered): Outcome {
 
 /**
  * For an accepted datacenter. `accepted` are all accepted names. As long as the datacenter's LAN pool answers, it isn't
- * gone: only cuts and our own failures to read it (the subject "source") are set aside, and the problems inside it stay.
+ * gone: the problems inside it stay in the report. We set aside only that other datacenters don't reach it, and that we
+ * fail to read it (the subject "source").
  */
 function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathered): Outcome {
   const { reasons, survey } = gathered;

@@ -62,7 +62,7 @@ export function isSameProblem(reason: Reason, known: Reason): boolean {
     : whereIs(subject).join() === whereIs(known.subject).join();
 }
 
-/** The WAN pool has the same servers as a LAN pool, and so may have the same question. */
+/** Whether both ask the same question. That happens because the WAN pool lists the same servers as a LAN pool. */
 function isSameQuestion(reason: Reason, known: Reason): boolean {
   return reason.pool?.census?.question?.id === known.pool?.census?.question?.id;
 }
@@ -73,15 +73,16 @@ function isSameQuestion(reason: Reason, known: Reason): boolean {
  */
 function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | undefined): boolean {
   const { live } = reason;
-  const { finding: first, pool } = known;
-  if (cluster === undefined || live === undefined || first === undefined || !isMerge(first)) return false;
+  const { finding: knownFinding, pool } = known;
+  if (cluster === undefined || live === undefined || knownFinding === undefined || !isMerge(knownFinding))
+    return false;
 
-  // Comparing two pools shows only that two addresses lead to one pool. A merge that was found within a pool says more,
-  // because it also names the sides.
+  // A merge that comes from comparing two pools shows only that two addresses lead to one pool. So drop it if the known one
+  // is at least likely: a merge that was found within a pool also names the sides.
   const { view, finding, shown } = live;
-  if (isCompared(live)) return first.certainty !== "possible";
+  if (isCompared(live)) return knownFinding.certainty !== "possible";
   if (shown.members.length === 0)
-    return finding.id === (known.live?.finding ?? first).id && !isSurer(reason, known);
+    return finding.id === (known.live?.finding ?? knownFinding).id && !isSurer(reason, known);
 
   const isInKnownPool = shown.members.every((row) =>
     cluster.placesOf(row).some((place) => place.view === pool),
@@ -93,16 +94,16 @@ function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | unde
   const isEchoInWan =
     view.info.poolType === "wan" &&
     pool?.info.poolType === "lan" &&
-    hasTwoSides(first) &&
+    hasTwoSides(knownFinding) &&
     (hasTwoSides(finding) || finding.kind === "federation");
-  const isAlarm = hasNature(known, "merge") && first.certainty !== "possible";
-  if (isEchoInWan && isAlarm && (forbidsCut(first) || !forbidsCut(finding))) return true;
+  const isAlarm = hasNature(known, "merge") && knownFinding.certainty !== "possible";
+  if (isEchoInWan && isAlarm && (forbidsCut(knownFinding) || !forbidsCut(finding))) return true;
 
   // Otherwise it is a duplicate if it has the same kind and is no more certain. But a merge in a LAN pool never gives way to
   // one in the WAN pool, and a current merge never to one that has ended.
   const isKnownOnlyInWan = view.info.poolType === "lan" && pool?.info.poolType === "wan";
   const isKnownAsPast = known.kind === "pastMerge" && hasNature(reason, "merge");
-  return finding.kind === first.kind && !isSurer(reason, known) && !isKnownOnlyInWan && !isKnownAsPast;
+  return finding.kind === knownFinding.kind && !isSurer(reason, known) && !isKnownOnlyInWan && !isKnownAsPast;
 }
 
 function isSurer(one: Reason, other: Reason): boolean {

@@ -4,12 +4,8 @@
  *
  * For example, `{ causes: ["quorumLost"], effects: ["noLeader"], share: "datacenter" }` says that a lost quorum explains a
  * missing leader, if both are in the same datacenter.
- * - A "merge" means that two gossip pools which should be separate have become one; each former pool is a "side". The user
- *   undoes it with a "block": firewall rules between the sides.
- * - A "split" is the opposite: the members of one pool run, but form sides that don't reach each other.
- * - A "cut" is a lost connection between datacenters.
- * - A "ring" is the hash ring of Loki, Mimir or Tempo. "Peers" are members of such pools whose addresses the user gave.
- * - To "accuse" a member is to list it as suspect or failed.
+ *
+ * A "merge" means that two gossip pools which should be separate have become one; each former pool is a "side".
  */
 import { HEALTH_KINDS, MERGE_KINDS, type MergeKind } from "../../view/kinds/findingKinds.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
@@ -119,7 +115,8 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
   { causes: WERE_MERGED, effects: OUT_OF_REACH, share: "members", evenIfPossible: true },
-  // Behind the block, the other side looks dead. Missing servers aren't among the effects: a lost quorum always shows.
+  // Once firewall rules (a "block") separate the sides, the other side looks dead. Missing servers are left out of these
+  // effects, so that a lost quorum always shows.
   {
     causes: ["pools", "raft", "pastMerge"],
     effects: [
@@ -134,7 +131,8 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "block",
     evenIfPossible: true,
   },
-  // Nothing shows whether the other side is blocked or down. That is no outage of this pool, but it stays visible.
+  // After a merge, the other side's members are listed as failed, and may be either blocked or down. Keep showing them, but
+  // as an effect of the merge.
   { causes: ["pastMerge"], effects: ["failed"], share: "members", keepsRow: true },
   {
     causes: ["pools", "pastMerge", "one-sided", "bridge", "federation"],
@@ -180,8 +178,8 @@ export const EXPLANATIONS: readonly Explanation[] = [
   // If the pool itself shows that a peer lacks the gossip key, that explains why the peer is cut off from the others.
   { causes: ["missingKey"], effects: ["peersApart"], share: "members" },
 
-  // Each side of a split takes the other for dead. Likewise, a missing peer explains why its address gives no member
-  // list.
+  // If a pool of Loki or the like splits, each side takes the other for dead. Likewise, a missing peer explains why its
+  // address gives no member list.
   {
     causes: ["peersApart"],
     effects: ["vanished", "alone", "failed", "suspect", "unheard", "unreached"],
@@ -219,7 +217,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     keepsRow: true,
   },
 
-  // An unhealthy member accuses healthy ones.
+  // An unhealthy member suspects healthy ones, which explains why gossip is `unsteady`.
   {
     causes: [...KEPT_OUT, ...LOST_PINGS, ...MERGES, "split", "disagreement", "peersApart"],
     effects: ["unsteady"],
@@ -237,7 +235,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   // A server that runs in its LAN pool is cut off only in the WAN pool, which `offWan` says more exactly.
   { causes: ["offWan"], effects: ["cutOff"], share: "membersInPool" },
 
-  // Pings show why an API lists members as failed.
+  // An API only says that servers are down or flapping. If our pings have found out why, show that instead.
   { causes: [...KEPT_OUT, "networkDown"], effects: ["serversDown", "flapping"], share: "membersInPool" },
 
   // The members that one side lists as failed run on the other.
@@ -285,7 +283,8 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
 
-  // Waiting doesn't help a server that is kept from its leader, or that belongs to another Raft.
+  // The advice for `serverUnready` is to wait. That doesn't help a server that is kept from its leader, or that belongs to
+  // another Raft, so show that cause instead.
   {
     causes: [...KEPT_OUT, "notFollowing", "suspect", "serverLeft"],
     effects: ["serverUnready"],
@@ -297,8 +296,9 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "datacenter",
   },
 
-  // Requests to a datacenter fail if it is cut off or down. A cut that is only "possible" can't explain `forwardingFails`,
-  // so the last of these rules turns the two around: the failing requests are shown in place of the cut.
+  // Requests to a datacenter fail if it is cut off or down. Normally, "ams is cut off" hides "requests don't reach ams".
+  // But if the cut is only "possible", it is skipped as a cause. The last of these rules then hides the cut, and the
+  // failing requests are shown.
   { causes: OUTAGES, effects: ["requestFailed"], share: "route", evenIfPossible: true },
   { causes: ["forwardingFails"], effects: ["requestFailed"], share: "route" },
   { causes: ["datacenterCut"], effects: ["forwardingFails"], share: "link" },

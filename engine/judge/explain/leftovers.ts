@@ -1,15 +1,14 @@
 /**
- * Tells old failures of Consul clients from new ones. Consul lists a terminated client as failed for 72 hours, so a cluster
- * with autoscaling always has some, and they shouldn't look like an incident. `makeReport` calls this for running clusters.
- * Such a client is a "leftover", and its problem (a `Reason`) changes from the kind `failed` to `leftovers`. A failed member
- * is a leftover if all of these hold:
- * - It is known to be a client.
- * - We didn't see it fail in the last ten minutes.
- * - It isn't part of a "wave" that is still being alerted on. A wave is the failure of at least five clients and a third of
- *   all. `Background` remembers the waves from earlier reports.
+ * Keeps Consul clients that failed long ago ("leftovers") from looking like an incident. Consul lists a terminated client
+ * as failed for 72 hours, so a cluster with autoscaling always has some. `makeReport` calls this for running clusters, with
+ * the problems (`Reason`) found so far. It changes the kind of two sorts of problem:
+ * - "web-7 has failed" goes from `failed` to `leftovers`, if web-7 is a client and we didn't see it fail in the last ten
+ *   minutes.
+ * - "20 of 40 clients have failed" goes from `clientsDown` or `networkDown` to `manyLeftovers`, if all 20 had already
+ *   failed when Lanekeeper started.
  *
- * A "count" below is a problem that says that many clients are down: `clientsDown` or `networkDown`. The `survey` summarizes
- * what was read of the cluster, and `home` is the datacenter whose address the user gave.
+ * There is one exception. If Lanekeeper alerted on those 20 clients and was then restarted, the mass failure is still an
+ * open incident, and stays as it is. `Background` has the clients of such incidents.
  */
 import { listed, msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
@@ -25,51 +24,54 @@ import { SHARED } from "./sharedSubjects.ts";
 
 export function withLeftovers(gathered: Gathered, background: Background): Gathered {
   const { reasons, survey } = gathered;
+  // `survey` summarizes what was read, and `home` is the datacenter whose address the user gave.
   const home = homeOf(survey);
   const keyOf = ({ name, cluster }: MentionedMember): string => fullName(name, cluster || home);
   const old = oldFailedClients(gathered);
   if (old.length === 0) return gathered;
 
-  // If we saw none of a count's clients fail, they are leftovers, unless an earlier run of Lanekeeper saw them fail in
-  // a wave.
-  const undated = new Set(old.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
+  // The clients that had already failed when we began to observe, as `web-7.fra`.
+  const failedUnseen = new Set(old.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
   const failed = new Set(
     reasons.flatMap(({ kind, member }) => (kind === "failed" && member ? keyOf(member) : [])),
   );
-  const isUndatedCount = (reason: Reason): boolean => {
+  const isUnseenMassFailure = (reason: Reason): boolean => {
     if (!isKind(reason, "clientsDown", "networkDown")) return false;
-    // Only clients that are still failed matter: the source of the count may not have heard yet that one of them is
-    // back.
+    // Ignore a client that the problem still names, but that has come back.
     const names = fullNamesIn(reason, home).filter((name) => failed.has(name));
-    return names.length > 0 && names.every((name) => undated.has(name));
+    return names.length > 0 && names.every((name) => failedUnseen.has(name));
   };
-  const sorted = reasons.map((reason): Reason => {
-    if (!isUndatedCount(reason)) return reason;
-    return inheritedWave(reason, background, home) ?? asLeftovers(reason);
+  const reclassified = reasons.map((reason): Reason => {
+    if (!isUnseenMassFailure(reason)) return reason;
+    return ifStillAlerted(reason, background, home) ?? asLeftovers(reason);
   });
 
-  // A client that another diagnosed problem (a `finding`) names is no leftover, because that one knows more about it.
-  const named = new Set(
-    sorted.flatMap((reason) =>
+  // If a diagnosed problem (a `finding`) still names web-7, such as "web-7 is cut off" or an ongoing mass failure, web-7
+  // doesn't become a leftover.
+  const diagnosed = new Set(
+    reclassified.flatMap((reason) =>
       reason.finding === undefined || reason.kind === "manyLeftovers" ? [] : fullNamesIn(reason, home),
     ),
   );
-  const leftovers = new Set(old.map(keyOf).filter((name) => !named.has(name)));
+  const leftovers = new Set(old.map(keyOf).filter((name) => !diagnosed.has(name)));
   const isLeftover = (member: MentionedMember | undefined): boolean =>
     member !== undefined && leftovers.has(keyOf(member));
 
   return {
-    reasons: sorted.map((reason) =>
+    reasons: reclassified.map((reason) =>
       reason.kind === "failed" && isLeftover(reason.member) ? { ...reason, kind: "leftovers" } : reason,
     ),
     survey: { ...survey, down: survey.down.map((member) => ({ ...member, isLeftover: isLeftover(member) })) },
   };
 }
 
-/** Changes the kind of a count to `manyLeftovers`. It keeps its place in the report, and its severity. */
-function asLeftovers(count: Reason): Reason {
-  const effect = { check: PROBLEMS[count.kind].check, status: isDoubt(count) ? "warning" : "error" } as const;
-  return { ...count, kind: "manyLeftovers", effect };
+/** Changes the kind of a mass failure to `manyLeftovers`. It keeps its status line in the report, and its severity. */
+function asLeftovers(massFailure: Reason): Reason {
+  const effect = {
+    check: PROBLEMS[massFailure.kind].check,
+    status: isDoubt(massFailure) ? "warning" : "error",
+  } as const;
+  return { ...massFailure, kind: "manyLeftovers", effect };
 }
 
 /**
@@ -90,20 +92,23 @@ function oldFailedClients({ reasons, survey }: Gathered): MentionedMember[] {
 }
 
 /**
- * Keeps a count as a fresh problem if its clients belong to a wave that is still being alerted on, as after a restart of
- * Lanekeeper. A `clientsDown` is narrowed to the clients of that wave. Undefined if too few of those are still failed.
+ * Returns the mass failure if an open incident is about its clients, and otherwise undefined.
+ *
+ * Say 20 clients are listed as failed, and the incident has 12 of them. A `clientsDown` is then reworded to name only those
+ * 12. If they are too few to be a mass failure (`isWave`), the result is undefined.
  */
-function inheritedWave(count: Reason, background: Background, home: string): Reason | undefined {
-  const { kind, live, subject } = count;
-  const keys = fullNamesIn(count, home);
-  // For a large wave, only the first few names may be known. If the count has more than half of them, it is that wave.
+function ifStillAlerted(massFailure: Reason, background: Background, home: string): Reason | undefined {
+  const { kind, live, subject } = massFailure;
+  const keys = fullNamesIn(massFailure, home);
+  // An incident that was restored from an alert knows only its first few clients (`samples`). If this problem names more
+  // than half of those, take it for the same failure.
   const { samples = [] } = background;
-  if (2 * samples.filter((name) => keys.includes(name)).length > samples.length) return count;
+  if (2 * samples.filter((name) => keys.includes(name)).length > samples.length) return massFailure;
 
   const inWaves = new Set(background.inWaves);
-  const names = (count.names ?? []).filter((_, at) => inWaves.has(keys[at] ?? ""));
+  const names = (massFailure.names ?? []).filter((_, at) => inWaves.has(keys[at] ?? ""));
   if (names.length === 0) return undefined;
-  if (kind !== "clientsDown" || live === undefined || subject?.kind !== "members") return count;
+  if (kind !== "clientsDown" || live === undefined || subject?.kind !== "members") return massFailure;
 
   const { view } = live;
   const running = idsWith(view, view.columns.state, stateCode("alive")).filter(
@@ -112,7 +117,7 @@ function inheritedWave(count: Reason, background: Background, home: string): Rea
   if (!isWave(names.length, running)) return undefined;
 
   return {
-    ...count,
+    ...massFailure,
     names,
     subject: { ...subject, names },
     sentence: msg`${names.length} of ${names.length + running} clients have failed, and haven't come back.`,

@@ -23,8 +23,8 @@ export interface Retired extends RebuiltServer {
 }
 
 /**
- * The rebuilt servers whose old name still matters. A name that causes no reason, because it is listed as left, matters
- * only in Nomad: there, Raft keeps dropping the successor that has the same address.
+ * The rebuilt servers to mention in the report: those whose old name causes a problem. For Nomad, all are returned, even if
+ * srv-0 is harmlessly listed as left, because Nomad's Raft keeps dropping srv-3 for having the same address.
  */
 export function retiredIn({ reasons, survey }: Gathered): Retired[] {
   const all = survey.servers.flatMap(({ cluster, rebuilt = [] }) =>

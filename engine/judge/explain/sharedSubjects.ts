@@ -7,9 +7,7 @@
  * between two datacenters, or a "source" (an address from which we read the cluster). `pool` is the gossip pool in which it
  * was seen.
  *
- * A "merge" is two pools that have become one by accident, and its "sides" are the former pools. The "near" side is the one
- * through which we read, and a "block" is the firewall rules that separate it from the "far" side. To "accuse" a member is
- * to list it as failed.
+ * A "merge" is two pools that have become one by accident. Of its two sides, we read through the "near" one.
  */
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { isDoubt } from "../../view/kinds/problemKinds.ts";
@@ -45,8 +43,8 @@ export const SHARED = {
    */
   route: isOnRoute,
   /**
-   * The cause is a cut between datacenters. The effect's member is behind the cut, or only servers behind the cut
-   * accuse it.
+   * The cause is that a datacenter, say sfo, is cut off. The effect's member is in sfo, or only servers of sfo list it as
+   * failed (its `accusers`).
    */
   accusation: isAccusedAcross,
   /** The effect rests on the member list of one API, and the cause names that API's agent. */
@@ -61,7 +59,7 @@ export const SHARED = {
    * pool.
    */
   otherSide: isOfOtherSide,
-  /** The cause is a merge whose sides are cut apart, and the effect is about members of the far side. */
+  /** The cause is a merge whose sides a firewall now separates, and the effect is about members of the far side. */
   block: isBehindBlock,
   /** The effect is that we can't read one of our sources, which is in the cause's datacenter or is reached through it. */
   source: (cause, effect) =>
@@ -100,17 +98,18 @@ function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
 }
 
 /**
- * Whether the servers that are reported missing (`count`) belong to the other side of the merge. That is so if:
+ * Whether the servers that are reported missing (`shortage`, such as a lost quorum) belong to the other side
+ * of the merge. That is so if:
  * - that side has failed as a whole, and includes them; or
- * - `count` names no server, since only some of that side's servers were ever listed here.
+ * - the problem names no server, since only some of that side's servers were ever listed here.
  *
- * A `count` that is certain rests on Raft's voters, and is never explained this way.
+ * False if the problem is certain, because it then rests on this cluster's own Raft voters.
  */
-function isOfOtherSide(merge: Reason, count: Reason): boolean {
+function isOfOtherSide(merge: Reason, shortage: Reason): boolean {
   const { names = [], failed = [], hasServers = false } = merge.finding?.brief ?? {};
-  if (count.finding?.certainty === "certain") return false;
-  if (count.names?.length === 0) return hasServers && shareDatacenter(merge, count);
-  return (merge.kind === "pastMerge" || failed.length === names.length) && shareMembers(merge, count);
+  if (shortage.finding?.certainty === "certain") return false;
+  if (shortage.names?.length === 0) return hasServers && shareDatacenter(merge, shortage);
+  return (merge.kind === "pastMerge" || failed.length === names.length) && shareMembers(merge, shortage);
 }
 
 function isAboutAskedAgent(cause: Reason, effect: Reason): boolean {
@@ -130,8 +129,8 @@ function isAccusedAcross(cut: Reason, effect: Reason): boolean {
   const isBehind = (datacenter: string): boolean => placesOf(cut).includes(datacenter);
   if (!(cut.pool === undefined ? effect.pool?.info.poolType === "wan" : sharePool(cut, effect))) return false;
 
-  // The effect isn't about a member behind the cut, so all its accusers must be there. A datacenter that has long been
-  // gone accuses nobody.
+  // The effect isn't about a member behind the cut, so all its accusers must be there. False if that datacenter has long
+  // been gone, since it then can't be the one that lists the member as failed.
   if (member === undefined || !isBehind(member.cluster))
     return cut.allMembersFailed !== "earlier" && accusers.every(isBehind);
 
@@ -143,9 +142,9 @@ function isAccusedAcross(cut: Reason, effect: Reason): boolean {
 }
 
 /**
- * Whether the block between the sides of a merge explains the effect. It is enough that one of the effect's members is on
- * the far side. Say "Network down" names cache-3 of the near side, and queue-1 and queue-2 of the far side: that diagnosis
- * would be wrong, so it is hidden. The failure of cache-3 still shows, as a problem of its own.
+ * Whether the firewall (the "block") between the sides of a merge explains the effect. It is enough that one of the
+ * effect's members is on the far side. Say "Network down" names cache-3 of the near side, and queue-1 and queue-2 of the
+ * far side: that diagnosis would be wrong, so it is hidden. The failure of cache-3 still shows, as a problem of its own.
  */
 function isBehindBlock(merge: Reason, effect: Reason): boolean {
   const behind = new Set(merge.behindBlock);
@@ -156,7 +155,8 @@ function isBehindBlock(merge: Reason, effect: Reason): boolean {
   const { opponents, names = [] } = effect;
   if (opponents !== undefined) return opponents.filter(isBehind).length === 1;
 
-  // If most members that we ask are on the far side, their lists make a near member look cut off.
+  // If most members that we ask are on the far side, their lists make a running near member look cut off. Blame the
+  // firewall for that too.
   const { near } = merge.merge?.separation ?? {};
   const runsAtHome = (name: string): boolean =>
     near?.members.includes(name) === true && !near.downAtHome.includes(name);

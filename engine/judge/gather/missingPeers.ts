@@ -2,10 +2,10 @@
  * Reports a missing peer in a pool without Raft, such as Loki's or Alertmanager's: it doesn't answer us, and no other peer
  * lists it as running.
  *
- * Such pools don't know how many members they should have. So the user "names" the peers by giving the address of each. Each
- * address is a "source" that we read separately, and that yields a `view`: the member list as that peer has it. If the user
- * gave 10.0.0.1, 10.0.0.2 and 10.0.0.3, and the third is down, the result is a `Reason` (a problem for the health report)
- * that says "Peer 10.0.0.3 is missing: it doesn't answer, and no other peer reaches it."
+ * Such pools don't know how many members they should have. So the user gives the address of each peer (`view.named`). We
+ * read each address, or "source", separately, and get a `view`: the member list as that peer has it. If the user gave
+ * 10.0.0.1, 10.0.0.2 and 10.0.0.3, and the third is down, the result is a `Reason` (a problem for the health report) that
+ * says "Peer 10.0.0.3 is missing: it doesn't answer, and no other peer reaches it."
  *
  * The address of a load balancer or a tunnel belongs to no member, so its silence isn't reported as a missing peer.
  */
@@ -85,7 +85,7 @@ function ofUnreachedSource({ named, subject, refuses }: Gap, lists: Lists): Reas
 }
 
 /**
- * The peer that has replaced a lost one: a running peer that the user hasn't named, and that didn't run in the lost
+ * The peer that has replaced a lost one: a running peer whose address the user didn't give, and that didn't run in the lost
  * peer's `last` view. Undefined while fewer peers run than in that view.
  */
 function successorOf(last: PoolView, { views }: Lists): MemberRow | undefined {
@@ -97,13 +97,14 @@ function successorOf(last: PoolView, { views }: Lists): MemberRow | undefined {
 }
 
 function missing({ host, port, source, rows, answeredAtMs }: Missing, lists: Lists): Reason {
-  // The port is shown only if another named peer is on the same host.
+  // The port is shown only if the user gave another address on the same host.
   const address = lists.views.some(({ named }) => named?.host === host) ? withPort(host, port) : host;
   const mayBeRestarting =
     lists.nowMs - answeredAtMs < RESTART_MS.unannounced ||
     hasJustChanged(rows, lists, RESTART_MS.unannounced);
 
-  // Serf keeps listing a failed member. The missing peer then goes by its name in that list, and is only a warning.
+  // Serf keeps listing a failed member. There, call the missing peer by its name in that list instead of its address, and
+  // make it only a warning.
   const isRemembered = hasForceLeave(productIn(lists.views[0]));
   const { name = address, datacenter = "" } = (isRemembered ? rows.at(-1) : undefined) ?? {};
 

@@ -22,10 +22,13 @@ const OPEN_PORT = msg`Open the WAN gossip port between all servers, for TCP and 
 
 export function offWan(cluster: WholeCluster): Reason[] {
   // The WAN pool's findings that a datacenter lacks servers, such as `serversDown`.
-  const counts = cluster.findings.filter(
+  const serversMissing = cluster.findings.filter(
     ({ view, finding }) => view.info.poolType === "wan" && countsServers(finding),
   );
-  const rows = [...cluster.offWan, ...counts.flatMap((count) => neverListed(count, cluster))];
+  const rows = [
+    ...cluster.offWan,
+    ...serversMissing.flatMap((missingInWan) => neverListed(missingInWan, cluster)),
+  ];
 
   return rows.flatMap((row) => {
     const inWan = cluster.placesOf(row).filter(({ view }) => view.info.poolType === "wan");
@@ -35,9 +38,16 @@ export function offWan(cluster: WholeCluster): Reason[] {
       if (inWan.some((each) => mayPass(each, cluster)))
         return { ...reason, effect: { check: "wan", status: "warning" } };
 
-      // If the WAN pool reports servers as down that all run in their LAN pool, attach that finding, with corrected words.
-      const count = counts.find(({ shown }) => shown.members.every((each) => rows.includes(each)));
-      return { ...reason, step: [{ text: OPEN_PORT }], ...(count && { live: corrected(count, reason) }) };
+      // Say the WAN pool has diagnosed "srv-2 is down", but srv-2 runs in its LAN pool. Attach that finding, reworded to
+      // "out of reach over the WAN".
+      const missingInWan = serversMissing.find(({ shown }) =>
+        shown.members.every((each) => rows.includes(each)),
+      );
+      return {
+        ...reason,
+        step: [{ text: OPEN_PORT }],
+        ...(missingInWan && { live: corrected(missingInWan, reason) }),
+      };
     });
   });
 }
@@ -79,11 +89,11 @@ export function withoutBlame(reason: Reason): Reason {
 
 /**
  * The servers that are alive in their LAN pool, and that the WAN pool has never heard of. They are reported only once
- * the WAN pool has a finding (`count`) that their datacenter has too few servers, which gives a new server time to
+ * the WAN pool has a finding (`missingInWan`) that their datacenter has too few servers, which gives a new server time to
  * join.
  */
-function neverListed(count: PoolFinding, cluster: WholeCluster): MemberId[] {
-  const view = homePoolOf(count, cluster);
+function neverListed(missingInWan: PoolFinding, cluster: WholeCluster): MemberId[] {
+  const view = homePoolOf(missingInWan, cluster);
   if (view === undefined) return [];
 
   return serversOf(view)

@@ -2,9 +2,9 @@
  * Helpers for comparing the member lists of the peers in a pool without Raft, such as Loki's or Alertmanager's.
  * `missingPeers.ts`, `peersApart.ts` and `refusingPeers.ts` use them.
  *
- * Such pools don't know how many members they should have. So the user "names" the peers by giving the address of each, such
- * as 10.0.0.1:7946 and 10.0.0.2:7946. Each address is read separately, and yields one `PoolView`: the member list as that
- * peer has it, with the address in `named`. A `MemberRow` is one entry of such a list.
+ * Such pools don't know how many members they should have. So the user gives the address of each peer, such as
+ * 10.0.0.1:7946 and 10.0.0.2:7946. Each address is read separately, and yields one `PoolView`: the member list as that peer
+ * has it, with the given address in `view.named`. A `MemberRow` is one entry of such a list.
  */
 import { ipOf, looksLikeIp } from "../../base/hostPort.ts";
 import { namedPeers, rowsOf, runningPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
@@ -14,7 +14,7 @@ import type { MemberRow, NamedHost, PoolView } from "../../view/pool/poolView.ts
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 
 export interface Lists {
-  /** One view for each named address that currently answers. */
+  /** One view for each given address that currently answers. */
   readonly views: readonly [PoolView, ...PoolView[]];
   readonly nowMs: number;
 }
@@ -25,25 +25,33 @@ export function currentLists({ pools }: WholeCluster): Lists | undefined {
   return first && { views: [first.view, ...others.map(({ view }) => view)], nowMs: first.nowMs };
 }
 
-/** Whether `view` lists this peer as running. Peers are compared by address, because a restart changes their names. */
+/**
+ * Whether `view` lists this peer as running. Peers are compared by address, because a restarted peer gets a new member
+ * name.
+ */
 export function runsIn(view: PoolView, { address }: MemberRow): boolean {
   return runningPeers(view).some((peer) => peer.address === address);
 }
 
 /**
- * Whether an address that gives no member list is probably that of a peer. It must resemble the addresses of the peers
- * that answer, by having the port of one, or the host that they all share. It must also not belong to a running member.
+ * Whether an address that gives no member list is probably that of a peer, and not of a load balancer or a tunnel.
+ *
+ * Say the peers at 10.0.0.1:7946 and 10.0.0.2:7946 answer. Then 10.0.0.3:7946 passes, because it has their port. Another
+ * port passes only on a host that all answering peers share. But if the lists show a member running at 10.0.0.3, the result
+ * is false: that peer isn't missing.
  */
 export function isPlaceOfPeer(
   { host, port }: Pick<NamedHost, "host" | "port">,
   views: readonly PoolView[],
 ): boolean {
+  // The given addresses that lead straight to a running peer.
   const peers = views.flatMap((view) => (view.named && namedPeers(view).length > 0 ? view.named : []));
   const isAlike =
     peers.some((peer) => peer.port === port) ||
     (peers.length > 1 && peers.every((peer) => peer.host === host));
 
-  // We don't know which member a host name stands for, so it could be any running member that the user hasn't named.
+  // `unnamedPeers` are the running members whose addresses the user didn't give. If `host` is a DNS name, it could stand
+  // for any of them, so the result is false as soon as there is one.
   return isAlike && !unnamedPeers(views).some((address) => !looksLikeIp(host) || ipOf(address) === host);
 }
 
@@ -56,7 +64,7 @@ export function hasJustChanged(rows: readonly MemberRow[], { nowMs }: Lists, wit
   return rows.some(({ stateSinceMs }) => stateSinceMs > 0 && nowMs - stateSinceMs < withinMs);
 }
 
-/** The names by which other problems may mention these members: the member `loki-2-5a1c0de2` is `loki-2` in a hash ring. */
+/** What other problems may call these members: `loki-2-5a1c0de2` in a member list is just `loki-2` in a hash ring. */
 export function aliasesOf(rows: readonly MemberRow[]): string[] {
   return [...new Set(rows.map(peerName).flatMap((name) => [name, hostOf(name)]))];
 }

@@ -1,10 +1,10 @@
 /**
  * Detects a split in a pool without Raft, such as Loki's: its peers all answer us, but don't all list each other.
  *
- * The user "names" the peers by giving the address of each, and each address yields a `view`: the member list as that peer
- * has it. Most such pools forget a failed member, so a split may show only when the lists are compared. If loki-0 and loki-1
- * list each other, and loki-2 lists only itself, the result is a `Reason` (a problem for the health report) that says
- * "loki-2 runs, but is cut off from the other peers."
+ * The user gives the address of each peer, and each address yields a `view`: the member list as that peer has it. Most such
+ * pools forget a failed member, so a split may show only when the lists are compared. If loki-0 and loki-1 list each other,
+ * and loki-2 lists only itself, the result is a `Reason` (a problem for the health report) that says "loki-2 runs, but is
+ * cut off from the other peers."
  */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { namedPeers, runningPeers } from "../../view/members/namedPeers.ts";
@@ -105,9 +105,11 @@ function answererOf(view: PoolView): readonly MemberRow[] {
 }
 
 /**
- * Whether the named peer's own list lacks another peer that answers us, and has been running for `SETTLED_MS`. `runsIn`
- * misses this for a pool that is read by gossip, because that view combines the lists of all members that were asked. Their
- * separate lists are in `reporters`, the named peer's first.
+ * Whether the peer at the view's address, say loki-0, has dropped another peer, loki-2, although loki-2 answers us and has
+ * been running for `SETTLED_MS`.
+ *
+ * `runsIn` misses this if the pool is read by gossip, because the view then combines the lists of all members that we
+ * asked. So this looks at the list of loki-0 alone, which is `reporters[0]`.
  */
 function isForgottenBy(view: PoolView, { address }: MemberRow): boolean {
   const [own] = view.reporters;

@@ -106,28 +106,29 @@ function hasBetterSource(found: PoolFinding, cluster: WholeCluster): boolean {
   if (view.named !== undefined && !isMerge(finding) && cluster.isOutdated(view)) return true;
   if (!isAboutHealth(finding) || cluster.pools.length === 1) return false;
   if (homePoolOf(found, cluster) !== undefined) return true;
-  if (finding.kind === "flapping" && hasGuestSeenIt(found, cluster)) return true;
+  if (finding.kind === "flapping" && isSeenByGossipToo(found, cluster)) return true;
   if (finding.members.length === 0) return cluster.isOutdated(view);
 
-  // Drop it if each of its members is also in a pool that knows better, and that pool either decides on the number of
-  // servers, or lists the member as not alive itself.
+  // Drop the finding if each of its members is also in a pool that knows it better, as the LAN pool of ams does for a
+  // server of ams. A finding that servers are missing is then always left to that pool. Any other is dropped only if that
+  // pool doesn't list the member as alive either.
   return finding.members.every((id) =>
     cluster.betterPlaces({ view, id }).some((other) => countsServers(finding) || stateAt(other) !== "alive"),
   );
 }
 
 /**
- * For a finding from an HTTP API that members keep failing and coming back: whether we also read that pool by gossip (as a
- * "guest", without joining it), and saw them come back there too. Gossip is then the better source. Only it shows the cause,
- * such as a missing gossip key, and so shows when that is repaired.
+ * For a finding from an HTTP API that members keep failing and coming back: whether we also read that pool by gossip, and
+ * saw them come back there too. Gossip is then the better source. Only it shows the cause, such as a missing gossip key,
+ * and so shows when that is repaired.
  */
-function hasGuestSeenIt({ view, shown }: PoolFinding, cluster: WholeCluster): boolean {
-  const guest = cluster.pools.find(
+function isSeenByGossipToo({ view, shown }: PoolFinding, cluster: WholeCluster): boolean {
+  const byGossip = cluster.pools.find(
     (pool) => !pool.isStale && isByGossip(pool.view) && isApiOf(pool.view, view),
   )?.view;
   const sawReturn = (row: MemberId): boolean =>
     cluster
       .placesOf(row)
-      .some((place) => place.view === guest && Boolean(guest.columns.returnedAtMs[place.id]));
+      .some((place) => place.view === byGossip && Boolean(byGossip.columns.returnedAtMs[place.id]));
   return view.info.attach === "api" && shown.members.length > 0 && shown.members.every(sawReturn);
 }

@@ -156,8 +156,8 @@ function spareUrl(pool: ClusterPool): Reason {
 }
 
 /**
- * For an API that has stopped answering, while the members are still read by gossip. Other servers may still say who
- * leads, but only the agent at the user's URL is asked for Autopilot's health and for the other datacenters.
+ * For an API that has stopped answering, while the members are still read by gossip. That is still a gap: other servers may
+ * say who leads, but only this agent was asked for Autopilot's health and for the other datacenters.
  */
 function lostApi(pool: ClusterPool): Reason {
   const { view } = pool;
@@ -222,8 +222,8 @@ function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reaso
   const question = unansweredQuestion(view, meant);
   if (question === undefined) return [];
 
-  // A question without sides is about the number of servers. The WAN pool can't tell voters from standbys, so that
-  // question is left to the datacenter's own pool.
+  // A question without sides asks whether there are too many servers for one cluster. Skip it in the WAN pool, which can't
+  // tell voters from standbys, and leave it to the datacenter's LAN pool.
   if (question.sides.length === 0 && isWanBeside(view, cluster)) return [];
 
   const stray = isWanBeside(view, cluster) ? strayThatLeft(view, cluster.pools) : undefined;

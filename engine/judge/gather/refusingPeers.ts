@@ -2,9 +2,9 @@
  * Reports a peer that is cut off because it has another gossip key or memberlist label: it refuses the one that the other
  * peers accept from us, and none of them lists it as running.
  *
- * This is for pools without Raft, such as Loki's. There the user "names" the peers by giving the address of each, and each
- * address yields a `view`: the member list as that peer has it. `reporters[0]` is that peer, with the `problem` that we have
- * in asking it, if any. The result is a `Reason` (a problem for the health report) that says "10.0.0.3 runs, but is cut off:
+ * This is for pools without Raft, such as Loki's. There the user gives the address of each peer (`named`), and each address
+ * yields a `view`: the member list as that peer has it. `reporters[0]` is that peer, with the `problem` that we have in
+ * asking it, if any. The result is a `Reason` (a problem for the health report) that says "10.0.0.3 runs, but is cut off:
  * it refuses the gossip key that the other peers accept."
  */
 import { withPort } from "../../base/hostPort.ts";

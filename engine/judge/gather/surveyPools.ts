@@ -53,8 +53,8 @@ export const surveyPool = memoize((view: PoolView): Survey => {
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
 
   const servers = leadershipIn(view);
-  // Without a member list, the agent's own datacenter is the one whose Raft answer wasn't forwarded. A recorded session
-  // doesn't say which answers were forwarded.
+  // Find the agent's own datacenter even if it gives no member list: it is the one whose Raft answer wasn't forwarded. A
+  // recorded session has no `raftAnswers`, so there all of `view.servers` count as forwarded.
   const isForwarded = (cluster: string): boolean =>
     view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) ?? view.servers !== undefined;
   const own = servers

@@ -60,8 +60,8 @@ function otherSides(view: PoolView): string[] {
 
 function findingLabel(title: Message, { kind, subject, names, tone, finding }: Unlabeled): Message {
   if (subject.kind === "link") {
-    // A narrow side bar cuts off the question mark that ends a possible finding. So that label must not begin by
-    // blaming the far end.
+    // A narrow side bar would cut "ams unreachable from fra?" to "ams unreachable", which sounds certain. So a finding that
+    // is only possible gets a label that begins with the link.
     const [near, far] = subject.between;
     return finding?.certainty === "possible"
       ? msg`Link from ${near} to ${far} broken`

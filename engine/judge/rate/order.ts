@@ -97,9 +97,9 @@ function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[numb
 }
 
 /**
- * Gives a diagnosed problem the tone `outage` if an outage in the same place follows it in `all`, so that sorting keeps it
- * ahead. The diagnosis lists problems in the order in which to act on them, which must survive: first correct the servers'
- * address, then look at the quorum.
+ * Keeps a cause ahead of its outage. Say the diagnosis lists "the servers' address is wrong", and then "quorum lost". That
+ * is the order in which to act, but sorting would put the outage first. So a diagnosed problem gets the tone `outage` too,
+ * if an outage in the same datacenter follows it in `all`.
  */
 function aheadOfOutageItCauses(problem: Problem, at: number, all: readonly Problem[]): Problem {
   const places = datacentersIn(problem.subject);

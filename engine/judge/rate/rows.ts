@@ -92,39 +92,39 @@ function doubtAbout(check: Check, { facts }: RowFacts, problems: readonly Proble
 }
 
 /**
- * The row says its worst problem. Further errors get a line each if they are in `withLine`, and all other problems are
- * only counted. `own` are the row's plain facts.
+ * The row shows its worst problem. Further errors get a line each if they are in `withLine`, and the rest are summed up as
+ * "(2 more)". `plain` is what the row would say without any problem.
  */
 function rowOf(
   check: Check,
-  own: RowFacts,
+  plain: RowFacts,
   problems: readonly Problem[],
   withLine: readonly Problem[],
 ): CheckRow {
-  const status = worstMark([own, ...problems].map((each) => each.status));
+  const status = worstMark([plain, ...problems].map((each) => each.status));
   // The facts of the Members row already name the members that are down, so problems that say only that aren't
   // repeated.
   const down = new Set(problems.flatMap((each) => (isListedDown(each) ? each.names : [])));
-  const isCounted = (problem: Problem): boolean =>
+  const isInFacts = (problem: Problem): boolean =>
     check === "members" &&
     (isListedDown(problem) || problem.kind === "unsteady") &&
     problem.names.length > 0 &&
     problem.names.every((name) => down.has(name));
-  const [first, ...others] = problems.filter((problem) => !isCounted(problem));
+  const [first, ...others] = problems.filter((problem) => !isInFacts(problem));
   if (first === undefined)
-    return { check, status, facts: own.facts, ownFacts: own.facts, moreErrors: [], problems };
+    return { check, status, facts: plain.facts, ownFacts: plain.facts, moreErrors: [], problems };
 
   const moreErrors = others.filter((problem) => withLine.includes(problem)).map(sentenceOf);
   const unsaid = others.length - moreErrors.length;
   const text = unsaid === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${unsaid} more${CLI.verbose})`;
   // Show the plain facts before the problem in the Members row, and in any row where they are worse than the problem. Facts
   // that are `unchecked` are never shown beside a problem.
-  const keepsOwn = own.status !== "unchecked" && (check === "members" || first.status !== status);
+  const keepsPlain = plain.status !== "unchecked" && (check === "members" || first.status !== status);
   return {
     check,
     status,
-    facts: keepsOwn ? msg`${own.facts}. ${text}` : text,
-    ownFacts: keepsOwn ? own.facts : "",
+    facts: keepsPlain ? msg`${plain.facts}. ${text}` : text,
+    ownFacts: keepsPlain ? plain.facts : "",
     moreErrors,
     problems,
   };

@@ -49,6 +49,7 @@ const FAILED_MAX = 3;
 export function withClosedPaths(rated: Rated, cluster: WholeCluster | undefined, survey: Survey): Rated {
   if (forbidsOpening(rated) !== undefined) return rated;
 
+  // In a `ClosedPath`, `to: []` means every member that exchanges this traffic with `at`.
   const withPath = (problem: Problem): Problem => {
     const closed = pathOf(problem, cluster, survey);
     return closed === undefined ? problem : { ...problem, closed };
@@ -83,7 +84,8 @@ function pathOf(problem: Problem, cluster: WholeCluster | undefined, survey: Sur
 
 /**
  * The part of a step that offers the rules. They are offered only if both ends of the path are known, and if they would
- * undo no block that the user has saved. Otherwise the part says why not, unless the firewall was only a guess.
+ * undo no block that the user has saved. Otherwise the part says why there are none. If a firewall was only a guess, as for
+ * a failed member, it says nothing.
  */
 export function toOpenPorts(problem: Problem, cluster: WholeCluster | undefined, hints: Hints): Step {
   const { closed } = problem;

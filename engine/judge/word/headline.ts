@@ -60,8 +60,8 @@ export function headlineOf(
     };
   }
 
-  // Leftovers (clients that failed long ago) make the status a warning, but the headline is about what couldn't be
-  // read.
+  // Apart from clients that failed long ago, nothing is wrong. Keep the status that they cause, but word the headline as if
+  // they weren't there, so that it says what couldn't be read.
   if (problems.some(isLeftovers)) return { ...withoutTrouble(problems, rows, survey), status };
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
@@ -85,8 +85,8 @@ function stoppedServer(problems: readonly Problem[], survey: Survey): Message | 
   if (name === undefined || another !== undefined || state === undefined || state.check === "wan")
     return undefined;
 
-  // If other members are suspected too, or a whole datacenter doesn't answer, this server is only the first to be
-  // missed.
+  // Don't single out this server if other members are suspected too, or a whole datacenter doesn't answer: it is then only
+  // the first to be missed.
   const isAlone = state.kind !== "suspect" || state.names.length === 1;
   const follows = (each: Problem): boolean =>
     each === state ||
@@ -177,19 +177,20 @@ function isUnchecked(rows: readonly CheckRow[], ...checks: readonly Check[]): bo
 function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[], survey: Survey): Headline {
   const place = placeOf(survey);
   const count = Math.max(1, survey.clusters.length);
-  const open = (headline: Message) => ({ status: "unchecked", headline }) as const;
+  const unchecked = (headline: Message) => ({ status: "unchecked", headline }) as const;
 
   const hasFailed = survey.servers.some(({ failure }) => failure !== undefined);
   if (survey.alive === 0 || hasFailed || problems.some(({ check }) => check !== "leader"))
-    return open(msg`Can't tell whether ${place} ${count}{is|are} healthy`);
-  if (isUnchecked(rows, "leader")) return open(msg`Gossip in ${place} is healthy; the leader wasn't checked`);
+    return unchecked(msg`Can't tell whether ${place} ${count}{is|are} healthy`);
+  if (isUnchecked(rows, "leader"))
+    return unchecked(msg`Gossip in ${place} is healthy; the leader wasn't checked`);
   if (isUnchecked(rows, "servers"))
-    return open(
+    return unchecked(
       msg`${place} ${count}{has a leader|have leaders} and healthy gossip; the followers weren't checked`,
     );
 
-  // With the servers that have left, there are two full sets, such as 3 old and 3 new. That is `ok` after a planned
-  // replacement. But a merge whose dead server was removed looks the same, so the headline states the condition.
+  // Three servers run, and three more are listed as left. That is fine if the old ones were replaced on purpose. But what
+  // remains of a merge with another cluster looks the same, so the headline says "healthy, if …".
   const left = survey.leftOfTwoSets;
   if (left !== undefined && !isUnchecked(rows, "members") && !hasUntriedLinks(rows, survey))
     return {
@@ -201,7 +202,7 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
   if (survey.peers !== undefined && !areAllNamed(survey))
     return { status: isPartlyRead ? "unchecked" : "ok", headline: onlyListed(survey.peers.named, survey) };
   if (isPartlyRead)
-    return open(msg`No problem found in the ${survey.alive}{one member|# members} of ${place}`);
+    return unchecked(msg`No problem found in the ${survey.alive}{one member|# members} of ${place}`);
 
   if (areAllNamed(survey)) return { status: "ok", headline: allNamed(survey) };
 
@@ -248,8 +249,8 @@ function allNamed(survey: Survey): Message {
 }
 
 /**
- * For a pool without Raft in which the user gave the addresses of only `named` peers. The pool may have forgotten a dead
- * peer, and the list of the survivors looks complete, so the headline doesn't say "healthy".
+ * For a pool without Raft in which the user gave the addresses of only some peers (`named` is their number). The pool may
+ * have forgotten a dead peer, and the list of the survivors looks complete, so the headline doesn't say "healthy".
  */
 function onlyListed(named: number, survey: Survey): Message {
   const found = msg`No problem found in the ${survey.alive}{one peer|# peers} that ${placeOf(survey)} lists`;

@@ -2,13 +2,12 @@
  * Adjusts the headline of a health report that was made from pasted text, such as logs or the output of `consul members`,
  * and not from a running cluster. `makeReport` applies this to the finished report.
  *
- * A log shows only what one agent saw, so a headline that rests on it must not speak for the whole cluster:
- * - If a member list was pasted too (`hasList`), the headline names the log: "web-7.log: TLS fails (likely)".
- * - Without a list, it gives the problem and how certain it is. If there is no problem, it speaks only of these lines:
- *   "Nothing wrong in these 80 lines." That sentence is `pasted.allClear`.
+ * The usual headline speaks for the whole cluster, but a log shows only what one agent saw. So the headline becomes:
  *
- * A problem has a `finding` if it is a diagnosed fault; `loggedIn` then names the log that shows it, if any. A problem of
- * the kind "gap" is something that the text leaves unsettled, such as a warning that may be long over.
+ *     pasted                       headline
+ *     a member list and a log      web-7.log: TLS fails (likely)
+ *     only a log, with a fault     the title of that fault, and how certain it is
+ *     only a log, without one      Nothing wrong in these 80 lines. (followed by what wasn't checked)
  */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { isMerge, titleOf } from "../../view/kinds/findingKinds.ts";
@@ -19,13 +18,15 @@ import { uncheckedBy } from "../../view/report/unchecked.ts";
 
 export function withPastedHeadline(report: Report, pasted: PastedSummary): Report {
   const { problems, steps, survey } = report;
-  // The lists are of separate pools, and nothing is wrong. `allClear` says both, while "This pool is healthy" would not.
+  // Healthy member lists of two separate pools were pasted. "This pool is healthy" would hide that there are two, so use
+  // `allClear`, the sentence that was prepared for text without a problem.
   if (pasted.hasList && pasted.hasSeveralPools === true && problems.length === 0)
     return { ...report, headline: pasted.allClear };
   if (pasted.hasList)
-    return { ...report, headline: (problems[0] && besideList(problems[0])) ?? report.headline };
+    return { ...report, headline: (problems[0] && headlineWithList(problems[0])) ?? report.headline };
 
-  // There is no member list. A log also names members that failed long ago, so a diagnosed fault is put before those.
+  // There is no member list. "web-7 has failed" may then come from a very old log line, so if any problem is a diagnosed
+  // fault (it has a `finding`), give that one the headline instead.
   const first =
     (problems[0]?.kind === "failed" ? problems.find(({ finding }) => finding) : undefined) ?? problems[0];
   // Nothing is wrong, but a log alone can't prove health, so the headline adds what wasn't checked.
@@ -39,7 +40,7 @@ export function withPastedHeadline(report: Report, pasted: PastedSummary): Repor
   return {
     ...report,
     status: first.status,
-    headline: withoutList(first, pasted),
+    headline: headlineWithoutList(first, pasted),
     problems: [first, ...problems.filter((problem) => problem !== first)],
     step: steps.get(first) ?? [],
   };
@@ -47,12 +48,12 @@ export function withPastedHeadline(report: Report, pasted: PastedSummary): Repor
 
 /**
  * The headline for text that includes a member list. Undefined if the usual headline should stay.
- * - For an error line in a log, it is the log's name and the sentence about that error.
- * - For another fault that a log shows, it is the log's name and the fault's title. Two pools that have merged are the
- *   exception, and keep the usual headline.
- * - For a gap that is a warning or an error, it is the gap's own sentence.
+ * - A fault that was found in a log gets that log's name (`loggedIn`) in front. A merge of two pools doesn't, because it is
+ *   about the whole cluster.
+ * - A warning or an error that isn't a diagnosed fault (a `gap`), such as a logged warning that may be long over, has its
+ *   own sentence as the headline.
  */
-function besideList({ kind, status, sentence, finding }: Problem): Message | undefined {
+function headlineWithList({ kind, status, sentence, finding }: Problem): Message | undefined {
   if (finding?.loggedIn !== undefined && kind === "loggedError")
     return msg`${finding.loggedIn}: ${finding.sentence}`;
   if (finding?.loggedIn !== undefined && !isMerge(finding))
@@ -61,13 +62,13 @@ function besideList({ kind, status, sentence, finding }: Problem): Message | und
 }
 
 /**
- * The headline for text without a member list. It begins with "Can't tell:" if the problem is a question to the user, or
- * something that couldn't be checked. The exception is the `clue`, a sentence that explains one of the log's lines: it does
- * tell the user something, so it is shown as it is.
+ * The headline for text without a member list. A question to the user, or something that couldn't be checked, gets "Can't
+ * tell:" in front.
  */
-function withoutList({ kind, status, sentence, finding }: Problem, { clue }: PastedSummary): Message {
+function headlineWithoutList({ kind, status, sentence, finding }: Problem, { clue }: PastedSummary): Message {
   if (finding !== undefined) return findingTitle(finding);
 
-  const isOpen = kind === "question" || (status === "unchecked" && sentence !== clue);
-  return isOpen ? msg`Can't tell: ${sentence}` : sentence;
+  // `clue` is a sentence that explains one of the log's lines. That is an answer, so it gets no "Can't tell:".
+  const isUnanswered = kind === "question" || (status === "unchecked" && sentence !== clue);
+  return isUnanswered ? msg`Can't tell: ${sentence}` : sentence;
 }

@@ -93,7 +93,8 @@ export function trouble(problem: Problem, survey: Survey, named: readonly string
   const place = places.length > 0 ? listed(places) : placeOf(survey);
   const sides = problem.merge?.sides.map(({ name }) => name) ?? (named.length > 0 ? named : places);
 
-  // `cure` is set while the user follows our runbook to separate the sides. Its `alarm` says why that has stopped, if so.
+  // While the user follows our runbook to separate the sides, show its progress (`cure`). `alarm` is "" unless it has
+  // stopped.
   const { cure } = problem.merge ?? {};
   if (cure !== undefined)
     return cure.alarm === ""
@@ -176,7 +177,8 @@ function ofState(
       : msg`${down} failed a while ago`;
   if (kind === "disagreement") return splitIn(place);
 
-  // A `gap` is something that is unsettled. Outside the WAN, and without logs, it gets a general headline.
+  // Most other problems use their own sentence. Only a `gap` (something doubtful, but not diagnosed) gets a general
+  // headline, unless it is about the WAN, or logs were read.
   if (kind !== "gap" || check === "wan" || survey.hasLogs) return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`

@@ -1,8 +1,8 @@
 <script lang="ts">
   /**
-   * The details panel beside the picture of the cluster. It shows what the user has clicked: a member, a card (the box
-   * of a datacenter, or of a part of one), or a link between two cards. Cards and links are the picture's "parts";
-   * `details.ts` computes their texts.
+   * The details panel beside the picture of the cluster. It shows what the user has clicked: a member, a card (the box of a
+   * datacenter, or of a part of one), or a link between two cards. `selection.part` is the key of the selected card or
+   * link, and `details.ts` computes its texts.
    *
    * For a failed client, the panel offers a force-leave, provided that the failure is its only problem and nothing
    * suggests that two pools have merged by mistake. `onrules` is called when the user asks for firewall rules that

@@ -73,9 +73,9 @@ function shortName(view: PoolView, id: MemberId): string {
 }
 
 /**
- * The members to draw with their names: servers first, then by name. A small group names all. A large group, or one
- * that is only a row of the matrix that replaces the boxes when there are many groups (`isRow`), names only those that
- * `notable` picks.
+ * The members to draw with their names: servers first, then by name. That is all members of a small group, and those that
+ * `notable` picks of a large one. `isRow`: there are so many groups that each is drawn as a row of a matrix, which also has
+ * room only for the notable ones.
  */
 export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
   const { view, ids, marks, wan, recent } = group;

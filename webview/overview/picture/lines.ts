@@ -87,10 +87,10 @@ export interface Seat {
 }
 
 /**
- * The free room to the left of a named member's icon. A larger distance is taken to hold a name or a gap between
- * rows.
+ * Up to this distance is mere padding. If a button reaches further beyond its icon, it shows a name there. If two buttons
+ * are further apart, their rows aren't adjacent.
  */
-const LANE_PX = 10;
+const PADDING_PX = 10;
 
 /**
  * The path of an arrow between two members, by the most direct route that crosses no name:
@@ -100,13 +100,13 @@ const LANE_PX = 10;
  */
 export function arrowPath(from: Seat, to: Seat): string {
   const { dot, glyph } = to;
-  const hasName = dot.right - glyph.right > LANE_PX;
-  const isNameBelow = dot.bottom - glyph.bottom > LANE_PX;
+  const hasName = dot.right - glyph.right > PADDING_PX;
+  const isNameBelow = dot.bottom - glyph.bottom > PADDING_PX;
   if (!hasName || (isNameBelow && from.dot.top === dot.top)) return arcPath(from.glyph, glyph);
 
   const footOf = (box: Box): Box => ({ ...box, top: box.bottom });
-  if (isNameBelow && dot.top - from.dot.bottom > LANE_PX) return arcPath(footOf(from.dot), glyph, 0);
-  if (isNameBelow && from.dot.top - dot.bottom > LANE_PX) return arcPath(from.glyph, footOf(dot), 0);
+  if (isNameBelow && dot.top - from.dot.bottom > PADDING_PX) return arcPath(footOf(from.dot), glyph, 0);
+  if (isNameBelow && from.dot.top - dot.bottom > PADDING_PX) return arcPath(from.glyph, footOf(dot), 0);
   return pathBetweenNames(from, to);
 }
 

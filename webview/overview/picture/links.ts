@@ -49,9 +49,9 @@ export interface GroupLink {
 type Described = Omit<GroupLink, "key">;
 
 /**
- * The links between the groups of one pool. Every pair of datacenters has a link, with one exception: if foreign
- * datacenters have merged into a LAN pool, they are linked only to the pool's own datacenter. In a divided
- * datacenter, each further side is linked to the first.
+ * The links between the groups of one pool. Normally every pair of datacenters has one.
+ * - If ams and nyc have merged into the LAN pool of fra, each is linked to fra, but not to the other.
+ * - If a datacenter is drawn as several sides, each further side is linked to the first.
  */
 export function linksOf(view: PoolView, groups: readonly DrawnGroup[], report: Report): GroupLink[] {
   const linked = groups.filter((group) => group.by !== "unplaced" && !hasLeft(group));

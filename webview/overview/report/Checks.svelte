@@ -46,6 +46,7 @@
     ]),
   );
 
+  // Whether the report has any problem under the Network check.
   const hasNetworkGap = $derived(report.problems.some(({ check }) => check === "network"));
 
   /** The check whose details are shown, or "connection"; "" if none. */

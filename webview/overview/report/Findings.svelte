@@ -34,8 +34,8 @@
     whole: WholeCluster;
     findings: readonly LiveProblem[];
     /**
-     * The problem that the page's headline is about. Its card omits the step, and for a merge also the buttons,
-     * because `NextStep.svelte` already shows those below the headline.
+     * The problem that the page's headline is about. Its card omits the advice, and for a merge also the buttons, because
+     * `NextStep.svelte` already shows those below the headline.
      */
     lead?: Problem | undefined;
   }

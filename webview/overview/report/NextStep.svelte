@@ -1,15 +1,15 @@
 <script lang="ts">
   /**
-   * The "What to do" section below the Overview page's headline: the advice ("step") that the cluster's health report
-   * gives for its worst problem. A step consists of sentences, each of which may have shell commands to copy. Where the
-   * dashboard can do the job itself, a button replaces the commands:
+   * The "What to do" section below the Overview page's headline: the advice ("step") that the cluster's health report gives
+   * for its worst problem. A step consists of sentences, each of which may have shell commands to copy. If a sentence has
+   * one of these fields, a button replaces its commands:
    * - `revives`: restart the agents of a local test cluster.
    * - `opens`: write firewall rules that open blocked ports.
    * - `needsSource`: show how to recover a lost quorum with peers.json.
    *
-   * If the worst problem is a merge (two pools have joined by mistake), and a runbook (the guided procedure that
-   * separates them) is under way, the runbook's current step is shown instead. "Leftovers" are clients that failed long
-   * ago; `Background.svelte` has their buttons.
+   * If the worst problem is a merge (two pools have joined by mistake), and a runbook (the guided procedure that separates
+   * them) is under way, the runbook's current step is shown instead. For clients that failed long ago (`leftovers`), the
+   * buttons are in `Background.svelte`.
    */
   import { hasRaft } from "../../../engine/base/products.ts";
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
@@ -37,8 +37,8 @@
   const lead = $derived(worst?.live?.shown);
   const merge = $derived(worst?.merge);
   /**
-   * The runbook's current step. Undefined if the merge has a `cure` (its runbook's progress): the headline then has the
-   * step.
+   * The title of the runbook's current step, to show here. Undefined if the headline already shows it, which it does
+   * whenever the report has the runbook's progress (`merge.cure`).
    */
   const runbookStep = $derived(
     merge?.cure === undefined ? lead && runbookStepFor(lead, whole, dashboard.remedy.runbook) : undefined,

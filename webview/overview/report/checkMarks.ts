@@ -79,7 +79,8 @@ function actionOf({ check, status }: CheckRow, { own, pools }: WholeCluster): Ch
   // The API has refused our ACL token, altogether or for Raft's configuration. `setKey` asks for another token.
   if (problems.some(({ kind }) => kind === "forbidden" || kind === "votersRefused")) return "setKey";
 
-  // Beside gossip, APIs that have all stopped answering are as good as none.
+  // Offer to add an agent's URL if no API is known. If the pool is read by gossip, also offer it once all known APIs have
+  // stopped answering.
   const lacksApi = canPing(own) ? apis.every(({ isStale }) => isStale) : apis.length === 0;
   return lacksApi && ["servers", "leader", "wan"].includes(check) ? "addApi" : undefined;
 }

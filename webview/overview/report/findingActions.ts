@@ -15,6 +15,15 @@ import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts
 import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import type { Message } from "../../l10n.ts";
 
+/**
+ * Besides those whose names say it:
+ * - `otherPool`: go to the dashboard of the pool in which the merge was found.
+ * - `rules`: write firewall rules between the two pools.
+ * - `includeMembers`: also ask the other pool's members for their member lists.
+ * - `onePool`: declare that the members are meant to be one pool.
+ * - `acceptId`, `acceptMembers`: confirm that a new cluster ID, or the new members, are intended.
+ * - `members`, `timeline`: open that page.
+ */
 export type FindingAction =
   | "startRunbook"
   | "openRunbook"
@@ -38,7 +47,7 @@ export interface ActionContext {
   readonly isObserved: boolean;
   /** Whether a runbook of this pool is unfinished. */
   readonly hasRunbook: boolean;
-  /** False if the finding is from another pool of the cluster than the dashboard's. That pool's own page separates it. */
+  /** False if the finding is from another pool of the cluster than the dashboard's. The user is then sent to that pool. */
   readonly isOwn?: boolean;
 }
 
@@ -67,7 +76,10 @@ function ofMerge(
   // A merge that was found only by comparing two observed pools names no members, so only the runbook applies.
   if (isCompared({ view, finding })) return [hasRunbook ? "openRunbook" : isObserved && "startRunbook"];
   if (!isObserved) return [hasRunbook && "openRunbook", "copySummary"];
-  /** Whether Lanekeeper already gets a member list from one of the merge's members. If not, it offers to include them. */
+  /**
+   * Whether Lanekeeper already gets a member list from one of the merge's members. If not, and it reads the pool by gossip
+   * without joining (`shadow`), it offers to include them.
+   */
   const isAsked = view.reporters.some(
     ({ member }) => member !== undefined && finding.members.includes(member),
   );
