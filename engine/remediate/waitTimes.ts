@@ -21,8 +21,8 @@ export const HOLD_MS = 20_000;
 /** How long the last step of a runbook watches that the pools stay separate. */
 export const WATCH_MS = 120_000;
 /**
- * How old a member list may be if commands are to be based on it. Lanekeeper reads one agent every five seconds over
- * gossip, and this allows for two rounds through all agents.
+ * The greatest age that a member list may have if commands are to be based on it. Lanekeeper reads one agent every five
+ * seconds over gossip, and this allows for two rounds through all agents.
  */
 export function freshMs(agents: number): number {
   return Math.max(30_000, 10_000 * agents);

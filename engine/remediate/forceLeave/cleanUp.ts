@@ -8,10 +8,8 @@
  *
  * Members that aren't safe to remove, such as servers, get a warning with the reason instead.
  *
- * `whole` is the cluster with all its gossip pools, and a view is the state of one pool. A row is a member's index in the
- * cluster's combined list (`whole.view`). A place is its entry in one pool; a Consul server has one in its LAN pool and one
- * in the WAN pool. A view's `reporters` are the agents that were asked for their member lists. A division is a problem in
- * the report: two pools have merged by accident, or one has split. Either way, the members form two sides.
+ * `whole` is the cluster with all its gossip pools. A `row` is a member's index in the cluster's combined list, and
+ * `placesOf(row)` gives its entry in each pool: a Consul server has one in its LAN pool and one in the WAN pool.
  */
 import { addTo, groupBy } from "../../base/collections.ts";
 import { listed, t } from "../../base/message.ts";
@@ -72,7 +70,7 @@ export function cleanUpSheet(
   if (refusal !== undefined) return refusedSheet(refusal);
 
   const rows = chosen === undefined ? failedRows(whole) : chosenRows(whole, chosen);
-  const divisions = new Map(rows.map((row) => [row, divisionOf(row, whole, report)]));
+  const divisions = new Map(rows.map((row) => [row, mergeOrSplitOf(row, whole, report)]));
   // If a merge or split affects all of these members, refuse once instead of warning about each.
   const [first = divisionAt(report, whole.own)] = divisions.values();
   if (first !== undefined && rows.every((row) => divisions.get(row) !== undefined))
@@ -155,7 +153,7 @@ function refusalOf({ pools }: WholeCluster, report: Report): string | undefined 
  * The merge or split that affects this member, if any. During one, a member that looks failed may be running on the other
  * side.
  */
-function divisionOf(row: MemberId, whole: WholeCluster, report: Report): Problem | undefined {
+function mergeOrSplitOf(row: MemberId, whole: WholeCluster, report: Report): Problem | undefined {
   const datacenter = shownDatacenter(whole.view, row);
   const inLan = whole.placesOf(row).filter(({ view }) => view.info.poolType === "lan");
   const places = inLan.length > 0 ? inLan : whole.placesOf(row);
@@ -163,8 +161,9 @@ function divisionOf(row: MemberId, whole: WholeCluster, report: Report): Problem
 }
 
 /**
- * The text that refuses a cleanup during a merge or split. If a firewall already separates the merged pools (`pastMerge`),
- * force-leave is the next step, but these commands would clean only the side that Lanekeeper has read.
+ * The text that refuses a cleanup during a merge or split. It begins with `wait`, unless a firewall already separates
+ * the merged pools (`pastMerge`). Then waiting is the wrong advice: both pools must force-leave each other, and these
+ * commands would clean only one.
  */
 function notYet({ kind, sentence }: Problem, wait: string): string {
   const lead =
@@ -172,7 +171,10 @@ function notYet({ kind, sentence }: Problem, wait: string): string {
   return t`${lead} ${sentence} ${CLI.checkPool} shows what to do.`;
 }
 
-/** The members that are failed in some pool. One agent's list is enough for that, unless the member has left. */
+/**
+ * The members that are failed in some pool. If srv-1 lists web-7 as failed and srv-2 as alive, web-7 is included. A
+ * member whose state in that pool is left is not.
+ */
 function failedRows(whole: WholeCluster): MemberId[] {
   const isFailed = ({ view, id }: MemberRef): boolean =>
     stateAt({ view, id }) === "failed" ||

@@ -131,9 +131,8 @@ function leaveMember(
 
   const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
 
-  // No terminal can reach the built-in members of a test cluster that runs inside the editor. These members, which
-  // Lanekeeper plays itself, get the ordinary command, which the editor applies itself. Other test clusters get `lanekeeper
-  // cluster force-leave`.
+  // A test cluster gets `lanekeeper cluster force-leave`, unless it runs inside the editor, where no terminal can reach
+  // it. That one gets the ordinary command below, which the editor applies itself.
   const isInEditor = source.view !== undefined && isReadFromMemory(source.view);
   const agent = roster.members.find(({ state }) => state === "alive");
   if (roster.testCluster !== undefined && agent !== undefined && !isWan && !isInEditor) {

@@ -45,12 +45,13 @@ export interface RefusedTarget extends RefusalWords {
 
 /** What to run on one agent of one side. */
 export interface LeaveSet {
+  /** The side whose agent runs the commands. The targets are members of the other side. */
   readonly on: SideKey;
   /** The product that runs there. */
   readonly kind: PoolKind;
   /** Printable name of that side. */
   readonly sideName: string;
-  /** The number of agents on side `on`, and on the other side. */
+  /** The number of agents on this side, and on the other one. */
   readonly ownCount: number;
   readonly otherCount: number;
   readonly targets: readonly LeaveTarget[];
@@ -131,7 +132,7 @@ export function planForceLeave(
 
   const set = (on: SideKey, leaving: readonly RosterMember[]): LeaveSet => {
     const notIsolated = notIsolatedRefusal(on, split, lists);
-    // By name, because a member may have two lines, one of each address family.
+    // Keyed by name, because the list may have a member twice: with its IPv4 and its IPv6 address.
     const targets = new Map<string, LeaveTarget>();
     const refused = new Map<string, RefusedTarget>();
     for (const member of leaving) {
@@ -245,8 +246,8 @@ function ownStates({ a, b }: Split): AgentList {
 }
 
 /**
- * Gives each list a side. A list of unknown origin that shows only one side as alive belongs to that side; otherwise it
- * counts for both.
+ * Gives each list a side. If a pasted list doesn't say which agent printed it, but only prod's members are alive in it,
+ * it is prod's. If members of both sides are alive in it, or of neither, it is used for both sides.
  */
 function sidedLists(lists: readonly AgentList[], split: Split): SidedList[] {
   return lists.flatMap(({ side, stateOf }): SidedList[] => {

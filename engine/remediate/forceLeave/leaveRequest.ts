@@ -76,12 +76,12 @@ export function requestForceLeave(
   const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
 
   const isOne = sides.rest !== undefined && leaving.length === 1;
-  // A script for several names checks each one again where it runs, and leaves out those that still answer.
+  // A script needs no check for obstacles here, because it checks each name itself and skips members that still answer.
   const isScript = !isOne && sets.some(({ targets }) => targets.length > 0);
   if (isScript && roster.testCluster !== undefined) {
     const warning = notForTestCluster(roster.testCluster);
-    // A test cluster runs on this machine, for practice. If its members are played by Lanekeeper itself and not by real
-    // agents, the script is still shown, as an example to read.
+    // The script would go to the agent that the user's shell is set up for, not to the local test cluster. So refuse it
+    // if the test cluster has real Consul agents. Otherwise show it with a warning, as an example to read.
     const obstacle = roster.testCluster.real === undefined ? "" : warning;
     return { plan: { ...plan, notes: [warning, ...plan.notes] }, sets, obstacle };
   }

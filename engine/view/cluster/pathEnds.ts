@@ -1,7 +1,7 @@
 /**
- * Resolves the names in a `ClosedPath` to members of a cluster. A closed path is traffic that a firewall may be
- * blocking, with two ends: `at` (the near end) and `to` (the far end). For example, `wan:ams:nyc` resolves to the
- * servers of ams and the servers of nyc, and `udp:web-2.fra` to web-2 and the members that gossip with it.
+ * Finds the members at both ends of traffic that a firewall may be blocking (a `ClosedPath`). Its `at` gives the `near`
+ * end, and its `to` the `far` end. For example, `wan:ams:nyc` runs between the servers of ams and those of nyc, and
+ * `udp:web-2.fra` between web-2 and the members that gossip with it.
  *
  * The report, the firewall rules that open a path, and the check whether those rules have worked all use this file, so
  * they agree on who is meant.

@@ -85,10 +85,12 @@ export function isStrangerTo(view: PoolView, api: PoolView): boolean {
 }
 
 /**
- * Whether `api` belongs to the view's cluster. Its agent must be a member of the pool, with two further conditions:
- * - If the agent has no node id, `view` must have been read from that same agent.
- * - If the pool lists the agent as gone, the API must not have answered since. Otherwise the agent may be running in a
- *   cluster that was separated from this pool.
+ * Whether `api` belongs to the view's cluster, which means that its agent is a member of the pool. Two cases don't
+ * count:
+ * - The agent has no node id, so that only its name and address match. That is enough only if `view` was read from that
+ *   very agent.
+ * - The pool lists srv-1 as failed since 09:00, but its API answered at 09:05. It may now run in a cluster that was
+ *   separated from this pool.
  */
 export function isApiOf(view: PoolView, api: PoolView): boolean {
   const agent = agentIn(view, api);

@@ -49,8 +49,8 @@ export interface Survey {
   /** The names of the failed clients that are covered by an acceptance such as `leftovers=20`. */
   readonly acceptedLeftovers?: readonly string[];
   /**
-   * Set if the `acceptedLeftovers` are so many that they would be an error, and a one-time check can't tell when they
-   * failed. They may really be a fresh mass failure (a "wave").
+   * Set if the acceptance may hide a fresh mass failure. For example, `leftovers=20` covers 15 failed clients out of 30,
+   * and a one-time check can't tell whether they failed last week or a minute ago.
    */
   readonly isWaveAccepted?: boolean;
   /** The datacenters that are left out, because their absence is accepted. */
@@ -148,9 +148,9 @@ export function placeOf({ clusters, unlistedAt }: Pick<Survey, "clusters" | "unl
 }
 
 /**
- * The value of `Survey.peers`. In a pool that forgets failed members, the addresses that the user gave are the only
- * record of who should be there. Products with Raft need no such record. Serf keeps listing failed members, so there
- * the addresses count as a list of members only if the user gave several.
+ * The value of `Survey.peers`. Alertmanager or Loki forget failed members, so the addresses that the user gave are the
+ * only record of who should be there. Undefined for Consul and Nomad, where Raft is that record. Also undefined for
+ * Serf, which keeps listing failed members, unless the user gave several addresses.
  */
 export function peerCount(kind: PoolKind, named: number, unnamed: number): Survey["peers"] {
   return hasRaft(kind) || (hasForceLeave(kind) && named < 2) ? undefined : { named, unnamed };
@@ -208,16 +208,15 @@ export function isLeaderOwnWitness(survey: Survey): boolean {
 }
 
 /**
- * Whether a member that is down is known to be a client. Gossip forgets a failed member's tags, so a member without
- * tags counts as a client if all servers of its datacenter are accounted for.
+ * Whether a member that is down is known to be a client. Gossip forgets a failed member's tags. If web-7 has none, but
+ * fra should have three servers and we know all three, web-7 must be a client.
  */
 export function isKnownClient(
   { cluster: datacenter, isClient, isServer }: Omit<DownMember, "name" | "state">,
   survey: Survey,
 ): boolean {
   const isFederated = survey.federated?.datacenters.some(({ name }) => name === datacenter) === true;
-  // We know clients only in datacenters whose members were listed, or as tagged clients from another datacenter's
-  // catalog.
+  // If we haven't listed the datacenter's members, only a member that its catalog gives as a client is known to be one.
   if (isServer || !(survey.clusters.includes(datacenter) || (isFederated && isClient === true))) return false;
   if (isClient === true) return true;
 

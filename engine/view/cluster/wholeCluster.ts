@@ -6,13 +6,8 @@
  * srv-1.fra becomes one row, and the servers of ams, which only the WAN pool lists, are appended. If pools disagree
  * about a member's state, its own LAN pool wins (see `RANKS`).
  *
- * - A "view" (`PoolView`) is the member table and state of one pool.
- * - A "row" is a member's id in the combined list.
- * - A "place" (`MemberRef`) is the same member in the view of one pool. Firewall rules, runbooks and commands are made
- *   from the view of one pool, which `placeOf` finds for a row.
- * - `own` is the cluster's main pool, from which the others were found.
- * - A "forwarded" view stands for a datacenter that we know only from the API of an agent in another datacenter.
- * - A "finding" is a conclusion of the diagnosis, such as "Quorum lost".
+ * A `row` is a member's id in the combined list. `placesOf(row)` gives the same member in the member table (`PoolView`)
+ * of each pool that lists it, since firewall rules and commands are made for one pool.
  */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
@@ -71,7 +66,7 @@ export interface MemberRef {
   readonly id: MemberId;
 }
 
-/** A finding in the view of one pool. */
+/** A conclusion of the diagnosis, such as "Quorum lost", and the pool in which it was found. */
 export interface PoolFinding {
   readonly view: PoolView;
   readonly finding: FindingRow;
@@ -81,7 +76,8 @@ export interface PoolFinding {
 
 /**
  * Ranks pools by how reliably they know a member's state; the lowest rank wins. `otherLan` is a LAN pool in which the
- * member doesn't belong, and `silent` is any pool whose list is out of date.
+ * member doesn't belong, `forwarded` is what another datacenter's API says, and `silent` is any pool whose list is out
+ * of date.
  */
 const RANKS = { ownLan: 0, wan: 1, otherLan: 2, forwarded: 3, silent: 4 } as const;
 
@@ -89,8 +85,9 @@ const RANKS = { ownLan: 0, wan: 1, otherLan: 2, forwarded: 3, silent: 4 } as con
 const WAN_LAG_MS = 180_000;
 
 export class WholeCluster {
+  /** The cluster's main pool, from which the others were found. */
   readonly own: PoolView;
-  /** The first is `own`. */
+  /** All observed pools. The first is `own`. */
   readonly pools: readonly ClusterPool[];
   /** What an agent's API says about Consul's other datacenters. Undefined if no API was asked about them. */
   readonly federated: Federated | undefined;
@@ -302,8 +299,9 @@ export class WholeCluster {
   }
 
   /**
-   * Adds a place to a row, and returns whether the new place now decides the member's state. It does if it ranks best,
-   * and either has another state than the deciding place or replaces a stale one.
+   * Records that one more pool lists this member, and returns whether the row now takes its state from that pool. For
+   * that, the pool must outrank all earlier ones. Even then, nothing changes if both give the same state and the earlier
+   * pool is up to date.
    */
   private addPlace(row: MemberId, place: MemberRef): boolean {
     const known = this.placeOf(row);
@@ -368,7 +366,10 @@ function toClusterPool(pool: ObservedPool): ClusterPool {
   return { view, nowMs, isFailing, meant, compared, isStale };
 }
 
-/** Views of the datacenters that only `source`'s API describes. If the API couldn't read one, the WAN pool is preferred. */
+/**
+ * Views of the datacenters that only `source`'s API describes. One that the API failed to read gets no view if the WAN
+ * pool is observed, which knows its servers better.
+ */
 function forwardedViews(source: PoolView, pools: readonly ClusterPool[]): PoolView[] {
   const views = pools.map(({ view }) => view);
   const read = views.filter(({ info }) => info.poolType === "lan").map(ownDatacenter);

@@ -13,7 +13,14 @@ import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitList } from "../../base/shell.ts";
 
-/** `udp` and `tcp` mean gossip that doesn't arrive at the end `at`. The other kinds may be blocked in either direction. */
+/**
+ * - `udp`, `tcp`: gossip over that protocol doesn't arrive at the end `at`.
+ * - `gossip`: gossip over both protocols.
+ * - `rpc`: Raft, and requests to the servers.
+ * - `wan`: all traffic between the servers of different datacenters.
+ *
+ * The last three may be blocked in either direction.
+ */
 export const TRAFFIC = ["udp", "tcp", "gossip", "rpc", "wan"] as const;
 export type PathTraffic = (typeof TRAFFIC)[number];
 

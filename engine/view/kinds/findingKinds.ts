@@ -8,9 +8,8 @@
  * entry's `when` selects the step `checkPolicies`; if nothing in `when` matches, the step is `openUdp`.
  * `diagnose/steps/firstStep.ts` does this lookup, and `diagnose/steps/steps.ts` has the text of each step.
  *
- * A "merge" means that pools which should be separate have joined; its "sides" are those pools, a "cut" blocks them
- * from each other with firewall rules, and a "runbook" is the guided procedure that separates them. A "ring" is a hash
- * ring of Loki, Mimir or Tempo.
+ * In the names below, "cut" means separating two merged pools with firewall rules, and a "ring" is a hash ring of Loki,
+ * Mimir or Tempo.
  */
 import { msg, type Message } from "../../base/message.ts";
 import type { KindRow } from "./kindRow.ts";

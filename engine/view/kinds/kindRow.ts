@@ -1,6 +1,6 @@
 /**
- * The fields of one entry ("row") in the tables `problemKinds.ts` and `findingKinds.ts`. A finding is a conclusion of
- * the diagnosis, such as "UDP blocked", and a detector is the code that looks for it. A problem is anything that the
+ * The fields of one entry in the tables `problemKinds.ts` and `findingKinds.ts`. A finding is a conclusion of the
+ * diagnosis, such as "UDP blocked", and a detector is the code that looks for it. A problem is anything that the
  * cluster's health report lists: a finding, a member's state, or something that wasn't read.
  *
  * A kind of finding also chooses its "first step", the advice on what to do first, from the `StepFacts` that the
@@ -74,7 +74,7 @@ export interface StepFacts {
   readonly raft?:
     | "apart" //      each side has its own, or one has none
     | "otherNames" // not read, but no datacenter name has servers on both sides
-    | "unread"
+    | "unread" //     not read on any server
     | "oneSide" //    read on one side only, or not from every server
     | "strayPeer" //  each side has its own, but with a peer that may be the other side's
     | "undecided" //  it lists the other side's servers, but doesn't show that they take part
@@ -102,10 +102,17 @@ export interface StepFacts {
     | "peers" //     Raft was read, and still lists them as peers
     | "removed" //   Raft was read, and a minority leads without them
     | "majority" //  not read: the quorum is lost, or the others were recovered
-    | "neverSeen"
-    | "stopped"
+    | "neverSeen" // not read, and nothing shows that they have ever run
+    | "stopped" //   not read; they may have run before
     | undefined;
-  /** Why the servers have no leader. `ownEntry`: Raft lacks a server's entry, or has a wrong ID or port in it. */
+  /**
+   * Why the servers have no leader:
+   * - `neverElected`: the cluster is new, and hasn't held its first election.
+   * - `portBlocked`: enough voters run, so their RPC port may be blocked.
+   * - `majorityGone`: too few voters run.
+   * - `oldAddresses`: the servers have moved, and Raft still has their old addresses.
+   * - `ownEntry`: Raft lacks a server's entry, or has a wrong ID or port in it.
+   */
   readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | "ownEntry" | undefined;
   /** Set if only some servers say that they know no leader. The rest weren't asked, but run and are enough to elect one. */
   readonly areOthersUnasked?: true;
@@ -118,7 +125,7 @@ export interface StepFacts {
   readonly isOfPods?: true;
   /** Set if the hash ring was read, but not the pods. */
   readonly isOfRing?: true;
-  /** Set if too few ingesters take writes because the others are read-only, and none of those few is down. */
+  /** Set if the ring has too few ingesters for writes only because some are read-only, and not because any is down. */
   readonly isReadOnly?: true;
   /** Set if instances that look unhealthy in one member's copy of the ring are working in another member's copy. */
   readonly isApart?: true;
@@ -149,7 +156,7 @@ export interface StepFacts {
 
 export interface KindRow<Step extends string = string> extends ProblemRow {
   readonly title: Sentence;
-  /** Set if the finding counts a datacenter's running servers, and names the missing ones. */
+  /** Set if the finding is about missing servers, as in "2 of 3 servers run". Its members are then the missing ones. */
   readonly countsServers?: true;
   /**
    * Set if continuous monitoring drops the finding as soon as it is no longer detected, as when a server is back. Other

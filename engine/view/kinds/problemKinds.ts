@@ -7,9 +7,8 @@
  * example, `election` is an outage, is shown in the report's "leader" row, and is called `noLeader` in alarms.
  * `publicNames.ts` maps a kind to its name in JSON and in stored incidents.
  *
- * A "merge" means that two pools which should be separate have joined. "Leftovers" are clients that failed long ago and
- * are still listed. A "source" is a gossip address or API that we read. In an entry, `nature` is the broad category,
- * `check` the row of the report, `rank` the sort order (lowest first), and `released` the name in JSON.
+ * In an entry, `nature` is the broad category, `check` the row of the report, `rank` the sort order (lowest first), and
+ * `released` the name in JSON.
  */
 import { KINDS, type Certainty } from "./findingKinds.ts";
 import type { Nature, ProblemRow } from "./kindRow.ts";
@@ -52,7 +51,7 @@ const ROWS = {
   noServer: { nature: "fault", check: "servers", released: "problem" },
   /** An agent's data directory remembers members of another pool, and the agent would join them at its next start. */
   joinsAtStart: { nature: "fault", check: "members", released: "problem" },
-  /** A Consul cluster peering is failing. Its subject is a link whose second end is the peering's name, not a datacenter. */
+  /** A Consul cluster peering is failing. It is reported as a link from our datacenter to the peering's name. */
   peeringFails: {
     nature: "fault",
     check: "wan",
@@ -114,9 +113,9 @@ const ROWS = {
   },
   /** Members may be missing from the list. */
   incomplete: { ...UNREAD, rank: 11, released: "incomplete" },
-  /** A source is being asked for the first time. */
+  /** A gossip address or API is being asked for the first time. */
   awaited: { ...UNREAD, rank: 12, released: "gap" },
-  /** A source was asked, and has never answered. */
+  /** A gossip address or API was asked, and has never answered. */
   unreached: { ...UNREAD, rank: 12, released: "gap" },
   /** One request to a datacenter's leader has failed. Only repeated failures become a finding. */
   requestFailed: { ...UNREAD, rank: 12, released: "gap" },

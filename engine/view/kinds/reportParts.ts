@@ -1,10 +1,7 @@
 /**
- * The small types from which a cluster's health report is built. The diagnosis fills them in for each finding (a
- * conclusion such as "Quorum lost"), and `engine/judge` assembles the report.
- *
- * - A "check" is one row of the report, such as "servers" or "leader".
- * - A "step" is the advice on what to do first, such as "Start srv-2 again:" followed by a command.
- * - A "problem" is anything that the report lists as wrong or unknown.
+ * Types that the diagnosis shares with the cluster's health report, which `engine/judge` assembles. The report has a
+ * status for each of a few rows (`CHECKS`), a list of problems such as "Quorum lost", and advice on what to do first
+ * (`Step`), such as "Start srv-2 again:" followed by a command.
  */
 import type { Mark } from "../../base/document.ts";
 import type { Message } from "../../base/message.ts";
@@ -14,7 +11,11 @@ import type { ClosedPath } from "./closedPath.ts";
 export const CHECKS = ["members", "servers", "leader", "wan", "rings", "merges", "network"] as const;
 export type Check = (typeof CHECKS)[number];
 
-/** The kinds of problem as JSON has them, and in its order. Only `publicNames.ts` gives a problem one of these. */
+/**
+ * The values that a problem's `kind` can have in JSON output. The code has finer kinds: `problemKinds.ts` explains them,
+ * and gives each its value here (`released`). Three values cover many kinds: `merge` (two pools have become one),
+ * `doubt` (something may be wrong), and `problem` (anything else that is wrong).
+ */
 export const RELEASED_KINDS = [
   "merge",
   "silent",
@@ -44,7 +45,10 @@ export interface Effect {
   readonly status: Mark;
 }
 
-/** Advice on what to do first. Not counting its commands and cautions, a step has at most 25 words. */
+/**
+ * Advice on what to do first, as a list of sentences with their commands. It has at most 25 words, not counting commands
+ * and cautions.
+ */
 export type Step = readonly StepPart[];
 
 export interface StepPart {
@@ -52,30 +56,35 @@ export interface StepPart {
   /** Commands to run. Each is shown on a line of its own, below the text. */
   readonly commands?: readonly Message[];
   /**
-   * Marks a warning that protects data, and so is never left out to shorten the step. An `urgent` one is shown even if
-   * the report's headline and step are about another problem.
+   * Marks a warning that protects data.
+   * - `always`: it is shown whenever its step is, even if the step is shortened.
+   * - `urgent`: it is shown even if the report gives advice on another problem, as with "Copy Raft's folder now".
    */
   readonly caution?: "always" | "urgent";
   /** Marks a fallback, or another way to take the step. Notifications about incidents leave such parts out. */
   readonly isAlternative?: true;
   /**
-   * Set if the commands are Lanekeeper's own, such as `lanekeeper peers-json`, and still lack the arguments that say
-   * how to reach the cluster. The report appends the ones that the user typed.
+   * Set if the commands, such as `lanekeeper peers-json`, still lack the cluster's address. The report appends the
+   * address and connection options that the user typed.
    */
   readonly needsSource?: true;
   /** With `needsSource`: arguments to append instead of the user's, such as the URL of a surviving server. */
   readonly source?: string;
   /**
-   * Set if the failed clients may be force-left, but `commands` doesn't cover them all. The dashboard then offers a
-   * button.
+   * Set if the dashboard should add a button for force-leaving the failed clients, because `commands` doesn't cover them
+   * all.
    */
   readonly offersForceLeave?: boolean;
   /**
-   * Set if this part undoes a fault that the user has injected into a local test cluster. It lists the agents that the
-   * fault may have stopped. A dashboard that controls the test cluster shows a button instead of the text.
+   * Only in a local test cluster: the agents that may have been stopped. If this is present, a dashboard that controls
+   * the cluster replaces the text with a button that starts them. If the list is empty, or they all run, the button
+   * undoes the injected faults instead.
    */
   readonly revives?: readonly string[];
-  /** Set if the command writes firewall rules that open this path. The dashboard shows a button instead of the command. */
+  /**
+   * The blocked traffic, such as UDP to web-2, if the command writes firewall rules that let it through. The dashboard
+   * shows a button instead of the command.
+   */
   readonly opens?: ClosedPath;
 }
 
@@ -88,7 +97,10 @@ export function isUrgent({ caution }: StepPart): boolean {
   return caution === "urgent";
 }
 
-/** What a report needs of a finding: the members concerned, and the short form of the first step. */
+/**
+ * What the report needs to know about one conclusion of the diagnosis (a finding): the members concerned, and the
+ * advice.
+ */
 export interface Brief {
   /** The names of the members that the finding is about. */
   readonly names: readonly string[];

@@ -83,8 +83,8 @@ export function isServer(view: PoolView, id: MemberId): boolean {
  * members has lost its tags.
  */
 function mayHoldServer({ view, ids }: MemberGroup): boolean {
-  // Ignore other datacenters with no running server listed: we know them only from a request that our agent forwarded
-  // there, whose answer lists none.
+  // Skip other datacenters that show no running server. We know those only from a forwarded request, whose answer lists
+  // no servers, so all their servers would seem to be missing.
   const listed = view.servers?.filter(
     ({ cluster, running }) => running > 0 || cluster === ownDatacenter(view),
   );

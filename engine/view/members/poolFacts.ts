@@ -102,7 +102,7 @@ export function accusedReporters({ reporters, columns }: PoolView, nowMs: number
     if (member === undefined || problem !== undefined || nowMs - answeredAtMs >= OLD_AFTER_MS) return [];
 
     const state = stateOf(columns.state[member]);
-    // A failed member must have been suspect for some seconds first, so the accusation is older than its state.
+    // A member is suspect for some seconds before it is declared failed, so date the accusation back by that long.
     const accusedAtMs = (columns.stateSinceMs[member] ?? 0) - (state === "failed" ? SUSPICION_MS_MIN : 0);
     return isDown(state) && answeredAtMs > accusedAtMs ? member : [];
   });
@@ -177,7 +177,7 @@ export function opposingReporters(
 
   const holdsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
     member !== undefined && stateOf(states[member]) === "failed";
-  // An answer from before the member was marked as failed shows no partition: it may have died since.
+  // Require an answer from after the member was marked as failed. Otherwise it may simply have died.
   const hasAnsweredSince = ({ member = 0, answeredAtMs }: Reporter): boolean =>
     answeredAtMs > (columns.stateSinceMs[member] ?? 0);
   const opposes = (one: Reporter, other: Reporter): boolean =>

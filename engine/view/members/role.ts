@@ -123,9 +123,9 @@ export function foreignDatacenters({ edges }: PoolView): ReadonlySet<string> {
 }
 
 /**
- * Whether the reporters disagree on whether a member is alive, suspect or gone. Reporters that no longer
- * answer are ignored, since a dead member's last answer calls itself alive. A missing entry is ignored in
- * filtered lists and in answers from before the member was first seen.
+ * Whether the agents that we asked disagree on whether a member is alive, suspect or gone. Agents that no longer answer
+ * are ignored, since a dead agent's last answer calls itself alive. A list that lacks the member normally says "gone",
+ * but not if ACLs filter it, or if it is older than the member.
  */
 export function isDisputed({ reporters, columns }: PoolView, id: MemberId): boolean {
   let first: number | undefined;

@@ -67,7 +67,7 @@ export interface PoolEvent {
   readonly sequel?: "undone" | "confirms";
 }
 
-/** A fault that was injected into a test cluster. One that can't be undone has the number 0. */
+/** The event for a fault that was injected into a test cluster. A fault that can't be undone has the number 0. */
 export type FaultNote = Pick<PoolEvent, "detail" | "sequel"> & { readonly fault: number };
 
 /** The most events of a pool that are kept and drawn. */

@@ -7,12 +7,8 @@
  * `view.strings[view.columns.name[3]]`. A member's id is its row, and is stable while the pool is observed. Rows are
  * never removed: a member that is gone for good is `reaped`.
  *
- * - A "reporter" is a member or API that we asked for its member list.
- * - A "guest" is Lanekeeper speaking the gossip protocol to members without joining their pool.
- * - A "finding" is a conclusion of the diagnosis, such as "Quorum lost".
- * - A "ring" is a hash ring that Loki, Mimir or Tempo keep in their pool.
- * - A "merge" means that two pools which should be separate have joined. Its "sides" are those pools.
- * - A "recording" is a file with a pool's history, which the user can play back.
+ * Many optional fields are absent in a recording: a file with a pool's history, which the user can play back. A "ring"
+ * is a hash ring that Loki, Mimir or Tempo keep in their pool.
  */
 import { withPort } from "../../base/hostPort.ts";
 import type { Message } from "../../base/message.ts";
@@ -51,9 +47,13 @@ export type StringId = number;
 
 export type { PoolKind, PoolType, RaftPeer };
 /**
- * How the pool is read. `shadow`: as a guest. `api`: through an agent's API. `member`: Lanekeeper has joined the pool.
- * `cluster` and `simulation`: from the memory of a test cluster, on sockets or in virtual time. `recording`: from a
- * file.
+ * How the pool is read:
+ * - `shadow`: we speak the gossip protocol to its members, without joining.
+ * - `api`: through an agent's API.
+ * - `member`: Lanekeeper has joined the pool.
+ * - `cluster`, `simulation`: from the memory of a test cluster, on sockets or in virtual time.
+ * - `recording`: from a file.
+ * - `evidence`: unused, but still accepted in recordings.
  */
 export type AttachMode = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
 
@@ -263,7 +263,10 @@ export interface PoolProblem {
   readonly verifiedNames?: readonly string[];
 }
 
-/** A finding about the pool, and how certain it is. Made by `observe/client/findings/liveFindings.ts`. */
+/**
+ * A conclusion of the diagnosis about the pool, such as "Quorum lost", and how certain it is. Made by
+ * `observe/client/findings/liveFindings.ts`.
+ */
 export interface FindingRow {
   readonly id: string;
   /** A `FindingKind`, unless a later release has recorded it. */
@@ -275,7 +278,7 @@ export interface FindingRow {
   readonly toBeCertain: Message;
   /** Set if only the pool's owners can make it certain, by saying which members are meant to be one pool. */
   readonly needsLanes?: true;
-  /** Set if the first step is to cut the sides apart with firewall rules. */
+  /** Set if the first step is to separate two merged pools with firewall rules. */
   readonly mayCut?: true;
   /**
    * Set if the finding is that the cluster differs from when we saw it earlier, such as by a new cluster ID. It ends if
@@ -323,7 +326,8 @@ export interface PoolView {
   readonly edges: readonly EdgeRow[];
   readonly findings: readonly FindingRow[];
   /**
-   * The members grouped by tags, names or networks, to spot a merge. Absent before the first answer, and in recordings.
+   * The members grouped by tags, names or networks, to spot two pools that have merged. Absent before the first answer,
+   * and in recordings.
    */
   readonly census?: CensusView;
   readonly problems: readonly PoolProblem[];
@@ -348,7 +352,10 @@ export interface PoolView {
    * leader is lost, so this never shows that there is one now.
    */
   readonly lastElected?: MemberId;
-  /** How many links between datacenters pass or fail our pings. Only for a guest in a WAN pool. Absent in recordings. */
+  /**
+   * How many links between datacenters pass or fail our pings. Only for a WAN pool in `shadow` mode. Absent in
+   * recordings.
+   */
   readonly links?: LinkCount;
   /** The host that the user gave. Only for a live pool without Raft, outside Kubernetes. Absent in recordings. */
   readonly named?: NamedHost;
@@ -383,7 +390,7 @@ export interface OwnTraffic {
   readonly streamsOut: number;
   /** Datagrams that we did not ask for: somebody takes the observer for a member. */
   readonly packetsUnasked: number;
-  /** The most that a guest allows itself to send, per second. */
+  /** The most that the observer allows itself to send in `shadow` mode, per second. */
   readonly budgetPacketsPerSecond: number;
   readonly budgetBytesPerSecond: number;
 }

@@ -3,7 +3,8 @@
  * or from pasted text. `diagnose/health/servers.ts` combines a datacenter's answers into a `ServerSummary`, such as "2
  * of 3 servers run, srv-1 leads, none to spare", which reports and screens use.
  *
- * A "proof" is a request that only the leader can answer. If it succeeds, the leader is not just named but reachable.
+ * An agent may name a leader that it can't reach. So we also send a request that only the leader can answer; `proof` is
+ * its result.
  *
  * Fields named `cluster` hold the name of a Consul datacenter or a Nomad region.
  */
@@ -71,9 +72,11 @@ export interface RaftAnswer {
 }
 
 interface AutopilotFacts {
+  /** How many more servers may fail before the quorum is lost. */
   readonly mayFail?: number | undefined;
   /** The leader, and the servers that were seen to follow it since we began to read. */
   readonly confirmed?: readonly RaftPeer[];
+  /** Why the request to Autopilot failed. */
   readonly failure?: Message;
 }
 

@@ -22,9 +22,13 @@ export interface RingCopy {
   readonly replicas?: number | undefined;
 }
 
-/** A ring whose page wasn't read: that of the ingesters, or any that `isLost` because the member has shown it before. */
+/**
+ * A ring whose HTTP page couldn't be read. That is reported only for the ingesters' ring, and for rings that were read
+ * before.
+ */
 export interface UnreadRing {
   readonly role: string;
+  /** Whether the member has shown this ring before. */
   readonly isLost: boolean;
 }
 

@@ -3,11 +3,10 @@
  * as an input to tell new trouble from old. It comes from the user's `--accept` options and from the open incidents:
  * troubles that were reported earlier and haven't ended (`incidents/track.ts`).
  *
- * - To "accept" a condition is to say that it is known and needs no alarm, as in `--accept web-7`.
- * - A "leftover" is a client that failed over ten minutes ago, or at an unknown time, and is still listed. Autoscaling
- *   leaves many of them, so they aren't treated as new trouble.
- * - A "wave" is a mass failure of clients (see `isWave`). Its clients don't become leftovers while its incident is
- *   open.
+ * For example, 30 clients are listed as failed. If they failed over ten minutes ago, or at an unknown time, they are
+ * normally just "leftovers", as autoscaling leaves them behind. But if an open incident says that they went down in one
+ * mass failure (a "wave", see `isWave`), they are still trouble. `--accept web-7` says that web-7's absence is known,
+ * and needs no alarm.
  */
 import { looksLikeIp, withoutPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
@@ -22,8 +21,8 @@ export interface Background {
    */
   readonly inWaves: readonly string[];
   /**
-   * Those of `inWaves` whose wave has more clients than we can name. That happens if the incident was restored from an
-   * alert, which keeps only the first few names.
+   * An incident that was restored from an alert has only the first few names of a large wave. These are those names. If
+   * most of them are still failed, the other failed clients are taken to be part of that wave too.
    */
   readonly samples?: readonly string[];
   /** The known cases of two pools having joined by mistake: those reported earlier, and those being separated now. */

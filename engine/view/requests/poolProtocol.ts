@@ -83,7 +83,10 @@ export interface AskFirst {
    * an agent.
    */
   readonly owners?: SecretOwners;
-  /** True if the user gave the secret for this very address. A 404 without the secret may then just come from a gateway. */
+  /**
+   * True if the user gave the secret for this very address. A 404 to the request without the secret then doesn't rule
+   * out an agent, because a gateway in front of it may answer that way.
+   */
   readonly mayBeGateway?: boolean;
 }
 
@@ -193,8 +196,8 @@ export interface AttachRequest {
    */
   readonly watch?: "alone" | "besideGossip" | "listOnly" | undefined;
   /**
-   * Set to read the other datacenters too, with Consul's API. `named`: the report only mentions their failed clients.
-   * `counted`: it treats them as problems.
+   * If set, Consul's API is asked about the other datacenters too. The value says what the report does with their failed
+   * clients: it only mentions them (`named`), or treats them as problems (`counted`).
    */
   readonly otherClients?: "named" | "counted" | undefined;
   /** The most deltas per second, 1 to 10. */

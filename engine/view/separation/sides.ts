@@ -169,7 +169,7 @@ function halvesOf(view: PoolView): ShownSide[] {
   if (reporters === undefined) return [];
   const halves = reporters.map(({ states }, index) => {
     const other = reporters[1 - index]?.states ?? [];
-    // While the failures spread, both sides still list some members as running: their side is unknown.
+    // A member belongs to the half whose list alone has it as running. One that both still list as running is left out.
     return [...states.keys()].filter((id) => isActive(stateOf(states[id])) && !isActive(stateOf(other[id])));
   });
   const titles = titlesOf(view, halves);

@@ -205,6 +205,7 @@ export type ClusterCommand =
   | { readonly kind: "runUntil"; readonly what: "suspect" | "failed" | "converged" }
   /** Plays the rest of a guided scenario's current step as fast as possible. */
   | { readonly kind: "nextStep" }
+  /** Stops running as fast as possible. */
   | { readonly kind: "cancel" }
   /** Plays the next suspicion of this member slowly. */
   | { readonly kind: "slowMotion"; readonly agent: string }

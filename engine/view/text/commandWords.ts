@@ -2,9 +2,9 @@
  * The commands and flags that advice mentions, in two wordings. The terminal and the editor show the same advice, but
  * the editor has no flags, and has commands of its own.
  *
- * So advice embeds a fragment of `CLI`, and the editor replaces that fragment through the translation mechanism. For
- * example, `CLI.checkPool` reads `lanekeeper check-pool` in a terminal, and “Check Pool Health” in the editor. The
- * terminal's fragments stay English, because the user has to type them.
+ * So advice embeds an entry of `CLI`, and the editor swaps in its own wording (`editorWords`) as if that were a
+ * translation. For example, `CLI.checkPool` reads `lanekeeper check-pool` in a terminal, and “Check Pool Health” in the
+ * editor. The terminal's fragments stay English, because the user has to type them.
  */
 import { msg, t, term, type Bundle, type Message, type Sentence } from "../../base/message.ts";
 import type { PoolProblem } from "../pool/poolView.ts";

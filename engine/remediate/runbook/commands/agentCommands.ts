@@ -64,7 +64,8 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
   const { members, poolType, poolKind } = journal.case;
   const down = downMembers(journal);
   const stuck = members.filter(({ id }) => ids.includes(id));
-  // A member to join needs an address. It must not have left, be stopped, or have to rejoin itself.
+  // The members in `stuck` join through a peer. That peer must have an address, must not have left or been stopped, and
+  // must not be in `stuck` itself.
   const canBeJoined = ({ id, ip, state }: CaseMember): boolean =>
     ip !== "" && state !== "left" && !down.has(id) && !ids.includes(id);
   const peerOf = ({ side }: CaseMember): CaseMember | undefined =>

@@ -82,7 +82,8 @@ export type ShownCommands = ActionCommands & { readonly id: string };
 
 function make(context: RunbookContext, action: Action): Result<ActionCommands, string> {
   const { journal } = context;
-  // A firewall can't separate members that are all at 127.0.0.1, so they get the commands of a local test cluster.
+  // A firewall can't separate members that are all at 127.0.0.1. Assume that they are a local test cluster, and show its
+  // commands instead.
   const practice = isOnOneLoopbackAddress(journal.case) ? practiceCommands(journal.case, action) : undefined;
   if (practice !== undefined) return ok(practice);
 
@@ -253,7 +254,8 @@ function leaveCommands(context: RunbookContext, action: ForceLeave): ActionComma
     // Pruning ignores the other side's lists, which show that side's own members as alive.
     lists: prune ? lists.filter(({ side }) => side === on) : lists,
     prune,
-    // Pruning is offered only once the list of every agent was read and shows the name as left.
+    // No need to check here: the runbook offers pruning only once every agent's list was read, and shows the name as
+    // left.
     listsAreComplete: prune,
   });
   const [first, second] = plan.sets;

@@ -71,8 +71,8 @@ function saveLines(kind: PoolKind, file: string): string[] {
 }
 
 /**
- * Tries up to six times to save a snapshot. After servers were added, Raft takes none until something is written, hence
- * the write.
+ * Tries up to six times to save a snapshot, with a harmless write after each failure: once servers were added, Raft
+ * refuses to take a snapshot until something is written.
  */
 function saveLoop(kind: PoolKind, file: string): string {
   const { snapshot, harmlessWrite } = raftProductOf(kind).raft;
@@ -80,8 +80,9 @@ function saveLoop(kind: PoolKind, file: string): string {
 }
 
 /**
- * Saves a second snapshot of a side after its writes were paused. The file is kept, as `*-paused.snap`, only if it
- * contains the side's mark: a KV key or job that only this side has. It never replaces the first snapshot.
+ * Saves a second snapshot of a side after its writes were paused. The user sets MARK to a KV key or job that only this
+ * side has. If the new snapshot contains it, and so still has this side's data, it is kept as `*-paused.snap` beside the
+ * first one.
  */
 export function saveAgainCommands(journal: Journal, on: SideKey): ActionCommands {
   const { names, poolKind } = journal.case;

@@ -15,6 +15,7 @@ import type { RosterMember } from "../../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import type { PairResult } from "./isolation.ts";
 
+/** `NAMES` below says what each one is. */
 export const ISOLATION_FAULTS = [
   "output",
   "statefulAccept",

@@ -51,8 +51,8 @@ export interface IsolationReport {
   readonly open: number;
   readonly unknown: number;
   /**
-   * Whether all pairs are blocked for UDP in at least one direction, and no list shows the other side as
-   * active.
+   * Whether the test has passed: every pair is blocked, and no agent still lists the other side as running after it
+   * should have noticed the block.
    */
   readonly holds: boolean;
   /** One sentence. */

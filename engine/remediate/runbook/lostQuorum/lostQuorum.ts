@@ -36,7 +36,10 @@ interface Source {
 interface LostQuorum {
   readonly kind: RaftKind;
   readonly servers: Servers;
-  /** Leaders named by answers that aren't part of `servers`. Any of them forbids a recovery. */
+  /**
+   * Leaders that other sources report, such as pasted text or an agent in another datacenter. If there is one, the
+   * recovery is refused.
+   */
   readonly leaders: readonly string[];
   /** Set if Lanekeeper's diagnosis says that this Raft may have the servers of two clusters. */
   readonly merge: CaseFinding | undefined;
@@ -110,8 +113,8 @@ export function recoverySteps(lost: LostQuorum): Result<Document, Message> {
 }
 
 /**
- * Adds to `view` the answers of HTTP APIs that name a leader. A view read over gossip leaves such an answer out if it may
- * be outdated, but any sign of a leader must stop a recovery.
+ * Copies into `view` every answer of these HTTP APIs that names a leader, however old it is. A view normally drops
+ * answers that may be outdated, but any sign of a leader must stop a recovery.
  */
 export function withLeadersOf(apis: readonly PoolView[], view: PoolView): PoolView {
   const named = apis.flatMap(({ raftAnswers = [] }) => raftAnswers.filter(leaderOf));

@@ -38,7 +38,10 @@ import {
 } from "../commands/agentText.ts";
 
 export interface Recovery {
-  /** Every server that runs with data. Raft elects the longest log among them, so one that is left out can cost writes. */
+  /**
+   * The servers that the file lists: all that run and have data. Leaving one out could lose writes, because its log may
+   * be the longest.
+   */
   readonly survivors: readonly Member[];
   /** Servers that run, but have never been peers. */
   readonly empty: readonly Member[];
@@ -167,8 +170,8 @@ function wrongSurvivors(
   //   Otherwise it may be a replacement without the data.
   const known = whyNoLeader(servers) === "ownEntry" ? raft.mismatched : raft.moved;
   const strangers = survivors.filter((server) => !isPeer(server, raft) && !known.includes(server));
-  // If only some answers list a stranger, it was either removed and has older data, or just added and may have newer
-  // data.
+  // Suppose srv-1 lists srv-3 as a peer, and srv-2 doesn't. Then srv-3 was either removed and has older data, or just
+  // added and may have newer data. We can't tell which, so refuse.
   const disputed = strangers.filter((server) => raft.answers.some((answer) => isPeer(server, answer)));
   if (disputed.length > 0)
     return msg`The servers disagree on whether ${hostNames(disputed)} ${disputed.length}{is a peer|are peers}. Start the missing servers. If they are gone for good, stop the servers whose \`last_log_index\` is below the highest, and run this again.`;

@@ -159,9 +159,9 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
 }
 
 /**
- * Whether the user's CA file may not fit `url`. With `hasForeignPeers`, the sides list each other's servers but still have
- * separate Rafts. The reason may be that each has its own CA. The user's CA file is then known to fit only the side of
- * `knownUrl`.
+ * Whether `url` may need another CA file than the user's, and so shouldn't be suggested. If prod and stage list each
+ * other's servers but have kept separate Rafts (`hasForeignPeers`), different CAs may be what kept them apart. A CA file
+ * that works for prod (`knownUrl`) then says nothing about stage.
  */
 function mayHaveOtherCa({ case: runbookCase }: Journal, knownUrl: string | undefined, url: string): boolean {
   if (runbookCase.hasForeignPeers !== true || !url.startsWith("https:")) return false;
@@ -185,8 +185,8 @@ function otherInstallations(agents: readonly CaseMember[], [first, ...others]: r
 /** The likely URL of each server's HTTP API, since gossip doesn't advertise it. */
 export function serverApis(journal: Journal, knownUrl = ""): string[] {
   const servers = agentsToRead(journal).filter((member) => isServer(member) && member.ip !== "");
-  // `usesTls` comes from a gossip tag about RPC, not HTTP. It is still the best hint, and wrongly guessing https sends no
-  // token in the clear.
+  // Guess https if the user gave a CA file, or a server's gossip tag says that it uses TLS. That tag is about RPC, not
+  // HTTP, but a wrong guess of https at least sends no token in the clear.
   const usesTls = journal.access?.caFile !== undefined || servers.some(({ agent }) => agent.usesTls);
   const { scheme, port } = likelyApi(journal, knownUrl, usesTls);
   return servers.map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);

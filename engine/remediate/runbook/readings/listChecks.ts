@@ -42,7 +42,7 @@ const agentsOf = memoize((runbookCase: RunbookCase): readonly CaseMember[] => {
   return members.filter((member) => running.has(member) && !aliases.has(member.id));
 });
 
-/** Members that had left when the runbook was opened, and that a list shows as active again. */
+/** Members that had left when the runbook was opened, and that some agent now lists as running. */
 export function returnedMembers({ case: { members } }: Journal, { lists }: Observation): CaseMember[] {
   return members.filter(
     ({ id, state }) => state === "left" && lists.some((list) => takesPart(list.stateOf(id))),
@@ -110,8 +110,9 @@ function sightings(
 }
 
 /**
- * A member's state in one list. If ACLs may hide members, one that is missing from the list is `unknown` at first. It counts
- * as gone (undefined) only after every agent has shown the whole other side as failed or left.
+ * A member's state in one list. If stage-1 is missing from a list that ACLs may filter, it may only be hidden, so it is
+ * `unknown`. But once every agent has shown the whole other side as failed or left, a missing member is taken to be gone
+ * (undefined).
  */
 function shownState(
   { verified, leftAtMs }: Journal,

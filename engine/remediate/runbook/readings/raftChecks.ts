@@ -78,10 +78,9 @@ export function isLeaderless(context: RunbookContext, sinceMs: number): boolean 
 }
 
 /**
- * The server that reports itself as the leader, unless a server read after `sinceMs` names another. Servers that name
- * no leader are ignored: a server whose log is longer than the leader's keeps its old peers, and can't show which
- * leader it follows. With `side`, only that side's servers count, because the other side may have its own leader by
- * now.
+ * The leader that the servers read after `sinceMs` agree on. Undefined if they name different ones, or if the leader
+ * hasn't confirmed it itself. Servers that name no leader are ignored, since they may be stuck (see `stalledServers`).
+ * With `side`, only that side's servers are considered, because the other side may have its own leader by now.
  */
 export function agreedLeader(
   context: RunbookContext,

@@ -33,8 +33,8 @@ export function unreadAgents(context: RunbookContext): Record<"withoutList" | "w
 }
 
 /**
- * `problems` says, by server id, why a server's Raft configuration can't be read. Undefined for the runbooks of Loki,
- * Tempo, Mimir and Alertmanager, whose members can't be tracked one by one.
+ * The dashboard's table. Undefined for Loki, Tempo, Mimir and Alertmanager, whose members can't be tracked one by one.
+ * `problems` says, by server id, why a server's Raft configuration can't be read.
  */
 export function readingsView(
   context: RunbookContext,

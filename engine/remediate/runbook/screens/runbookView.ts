@@ -49,8 +49,8 @@ const RECORD_MAX = 50;
 /** All that the view of a runbook is made from. */
 export interface RunbookViewInput extends RunbookState {
   /**
-   * Whether the runbook's pool is being observed. Always true for the short cure, the runbook that separates a shared Raft
-   * with a script: the user pastes the script's output, so it needs no connection.
+   * Whether the runbook's pool is being observed. Always true if the runbook works with the script `cure.sh`
+   * (`isShortCure`): the user pastes its output, so no connection is needed.
    */
   readonly isAttached: boolean;
   /** A sentence that names the pools that were read, such as "Read through dc1 LAN (10.1.0.4:8301)." */
@@ -209,7 +209,8 @@ function isolationView({ journal, seen, running }: RunbookViewInput): IsolationV
 
 /**
  * The pairs to draw: those with an answer, plus those still to be asked if the verification is running or never ran.
- * Above `PAIRS_MAX`, open and unknown pairs are kept first.
+ * If there are more than `PAIRS_MAX`, the pairs whose ping got through (`open`) or gave no result (`unknown`) are kept
+ * first.
  */
 function shownPairs(
   { rounds }: IsolationPlan,
@@ -217,10 +218,10 @@ function shownPairs(
   isRunning: boolean,
 ): { readonly shown: PairView[]; readonly count: number } {
   const answered = new Set(rows.map(({ helper, target }) => `${helper} ${target}`));
-  const open = rows.length === 0 || isRunning ? rounds : [];
+  const planned = rows.length === 0 || isRunning ? rounds : [];
   const pairs: PairView[] = [
     ...rows.map(({ helper, target, verdict, reason }) => ({ helper, target, verdict, reason })),
-    ...open
+    ...planned
       .filter(({ helper, target }) => !answered.has(`${helper.id} ${target.id}`))
       .map(({ helper, target }) => ({
         helper: helper.id,

@@ -82,7 +82,8 @@ export function stepText(
       lineText(each, SENTENCE_LENGTH_MAX),
     ]),
     [t`OUTAGE`, current.outage?.(journal) ?? ""],
-    // Commands that were just shown drop out of `actions`, so `currentInstruction` would wrongly tell the user to wait.
+    // If commands are printed below, use the step's own instruction. `currentInstruction` would tell the user to wait,
+    // because commands drop out of `actions` once they are shown.
     [
       t`do`,
       commands.length > 0 ? instructionOf(current, journal) : currentInstruction(current, journal, actions),

@@ -63,17 +63,16 @@ export function dataOn(
   const side = runbookCase.members[report.agent]?.side ?? "apart";
   if (side === "apart") return "unknown";
 
-  // Normally only the new snapshot counts. A server that refused its side's token couldn't take one. The refusal may mean
-  // replaced data or just a typo, so there an older snapshot has to show the other side's data.
+  // Look at the snapshot that was just taken. A server that refused its side's ACL token couldn't take one, so look at
+  // its older snapshots instead. The refusal alone doesn't prove that its data was replaced: the token may have a typo.
   const shown = report.files.filter(({ isCurrent }) => isCurrent || report.isRefused);
   if (shown.some(({ marks }) => isForeign(marks, side))) return "replaced";
   if (!hasMark(report, side)) return "unknown";
   if (isFrozen(runbookCase, reports, report)) return "frozen";
   if (report.wasFrozen) return "mixed";
 
-  // The data is `mixed` if it has the other side's mark. It also is if the server follows a leader of the other side, and
-  // that leader still has its own data. The server then applies that side's new entries, but may never get its mark, which
-  // was written long ago.
+  // stage-1's data is `mixed` if it has prod's mark too. It also is if stage-1 follows prod-1, and prod-1 still has
+  // prod's mark: stage-1 then applies prod's new writes, even if it never gets the mark, which was written long ago.
   const other = otherSide(side);
   const foreignLeader = reportsOn(runbookCase, reports, other).find(
     ({ agent }) => agent === leaderIn(report)?.id,
@@ -102,8 +101,9 @@ function isFrozen(runbookCase: RunbookCase, reports: readonly ServerReport[], re
   const logs = [report.logEnd, ...inSameRaft.map(currentFile)];
   if (logs.some((log) => log !== undefined && isPastLog(data, log))) return true;
 
-  // If both logs are in the same term, the test above can't tell. A frozen server then mistakes the leader's entries for
-  // ones that it already has, and so keeps an old Raft configuration in which the leader has no vote.
+  // The test above misses a frozen server whose log is in the same term as the leader's. Such a server mistakes the
+  // leader's entries for ones that it already has. So recognize it by two signs: it still lists the leader as a
+  // non-voter, and its index is at least the leader's.
   const ofLeader = inSameRaft.filter(({ agent }) => agent === leader?.id).map(currentFile);
   return leader?.voter === false && ofLeader.some((file) => file !== undefined && file.index <= data.index);
 }

@@ -7,8 +7,8 @@
  * `openCase` makes a case from a member list (the roster) and the user's choice of sides. The case is plain JSON, and is
  * stored in the journal (`journal.ts`). `../steps/index.ts` picks the steps for it.
  *
- * The short cure (`../shortCure`) is the default runbook for a shared Raft: one side stops, is reset, and is restored
- * from a snapshot. The other runbook for a shared Raft uses firewall rules.
+ * A shared Raft has two runbooks. The default is the short recovery (`../shortCure`): one side stops, is reset, and is
+ * restored from a snapshot. The other uses firewall rules.
  */
 import type { Address } from "../../../base/address.ts";
 import { memoize } from "../../../base/collections.ts";
@@ -70,16 +70,16 @@ export interface RunbookCase {
   readonly id: string;
   /**
    * The version of the steps, so that a stored runbook keeps the steps that it began with. Absent in the first edition.
-   * Edition 3 adds the short cure.
+   * Edition 3 adds the short recovery.
    */
   readonly edition?: 2 | 3;
-  /** Set if a shared Raft is separated with firewall rules instead of the short cure. The text says why. */
+  /** Set if a shared Raft is separated with firewall rules instead of the short recovery. The text says why. */
   readonly firewallReason?: string;
-  /** Set if the short cure only has to remove this stray server. */
+  /** Set if the short recovery only has to remove this stray server. */
   readonly stray?: Stray;
   /**
-   * Set if this side is a single stopped server that has the newest data. It stays, and the short cure starts it as a
-   * Raft of one (`../shortCure/stoppedStray.ts`).
+   * The side, if any, that is a single stopped server with the newest data. The short recovery keeps that server's data,
+   * and starts it as a Raft of one (`../shortCure/stoppedStray.ts`).
    */
   readonly strayToRecover?: SideKey;
   /**
@@ -93,9 +93,9 @@ export interface RunbookCase {
    */
   readonly coversWan?: true;
   /**
-   * The firewall files that the user has already generated with the editor's command *Block Traffic…*. The runbook then
-   * begins with applying it, and ends with its `undo.sh`. Rules that the runbook wrote itself could have another id, so that
-   * their undo would miss these.
+   * The firewall files that the user has already generated with the editor's command *Block Traffic…*. The runbook
+   * applies these files, and ends with their `undo.sh`. It doesn't generate its own, whose undo script might not remove
+   * the user's rules.
    */
   readonly givenRules?: readonly RuleFile[];
   readonly kind: MergeKind;
@@ -209,9 +209,9 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     openedAtMs: options.nowMs,
   };
 
-  // Switch from `pools` to `raft` if the sides could share a Raft and nothing rules that out. The `raft` runbook is the
-  // safe choice, because it saves the data first and then checks. Nothing rules it out if Raft wasn't read, or if one
-  // side is a single stopped server: Raft soon drops such a server, but it may have changed the data before.
+  // If the sides could share a Raft and Raft wasn't read, switch from `pools` to `raft`: that runbook saves the data
+  // first, and then checks. Do the same if one side is a single stopped server, even if Raft was read. Raft soon drops
+  // such a server, but it may have changed the data before.
   const stray = straySide(runbookCase);
   const isStrayGone = stray !== undefined && split[stray].every(({ state }) => isGone(state));
   // A kind that the user chose is never switched.
@@ -220,7 +220,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   return ok(mayBeRaft ? { ...withKind(runbookCase, "raft"), certainty: "possible" } : withKind(runbookCase));
 }
 
-/** Sets the case's kind and the current edition. A shared Raft gets the short cure, unless that is unsafe here. */
+/** Sets the case's kind and the current edition. A shared Raft gets the short recovery, unless that is unsafe here. */
 export function withKind(runbookCase: RunbookCase, kind = runbookCase.kind): RunbookCase {
   const firewallReason = kind === "raft" ? whyNotShortCure(runbookCase) : undefined;
   const certainty = kind === runbookCase.kind ? runbookCase.certainty : "certain";

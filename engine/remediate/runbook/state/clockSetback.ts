@@ -56,8 +56,9 @@ export function correctClockSetback(journal: Journal, nowMs: number): Journal {
 }
 
 /**
- * Whether the modification time of a file with an agent's output says when that output was read. A time in the future
- * doesn't. After a setback, the time counts only once it differs from the one that `recordFileTime` noted.
+ * Whether a file's modification time (`changedMs`) can be trusted as the time when the agent's output in it was read. A
+ * time in the future can't. After the clock was set back, a file may still carry a time from the old clock, so it is
+ * trusted only once it has changed since `recordFileTime` first saw it.
  */
 export function isFileTimeReliable(
   { oldFiles }: Journal,

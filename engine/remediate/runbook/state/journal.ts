@@ -7,8 +7,8 @@
  *     { verified: { freeze: 1718000060000 }, said: [{ step: "freeze", what: "done", atMs: 1718000060000 }], ... }
  *
  * A side is one of the two groups of members to separate, and "the rules" are the firewall rules between them. A reading
- * is one agent's member list or Raft configuration at one moment. The short cure (`../shortCure`) separates a shared Raft
- * without a firewall: one side leaves, and is restored from a snapshot. Members are referred to by their index in
+ * is one agent's member list or Raft configuration at one moment. The short recovery (`../shortCure`) separates a shared
+ * Raft without a firewall: one side leaves, and is restored from a snapshot. Members are referred to by their index in
  * `case.members`, and times are in ms since 1970.
  */
 import { t, textOf, type Message } from "../../../base/message.ts";
@@ -72,7 +72,8 @@ export interface UserStatement {
   readonly step: StepId;
   /**
    * `done`: the step is done. `kept`: the rules stay permanently. `down`: the member is stopped and stays
-   * stopped. `unread`: the member's side can't be read from here.
+   * stopped. `unread`: Lanekeeper can't reach any agent of that member's side, so the runbook goes on without their
+   * lists.
    */
   readonly what: "done" | "kept" | "down" | "unread";
   /** For `down` and `unread`: the id of the member. */
@@ -164,7 +165,7 @@ export interface StoredRaft extends StoredReading {
 export interface OwnLeader {
   readonly server: number;
   readonly leader: number;
-  /** When the reading was taken. In the short cure, this comes from the server's clock. */
+  /** When the reading was taken. In the short recovery, this comes from the server's clock. */
   readonly atMs: number;
 }
 
@@ -203,7 +204,7 @@ export interface SideData {
   readonly cleanFile?: DataSnapshot;
 }
 
-/** What the short cure has decided from the servers' reports. */
+/** What the short recovery has decided from the servers' reports. */
 export interface Decision {
   /** The side that keeps running. The other one is the leaving side. */
   readonly stays: SideKey;
@@ -256,7 +257,7 @@ export interface Journal {
   readonly ownLeaders?: readonly OwnLeader[] | undefined;
   /** Kind `raft`: the Raft id of each server, by member id, as read before anything was changed. */
   readonly raftIds: Readonly<Record<string, string>>;
-  /** The short cure: each server's newest output of `cure.sh`, for the current step. */
+  /** The short recovery: each server's newest output of `cure.sh`, for the current step. */
   readonly reports?: readonly ServerReport[] | undefined;
   readonly decision?: Decision | undefined;
   /** Whose data each side holds. Absent if no server has reported its data. */
@@ -271,7 +272,8 @@ export interface Journal {
   /** When the runbook was opened or resumed. No force-leave is offered on the basis of older readings. */
   readonly resumedAtMs: number;
   /**
-   * Set once the clock was set back: the modification time of each file when it was first read after that.
+   * Undefined until the clock is set back. From then on, it maps each input file to the modification time that it had
+   * when it was next read. That time isn't trusted until it changes (see `clockSetback.ts`).
    */
   readonly oldFiles?: Readonly<Record<string, number>> | undefined;
   /**

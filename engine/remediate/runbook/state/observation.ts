@@ -331,9 +331,10 @@ function hasAllCounted({ poolType, members }: Pool, { counts }: Evidence): boole
 /**
  * Converts one agent's pasted list; the result has one reading or none.
  *
- * A member that is missing from the list may not be gone in two cases: a row couldn't be parsed, or an unknown name has that
- * member's address. Such a list can't prove success. It is kept only if it shows a member of the other side as still
- * running, and its missing members are `unknown`.
+ * Normally, a member that is missing from the list is gone. That isn't certain if a row couldn't be parsed, or if an
+ * unknown name has that member's address. Such a list can't prove that the sides are separate, so it is dropped. It can
+ * still prove that they aren't: if it shows a member of the other side as running, it is kept, with its missing members
+ * as `unknown`.
  */
 function toListReading(
   agent: number,

@@ -78,6 +78,7 @@ export interface ServerReport {
   readonly replicas?: readonly number[];
   /** Whether this Nomad server runs tasks too. */
   readonly isAlsoClient?: boolean;
+  /** Whether `cure.sh pause` has turned off the client part of this Nomad server. */
   readonly isClientPaused?: boolean;
 }
 

@@ -1,10 +1,13 @@
 /**
- * The types that all runbooks are built from. A runbook is a list of steps that separate two merged pools, the sides. A
- * step has texts for the user, actions to offer, and a check that says whether it is done. An action is only data, such
- * as `{ kind: "block", ports: "gossip" }`; `../commands/commands.ts` turns it into commands for the user to run.
+ * The types that runbooks are built from. A runbook guides the user through separating two gossip pools that have merged
+ * by accident, such as prod and stage. These are its two sides.
  *
- * `../steps` and `../shortCure` define the steps, and `../runbook.ts` runs their checks. The journal is the runbook's
- * saved state, an observation is what was read from the agents, and "the rules" are the firewall rules between the sides.
+ * It is a list of steps. For example, one step tells the user to block gossip between prod and stage, offers the action
+ * `{ kind: "block", ports: "gossip" }`, and has a check that says whether the block works. An action is only data;
+ * `../commands/commands.ts` turns it into commands for the user to run.
+ *
+ * `../steps` and `../shortCure` define the steps, and `../runbook.ts` runs their checks. A `Journal` is a runbook's
+ * saved state.
  */
 import { msg, type Message } from "../../../base/message.ts";
 import type { RuleFile } from "../../firewall/format.ts";
@@ -17,37 +20,56 @@ import type { Window } from "../../waitTimes.ts";
 export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verifyLabels">;
 
 /**
- * The tasks of the short cure, in the order in which the user runs them. The short cure is the runbook that separates a
- * shared Raft without a firewall, using the script `cure.sh`.
+ * The tasks that separate a shared Raft without a firewall, mostly with the script `cure.sh`. One side stays. The other
+ * leaves, is emptied, and is restored from a snapshot. A "stray" is a side that is just one server, such as a laptop
+ * that joined by mistake.
  */
 export type CureTask =
+  /** Copies Raft's folder on the servers, as a backup. */
   | "copy"
+  /** Stops the stray server, and copies its Raft folder. */
   | "copyStray"
+  /** Takes a snapshot on each server, and reports whose data it holds. This is optional on a stray server. */
   | "save"
-  /** Like `save`, but also on a stray server (a side of one server), where `save` is optional. */
+  /** Like `save`, but required on a stray server too. */
   | "saveAll"
+  /** Takes a newer snapshot of the leaving side, once its writes are paused. */
   | "saveAgain"
+  /** Stops the agents of the leaving side. Its servers normally leave Raft first. */
   | "stop"
+  /** Makes the staying side remove the leaving side's members. */
   | "remove"
+  /** Stops the stray server, and makes the other side remove it. */
   | "removeStray"
+  /** Sets the leaving side's Raft and gossip state aside, and gives it a new gossip key. */
   | "reset"
+  /** Starts the leaving side, and restores its snapshot. */
   | "restore"
+  /** Reports the servers' Raft peers and members, to show that the sides are separate. */
   | "check"
+  /** Lists the data that the other side may have written. */
   | "review";
 
-/** What people are asked to run. The commands themselves are made in `../commands/commands.ts`. */
+/**
+ * What the user is asked to run. `on` is the side that runs it. `member` and `members` are indexes into the journal's
+ * `case.members`.
+ */
 export type Action =
   /** Applies firewall rules. Rules for `gossip` leave the servers' RPC port open, so they can't cost a quorum. */
   | { readonly kind: "block"; readonly ports: "gossip" | "gossipAndRpc" }
+  /** Force-leaves these members of the other side. `prune` also erases their names from the member lists. */
   | {
       readonly kind: "forceLeave";
       readonly on: SideKey;
       readonly members: readonly number[];
       readonly prune: boolean;
     }
+  /** Force-leaves the other side's servers from the WAN pool. */
   | { readonly kind: "leaveWan" }
+  /** Makes each of these members join a member of its own side again. */
   | { readonly kind: "rejoin"; readonly members: readonly number[] }
   | { readonly kind: "cure"; readonly task: CureTask }
+  /** Copies Raft's folder, and saves a snapshot of each side's data. */
   | { readonly kind: "saveSnapshots" }
   /** The side pauses its applications, and saves what they wrote since its first snapshot. */
   | { readonly kind: "saveAgain"; readonly on: SideKey }
@@ -55,19 +77,21 @@ export type Action =
   | { readonly kind: "guardRpc"; readonly on: SideKey }
   /** Restarts the server without its Raft log, so that it gets the log of its leader. */
   | { readonly kind: "resetServer"; readonly member: number }
+  /** Gives the side a Raft of its own, with peers.json. */
   | { readonly kind: "recoverPeers"; readonly on: SideKey }
   | { readonly kind: "restoreSnapshot"; readonly on: SideKey }
   /** The servers restart one by one, each without its snapshot of the WAN pool. */
   | { readonly kind: "forgetWan" }
   /** Shows on which hosts a Serf snapshot still names the other side. */
   | { readonly kind: "readSnapshots" }
+  /** For merged LAN and WAN pools: stop all agents, delete their Serf snapshots (`clean`), and start them again. */
   | { readonly kind: "stopAll" | "clean" | "startServers" | "startClients" }
   | { readonly kind: "restart"; readonly round: RestartRound }
   /** Removes the other side's instances from the hash rings of side `on`. */
   | { readonly kind: "forget"; readonly on: SideKey; readonly instances: readonly string[] }
   /** Removes the firewall rules at the end of the runbook. */
   | { readonly kind: "lift" }
-  /** Undoes the rules because they do harm. */
+  /** Removes the firewall rules early, because they do harm. */
   | { readonly kind: "rollBack" };
 
 export interface ActionCommands {
@@ -82,14 +106,15 @@ export interface ActionCommands {
    */
   readonly lines: readonly string[];
   /**
-   * Lines to run only after a person has checked something. Never shown or copied in one block with `lines`.
+   * A second block of commands, to run only after the user has checked what `check` says. It is never shown or copied
+   * together with the first block.
    */
   readonly afterwards?: { readonly check: string; readonly lines: readonly string[] };
   /** What the user should know first, including what Lanekeeper can't know about the hosts; one sentence each. */
   readonly notes: readonly Message[];
 }
 
-/** The input of a step's check: the runbook's saved state, what was read from the agents, and the time. */
+/** The input of a step's check. `seen` has the member lists and Raft configurations that were read from the agents. */
 export interface RunbookContext {
   readonly journal: Journal;
   readonly seen: Observation;
@@ -102,18 +127,15 @@ export interface StepCheck {
   readonly progress: Message;
   /** What is missing, one sentence each. */
   readonly missing: readonly Message[];
-  /** The sentence in `missing` that only a person can confirm. */
+  /** The sentence in `missing` that asks the user to confirm something which Lanekeeper can't see. */
   readonly confirm?: Message;
   /** Whether that confirmation is all that the step waits for. */
   readonly isManual?: boolean;
   /** Whether the agents' answers forbid going on, and waiting won't help. */
   readonly isStopped?: boolean;
-  /** If set, the user may switch from the short cure to the runbook with firewall rules. The text says why. */
+  /** If set, the user may switch from `cure.sh` to the runbook with firewall rules. The text says why. */
   readonly firewallReason?: Message;
-  /**
-   * If set, the user is asked whether the data of a side that is one stray server is unwanted, in which case that server is
-   * simply removed.
-   */
+  /** A question to the user, if one side is a single server: is its data unwanted? If so, that server is simply removed. */
   readonly strayQuestion?: Message;
   /** The step can't be done before this time, ms since 1970. */
   readonly untilMs?: number;
@@ -129,8 +151,8 @@ export interface SideCount {
 }
 
 /**
- * A setback that an observation shows, such as a member of the other side that is alive again after the rules were
- * applied.
+ * A sign that finished work has come undone. For example, the firewall rules are in place, but prod-1 lists stage-1 as
+ * alive again.
  */
 export interface Relapse {
   /**
@@ -140,11 +162,11 @@ export interface Relapse {
   readonly backTo: StepId | undefined;
   readonly reason: Message;
   /**
-   * Set if the problem may be temporary, like an election. The runbook then goes back only if the next observation shows it
-   * too.
+   * Set if the problem may be temporary, like an election. The runbook then goes back only if the agents still show it
+   * when they are read again.
    */
   readonly mayPass?: boolean;
-  /** Actions that fix the problem, besides undoing the rules. */
+  /** Actions that fix the problem, besides removing the firewall rules. */
   readonly mend?: readonly Action[];
 }
 
@@ -155,14 +177,14 @@ export interface RunbookStep {
   readonly isNeedless?: boolean;
   /** The one thing to do. */
   readonly instruction: Message | ((journal: Journal) => Message);
-  /** The task of `cure.sh` whose output decides this step. */
+  /** Set if the user must paste the output of `cure.sh save` or `cure.sh check` to finish this step. */
   readonly report?: "save" | "check";
   /**
    * A warning about who loses service once the instruction is followed. It is shown before the commands, and never
    * collapsed.
    */
   readonly outage?: (journal: Journal) => Message | undefined;
-  /** What to do while `actions` is empty, if that is more than to wait until the agents are read again. */
+  /** The instruction to show instead while `actions` is empty. The default is "Don't run anything yet." */
   readonly meanwhile?: RunbookStep["instruction"];
   /** Why the step is needed. Screens may collapse this and the three texts below. */
   readonly why: Message;
@@ -182,7 +204,7 @@ export interface RunbookStep {
 
 export interface Runbook {
   readonly steps: readonly RunbookStep[];
-  /** Looks for a setback. Called with each observation, before the check of the current step. */
+  /** Called each time the agents were read, before the current step's check. */
   readonly relapse: (context: RunbookContext) => Relapse | undefined;
   readonly remaining?: (journal: Journal) => Remaining | undefined;
 }
@@ -197,8 +219,8 @@ export interface Remaining {
 }
 
 /**
- * Two actions have the same key if they run the same kind of command on the same side. It stays English (isn't translated),
- * because journals store it.
+ * The name under which the journal records that an action's commands were shown, such as `forceLeave a`. It stays
+ * English (isn't translated), because it is stored.
  */
 export function actionKey(action: Action): string {
   switch (action.kind) {
