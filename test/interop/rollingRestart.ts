@@ -109,6 +109,7 @@ export class Cluster {
       /```sh\n(.*?)```/s.exec(readFileSync("extension/docs/rolling-restart.md", "utf8")) ?? [];
     return loop
       .replace(/10\.1\.0\.1.*3/, this.ips.join(" "))
+      .replace("10.1.0.0/24", this.ips.map((ip) => `${ip}/32`).join())
       .replaceAll("8501", String(this.security.apiPort));
   }
 

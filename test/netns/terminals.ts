@@ -52,7 +52,10 @@ export class Terminals {
 
   /** Three real servers, from `srv-1` at 127.77.1.1 on. */
   async startConsul(host: string): Promise<void> {
-    for (const server of serversAt("127.77.1", 3)) await this.startOnLoopback(host, server);
+    // srv-1 starts last and waits longest, so it never leads. An answer about the leader has another sentence.
+    const patient = { extra: { performance: { raft_multiplier: 10 } } };
+    for (const server of serversAt("127.77.1", 3).reverse())
+      await this.startOnLoopback(host, { ...server, ...(server.name === "srv-1" && patient) });
   }
 
   /** A Consul agent that shares its host with others. */

@@ -4,7 +4,7 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
-import { listed, msg, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import {
@@ -33,7 +33,19 @@ export interface StopAnswer {
   readonly problem?: PoolProblem | undefined;
   /** Further readings may make it a yes, until the check has run for this long. */
   readonly openForMs?: number;
+  /** With a yes: what `withCertificates` needs. */
+  readonly remaining?: RemainingVoters;
 }
+
+/** The voters that have to keep the quorum. If the asked server leads, they must also elect one of them. */
+export interface RemainingVoters {
+  readonly cluster: string;
+  readonly voters: readonly Member[];
+  readonly mustElect: boolean;
+}
+
+/** What a new connection to a server's RPC port has shown. */
+export type CertificateState = "valid" | "expired" | "untested";
 
 /** The asked server, and its own Raft. */
 interface Asked {
@@ -100,6 +112,32 @@ export function withoutAnswer(url: string, problem: PoolProblem | undefined): St
   return problem?.kind === "timeout" ? unread(problem.message) : unread("", problem);
 }
 
+/**
+ * Completes a yes. Autopilot knows only the connections that stand, and a voter whose certificate has expired can't open
+ * or take a new one. `states` has an entry for each remaining voter that uses TLS.
+ */
+export function withCertificates(
+  answer: StopAnswer,
+  states: ReadonlyMap<Member, CertificateState>,
+): StopAnswer {
+  const namesIn = (wanted: CertificateState): string[] =>
+    [...states].flatMap(([{ name }, state]) => (state === wanted ? name : []));
+
+  const expired = namesIn("expired");
+  if (expired.length > 0)
+    return no(
+      msg`The ${expired.length}{certificate|certificates} of ${listed(expired)} ${expired.length}{has|have} expired, so new connections there fail. Renew ${expired.length}{it|them} first.`,
+    );
+  if (answer.remaining?.mustElect !== true) return answer;
+
+  const untested = namesIn("untested");
+  const notTested =
+    untested.length === 0
+      ? msg`The links between the other voters, which the election needs, weren't tested.`
+      : msg`The links between the other voters, which the election needs, weren't tested, and neither ${untested.length}{was the certificate|were the certificates} of ${listed(untested)}.`;
+  return { ...answer, reason: joinMessages([answer.reason, notTested]) };
+}
+
 function byVotes(asked: Asked): StopAnswer {
   const { self, cluster, servers, raft, leavingWan } = asked;
   const own = raft.peers.find((peer) => isSameServer(peer, self));
@@ -133,6 +171,11 @@ function byVotes(asked: Asked): StopAnswer {
   return (
     whyUnconfirmed([...new Set([...voters, own])], own, asked) ?? {
       verdict: "yes",
+      remaining: {
+        cluster,
+        voters: voters.flatMap((peer) => (peer === own ? [] : (serverAt(peer, servers) ?? []))),
+        mustElect: own.address === raft.leader,
+      },
       reason: own.voter
         ? msg`${cluster} can spare ${self.name}, because all of its ${count} voters are in step with the leader.`
         : msg`${cluster} can spare ${self.name}, because it doesn't vote, and every voter is in step with the leader.`,

@@ -15,9 +15,9 @@ import {
   type IncomingMessage,
   type OutgoingHttpHeaders,
 } from "node:http";
-import { request as tlsRequest, type RequestOptions } from "node:https";
+import { request as tlsRequest } from "node:https";
 import { unescape } from "node:querystring";
-import { rootCertificates, type PeerCertificate } from "node:tls";
+import { rootCertificates, type ConnectionOptions, type PeerCertificate } from "node:tls";
 import { gunzipSync } from "node:zlib";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { msg, type Message } from "../../../base/message.ts";
@@ -251,7 +251,7 @@ export class HttpClient {
   }
 }
 
-function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): RequestOptions {
+export function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): ConnectionOptions {
   const client = {
     ...(clientCertificate === undefined ? {} : { cert: clientCertificate }),
     ...(clientKey === undefined ? {} : { key: clientKey }),
