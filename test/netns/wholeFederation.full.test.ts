@@ -128,13 +128,15 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     });
     const extra = { log_level: "trace" };
     await startCluster(own, [{ ...lab.place(STRANGER), bootstrapExpect: 1, joinWan: lab.ip("a1"), extra }]);
-    await untilCheck(/lab wasn't checked, because its service mesh is another one/);
+    await untilCheck(/lab wasn't checked, because it needs a token, and its service mesh is another one/);
 
     expect((await check("--accept", "leftovers=2", "--fail-on", "error")).code).toBe(0);
 
     context.skip(!isConsulFrom(1, 21), "Debian's Consul doesn't log the requests that it serves");
     const calls = lab.log(STRANGER);
     expect(calls).toContain("ConnectCA.Roots");
-    expect(calls).not.toMatch(/Operator\.ServerHealth|Health\.ChecksInState/);
+    // A token that it doesn't know would be "not found", and not "anonymous".
+    expect(calls).toContain("Operator.ServerHealth");
+    expect(calls).not.toMatch(/Operator\.ServerHealth.*ACL not found|Health\.ChecksInState/);
   });
 });

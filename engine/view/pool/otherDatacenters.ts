@@ -37,7 +37,7 @@ export interface FederatedDatacenter {
 
 /**
  * Why a datacenter wasn't read. We send the token only to a datacenter whose service mesh has the same ID as ours.
- * - `stranger`: its service mesh has another ID, so it belongs to another cluster.
+ * - `stranger`: it requires a token, but its service mesh has another ID.
  * - `unproved`: it requires a token, but no mesh ID shows that it belongs to our cluster.
  * - `refused`: it has refused the token.
  * - `failed`: it didn't answer.
@@ -77,7 +77,7 @@ export function federatedLine(
 }
 
 export const UNREAD_WORDS: Readonly<Record<WhyUnread, Message>> = {
-  stranger: msg`its service mesh is another one`,
+  stranger: msg`it needs a token, and its service mesh is another one`,
   unproved: msg`it needs a token, and nothing shows that it is yours`,
   refused: msg`it refuses the token`,
   failed: msg`it didn't answer`,

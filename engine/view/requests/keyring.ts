@@ -2,7 +2,7 @@
  * The answer to the dashboard's request for a pool's gossip keys: how many members have each key, and how far a key
  * rotation has come. It is read from Consul's HTTP API. Keys appear only as fingerprints.
  */
-import { msg, type Message } from "../../base/message.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 
 export interface KeyringReport {
   /** Datacenter, with its partition or segment; or `WAN`. */
@@ -24,6 +24,13 @@ export const NO_KEYRING: KeyringAnswer = {
   kind: "unknown",
   reason: msg`Gossip keys are read only through Consul's HTTP API.`,
 };
+
+export function keyringWithheld(datacenters: readonly string[]): KeyringAnswer {
+  return {
+    kind: "unknown",
+    reason: msg`The keys weren't listed, because Consul would pass your token on to ${listed(datacenters)}. Nothing shows that ${datacenters.length}{it is|they are} yours. If ${datacenters.length}{it is|they are}, run \`consul keyring -list\`.`,
+  };
+}
 
 /**
  * A rotation installs a new key on all members, makes it the primary one on all, and then removes the old one.

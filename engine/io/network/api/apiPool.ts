@@ -40,7 +40,7 @@ export interface ApiAgent {
   readRaft?(now: Instant): Promise<readonly RaftReport[] | undefined>;
   /** The agent's own gossip counters; absent where they are not read. Never rejects. */
   readonly metrics?: ((now: Instant) => Promise<Result<AgentMetrics, PoolProblem>>) | undefined;
-  readonly keyring?: (() => Promise<KeyringAnswer>) | undefined;
+  readonly keyring?: ((now: Instant) => Promise<KeyringAnswer>) | undefined;
   /** Whether the agent is a server that has ever had a leader; undefined if it doesn't say. Never rejects. */
   hasRaftData?(): Promise<boolean | undefined>;
   /** Absent for a product without servers. */
@@ -119,7 +119,7 @@ export class ApiPool extends FedPool implements PoolSource {
   }
 
   keyring(): Promise<KeyringAnswer> {
-    return this.agent.keyring?.() ?? Promise.resolve(NO_KEYRING);
+    return this.agent.keyring?.(now()) ?? Promise.resolve(NO_KEYRING);
   }
 
   hasRaftData(): Promise<boolean | undefined> {

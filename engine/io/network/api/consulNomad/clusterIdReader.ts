@@ -2,6 +2,7 @@
  * Reads the cluster's ID from the agent that the user named, and from each running server that may be asked.
  * The ID is the trust domain of Consul's service mesh, or the IDs of Nomad's signing keys. Servers with different IDs hold
  * different clusters' data. `RaftReader` adds the result to each poll while Lanekeeper monitors a cluster's health.
+ * Consul's servers also give their lists of datacenters, because one that has restarted has forgotten a dead datacenter.
  *
  * An ID that changes, or that differs between servers, is passed on only after a second reading (one round of requests to
  * all these servers) has confirmed it. For example, a restore reaches the followers a moment after the leader, and that
@@ -14,11 +15,21 @@ import type { ConsulHttp } from "./consulHttp.ts";
 import type { FailedRequests } from "./failedRequests.ts";
 import type { ListedServer, OtherServers } from "./otherServers.ts";
 
+export interface IdRound {
+  readonly now: Instant;
+  /** The agent's own name, if it says. */
+  readonly self: string | undefined;
+  /** Set if Consul's service mesh is turned off, so that a request for the cluster's ID would only log an error. */
+  readonly hasNoId?: boolean;
+}
+
 const EVERY_MS = 15_000;
 /** The least time between the two readings. */
 const SECOND_READING_MS = 2_500;
 
 export class ClusterIdReader {
+  /** The datacenters that any other server listed at the last reading. */
+  datacenters: readonly string[] = [];
   private dueAt: Instant = -Infinity;
   /** The running servers at the last reading, as one string. */
   private readAmong = "";
@@ -39,12 +50,9 @@ export class ClusterIdReader {
     return this.unconfirmed !== undefined;
   }
 
-  /** `servers` are the running ones of the agent's own datacenter or region, and `self` is the agent's name. */
-  async read(
-    now: Instant,
-    servers: readonly ListedServer[],
-    self: string | undefined,
-  ): Promise<IdReading | undefined> {
+  /** `servers` are the running ones of the agent's own datacenter or region. */
+  async read(round: IdRound, servers: readonly ListedServer[]): Promise<IdReading | undefined> {
+    const { now } = round;
     // If the set of servers has changed, read again at once. The old ID may be another cluster's, for example if a forwarded
     // port leads elsewhere now.
     const among = String(servers.map(({ agent }) => agent.nodeId).sort());
@@ -54,7 +62,7 @@ export class ClusterIdReader {
     if (areOthers) this.passedOn = this.unconfirmed = undefined;
     this.readAmong = among;
 
-    const reading = await this.ask(now, servers, self);
+    const reading = await this.ask(round, servers);
     const isConfirmed = !this.isSurprising(reading) || this.confirms(reading);
     this.unconfirmed = isConfirmed ? undefined : reading;
     this.dueAt = now + (isConfirmed ? EVERY_MS : SECOND_READING_MS);
@@ -64,21 +72,24 @@ export class ClusterIdReader {
     return (this.passedOn = reading);
   }
 
-  private async ask(
-    now: Instant,
-    servers: readonly ListedServer[],
-    self: string | undefined,
-  ): Promise<IdReading> {
+  private async ask({ now, self, hasNoId }: IdRound, servers: readonly ListedServer[]): Promise<IdReading> {
     const { http, failed, kind, otherServers } = this;
     const others = servers.filter(({ name }) => name !== self);
     const [answer, ofOthers] = await Promise.all([
-      failed.ask("clusterId", now, () => http.clusterId(kind)),
-      otherServers.askEach(now, others, (server) => server.clusterId(kind)),
+      hasNoId ? undefined : failed.ask("clusterId", now, () => http.clusterId(kind)),
+      otherServers.askEach(now, others, async (server) => ({
+        id: hasNoId ? undefined : await server.clusterId(kind),
+        datacenters: kind === "consul" ? await server.datacenters() : undefined,
+      })),
     ]);
+    const lists = [...ofOthers.values()].flatMap(({ datacenters }) =>
+      datacenters?.ok ? datacenters.value : [],
+    );
+    this.datacenters = [...new Set(lists)];
 
-    const own = answer.ok ? answer.value : undefined;
+    const own = answer?.ok ? answer.value : undefined;
     const idOf = (server: ListedServer): ClusterId | undefined => {
-      const its = server.name === self ? answer : ofOthers.get(server);
+      const its = server.name === self ? answer : ofOthers.get(server)?.id;
       return its?.ok ? its.value : undefined;
     };
     return {

@@ -16,6 +16,7 @@ import type { ConsulSelf } from "../../../../protocol/products/agentJson.ts";
 import type { AgentReading } from "../../../../observe/client/members/answer.ts";
 import {
   allHidden,
+  datacentersUnknown,
   fewerThanCounted,
   filteredByHeader,
   notInWan,
@@ -29,7 +30,7 @@ import { tagValue, type ListedMember } from "../../../../protocol/serf/tags.ts";
 import type { AttachRequest } from "../../../../view/requests/poolProtocol.ts";
 import { SETTLED_MS } from "../../../../view/members/timings.ts";
 import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
-import type { KeyringAnswer } from "../../../../view/requests/keyring.ts";
+import { keyringWithheld, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { PoolProblem, PoolType, RaftPeer } from "../../../../view/pool/poolView.ts";
 import { CatalogReader } from "./catalogReader.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
@@ -101,7 +102,7 @@ export class ConsulAgent implements ApiAgent {
     const name = self.ok ? this.memberName(self.value) : undefined;
     const ownPeers = self.ok ? namedPeers(self.value, members) : [];
     const hasNoId = self.ok && self.value.disabled.connect;
-    const federated = () => this.otherDatacenters(now, self, members);
+    const federated = (more: readonly string[]) => this.otherDatacenters(now, self, members, more);
     const lost = () => this.lostDatacenters(now);
     const leftGracefully = this.poolType === "lan" ? await this.leftGracefully(now, members) : undefined;
     this.mesh.learn(self.ok ? self.value : undefined, members);
@@ -162,8 +163,21 @@ export class ConsulAgent implements ApiAgent {
     return metrics;
   }
 
-  keyring(): Promise<KeyringAnswer> {
-    return this.http.keyring(this.poolType);
+  /** The request for the WAN pool takes the token to every datacenter, so it is sent only if all are proved ours. */
+  async keyring(now: Instant): Promise<KeyringAnswer> {
+    const { http, poolType } = this;
+    if (poolType === "lan" || !http.hasToken) return http.keyring(poolType);
+
+    const [all, self] = await Promise.all([
+      http.datacenters(),
+      this.failed.ask("self", now, () => http.self()),
+    ]);
+    if (!all.ok) return { kind: "unknown", reason: datacentersUnknown(all.error).message };
+
+    const others =
+      all.value.length < 2 ? [] : all.value.filter((name) => !self.ok || name !== self.value.datacenter);
+    const unproved = await this.raft.unprovedAmong(now, others, this.mesh);
+    return unproved.length === 0 ? http.keyring(poolType) : keyringWithheld(unproved);
   }
 
   async hasRaftData(): Promise<boolean | undefined> {
@@ -227,20 +241,22 @@ export class ConsulAgent implements ApiAgent {
     );
   }
 
-  /** The names of the federated datacenters, without the agent's own. */
+  /** The names of the federated datacenters that the agent or another server knows, without the agent's own. */
   private async otherDatacenters(
     now: Instant,
     self: Result<ConsulSelf, PoolProblem>,
     members: readonly ListedMember[],
+    ofServers: readonly string[],
   ): Promise<Result<string[], PoolProblem>> {
-    const all = await this.failed.ask("datacenters", now, () => this.http.datacenters());
-    if (!all.ok) return all;
-    this.datacenters = all.value;
-    if (all.value.length < 2) return ok([]);
+    const answer = await this.failed.ask("datacenters", now, () => this.http.datacenters());
+    if (!answer.ok) return answer;
+    this.datacenters = answer.value;
+    const all = [...new Set([...answer.value, ...ofServers])];
+    if (all.length < 2) return ok([]);
 
     const ofLan = this.poolType === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
     const own = self.ok ? self.value.datacenter : ofLan;
-    return ok(all.value.filter((name) => name !== own).sort());
+    return ok(all.filter((name) => name !== own).sort());
   }
 
   /**

@@ -5,8 +5,8 @@
  * and then takes the results from `facts`.
  *
  * Invariant: the agent would forward the ACL token too, and anybody can join a WAN pool. So the servers and clients are
- * requested with the token only if ams has just shown, without the token, the same service mesh ID as fra. A datacenter
- * with another ID is a "stranger".
+ * requested with the token only if ams has just shown, without the token, the same service mesh ID as fra. Any other
+ * datacenter is read without the token. One with another ID is a "stranger".
  */
 import type { Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
@@ -29,6 +29,8 @@ export interface Home {
 
 /** How often the failed clients are read. The answer may list thousands of dead nodes, and it crosses the WAN. */
 const CATALOG_EVERY_MS = 30_000;
+/** How often to find out whether the token reads every node. That answer lists them all. */
+const NODES_EVERY_MS = 300_000;
 
 export class ConsulDatacenter {
   readonly probe = new LeaderProbe(
@@ -43,12 +45,19 @@ export class ConsulDatacenter {
   private mayFail: number | undefined;
   private catalog: FailedNodes | undefined;
   private catalogDueAt: Instant = -Infinity;
+  private nodes = { areAllRead: false, dueAt: -Infinity };
 
   /** Without `home`, it reads only who leads. */
   constructor(
     private readonly http: Pick<
       ConsulHttp,
-      "statusIn" | "askLeaderIn" | "clusterIdIn" | "autopilotIn" | "failedNodesIn" | "hasToken"
+      | "statusIn"
+      | "askLeaderIn"
+      | "clusterIdIn"
+      | "autopilotIn"
+      | "failedNodesIn"
+      | "showsAllNodesIn"
+      | "hasToken"
     >,
     private readonly failed: FailedRequests,
     private readonly name: string,
@@ -85,15 +94,16 @@ export class ConsulDatacenter {
   private async readMembers(now: Instant, home: Home): Promise<WhyUnread | undefined> {
     const { http, name } = this;
     const owner = await this.compareMeshIds(now, home);
-    if (owner === "stranger" || owner === "failed") return owner;
+    if (owner === "failed") return owner;
 
     const withToken = owner === "ours";
     const autopilot = await this.ask(`health/${owner}`, now, () =>
       http.autopilotIn("consul", name, withToken),
     );
     if (!autopilot.ok && isFailure(autopilot.error)) return "failed";
-    // Refused. "unproved" says that we held the token back, because the datacenter hasn't shown that it is ours.
-    if (!autopilot.ok) return withToken || !http.hasToken ? "refused" : "unproved";
+    // Refused. "unproved" and "stranger" say that we held the token back, because the datacenter may not be ours.
+    if (!autopilot.ok)
+      return owner === "ours" || (owner === "unproved" && !http.hasToken) ? "refused" : owner;
 
     // Just after an election, Autopilot lists no servers yet.
     if (autopilot.value.servers.length === 0) return "failed";
@@ -103,18 +113,31 @@ export class ConsulDatacenter {
     if (now < this.catalogDueAt) return undefined;
     const catalog = await this.ask("catalog", now, () => http.failedNodesIn(name, withToken));
     this.catalog = catalog.ok ? catalog.value : undefined;
-    if (catalog.ok) this.catalogDueAt = now + CATALOG_EVERY_MS;
+    if (!catalog.ok) return undefined;
+
+    this.catalogDueAt = now + CATALOG_EVERY_MS;
+    if (catalog.value.isFiltered && withToken)
+      this.catalog = { ...catalog.value, isWhole: await this.readsEveryNode(now) };
     return undefined;
+  }
+
+  /**
+   * Consul applies ACLs to all failing checks, before our filter picks those of nodes. So its word that something was
+   * hidden may be about a service, which the token needn't read. The list of nodes tells whether it may be a node.
+   */
+  private async readsEveryNode(now: Instant): Promise<boolean> {
+    if (now < this.nodes.dueAt) return this.nodes.areAllRead;
+
+    const answer = await this.ask("nodes", now, () => this.http.showsAllNodesIn(this.name));
+    if (answer.ok) this.nodes = { areAllRead: answer.value, dueAt: now + NODES_EVERY_MS };
+    return answer.ok && answer.value;
   }
 
   /**
    * Compares the datacenter's mesh ID with ours. The result is "ours" if they match, and "stranger" if they differ. It
    * is "unproved" if one of the two has no ID or refuses to show it, and "failed" if the request got no answer.
    */
-  private async compareMeshIds(
-    now: Instant,
-    home: Home,
-  ): Promise<"ours" | "stranger" | "unproved" | "failed"> {
+  async compareMeshIds(now: Instant, home: Home): Promise<"ours" | "stranger" | "unproved" | "failed"> {
     // Once a stranger, always a stranger. It may have the same name as one of our datacenters, so that a matching ID
     // wouldn't show which of the two gets the next request.
     if (this.hasOtherMesh) return "stranger";

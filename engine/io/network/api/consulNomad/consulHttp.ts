@@ -97,6 +97,8 @@ export interface FailedNodes {
   readonly names: readonly string[];
   /** Whether the answer's headers show that ACLs hid no node. Always false for a request without a token. */
   readonly isWhole: boolean;
+  /** The agent says that ACLs hid a failing check, of a node or of a service. */
+  readonly isFiltered?: boolean;
 }
 
 /**
@@ -414,6 +416,13 @@ export class ConsulHttp {
     );
   }
 
+  /** Whether the token may read every node of that datacenter. The agent forwards the token there. */
+  async showsAllNodesIn(datacenter: string): Promise<Result<boolean, PoolProblem>> {
+    const path = `/v1/catalog/nodes?stale&${clusterQuery("consul", datacenter)}`;
+    const answer = await this.ask(path, FORWARDED_TIMEOUT_MS);
+    return answer.ok ? ok(this.hidesNothing(answer.value, this.loginHeaders())) : answer;
+  }
+
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
     return this.read(this.inPartition("/v1/coordinate/nodes?stale&"), readCoordinates, ASIDE_TIMEOUT_MS);
   }
@@ -425,7 +434,10 @@ export class ConsulHttp {
     return read.ok ? ok({ agent: this.url, ...read.value }) : read;
   }
 
-  /** Makes the servers query every member. The body has the keys, so it is not kept. */
+  /**
+   * Makes the servers query every member. The body has the keys, so it is not kept. For the WAN pool, the agent
+   * forwards the token to every datacenter.
+   */
   async keyring(poolType: PoolType): Promise<KeyringAnswer> {
     const answer = await this.ask(
       `/v1/operator/keyring${poolType === "wan" ? "" : "?local-only=true"}`,
@@ -482,12 +494,17 @@ export class ConsulHttp {
     const names = this.parse(path, answer.value, readFailedNodes);
     if (!names.ok) return names;
 
-    const { headers } = answer.value;
+    const isFiltered = answer.value.headers[FILTERED_HEADER] === "true";
+    return ok({ names: names.value, isWhole: this.hidesNothing(answer.value, login), isFiltered });
+  }
+
+  /** Whether the agent would have said so if ACLs had hidden a part of this answer, and didn't. */
+  private hidesNothing({ headers }: HttpAnswer, login: Record<string, string>): boolean {
     // A missing filter header proves a complete answer only if it would have arrived: the request had a token, the agents
     // are new enough, and no proxy drops their headers.
     const wouldTell =
       "x-consul-token" in login && this.tellsOfFilters && headers[POLICY_HEADER] !== undefined;
-    return ok({ names: names.value, isWhole: wouldTell && headers[FILTERED_HEADER] !== "true" });
+    return wouldTell && headers[FILTERED_HEADER] !== "true";
   }
 
   /**

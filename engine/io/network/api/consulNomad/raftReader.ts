@@ -39,7 +39,7 @@ import type { FederatedDatacenter } from "../../../../view/pool/otherDatacenters
 import type { LeaderProof, PeerHealth } from "../../../../view/pool/raft.ts";
 import type { PoolProblem, RaftPeer } from "../../../../view/pool/poolView.ts";
 import { BalancerCheck } from "./balancerCheck.ts";
-import { ClusterIdReader } from "./clusterIdReader.ts";
+import { ClusterIdReader, type IdRound } from "./clusterIdReader.ts";
 import { ConsulDatacenter, type Home } from "./consulDatacenter.ts";
 import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
 import type { FailedRequests } from "./failedRequests.ts";
@@ -55,18 +55,13 @@ export type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
   };
 
 /** What the caller has already read in this round, and functions that read more on demand. */
-export interface PollRound {
-  readonly now: Instant;
+export interface PollRound extends IdRound {
   readonly status: Answer<RaftStatus>;
   readonly members: readonly ListedMember[];
-  /** The agent's own name, if it says. */
-  readonly self: string | undefined;
   /** The peers in the agent's own statistics, which it gives without a leader too. */
   readonly ownPeers?: readonly RaftPeer[];
-  /** Set if Consul's service mesh is turned off, so that a request for the cluster's ID would only log an error. */
-  readonly hasNoId?: boolean;
-  /** Lists the other datacenters or regions. */
-  readonly federated: () => Promise<Answer<readonly string[]>>;
+  /** Lists the other datacenters or regions. It gets those that other servers have listed. */
+  readonly federated: (ofServers: readonly string[]) => Promise<Answer<readonly string[]>>;
   /** Lists the datacenters that have no alive server in the WAN list. */
   readonly lost?: () => Promise<readonly string[]>;
 }
@@ -154,7 +149,7 @@ export class RaftReader {
     const [proof, voters, ids] = await Promise.all([
       this.prove(round.now, round.status),
       this.readVoters(round, status),
-      round.hasNoId ? undefined : this.ids?.read(round.now, ownServers(round, status), round.self),
+      this.ids?.read(round, ownServers(round, status)),
     ]);
     const own = {
       status,
@@ -237,6 +232,12 @@ export class RaftReader {
       isUndecided: isAgentUp && this.ownLeader.path.isUndecided,
       otherReports,
     });
+  }
+
+  /** Those of Consul's other datacenters that don't prove, right now, that they have the mesh of `home`. */
+  async unprovedAmong(now: Instant, names: readonly string[], home: Home): Promise<string[]> {
+    const owners = await Promise.all(names.map((name) => this.datacenterOf(name).compareMeshIds(now, home)));
+    return names.filter((_, at) => owners[at] !== "ours");
   }
 
   /** Whether the server with this ID has just answered the leader of its region. */
@@ -364,7 +365,7 @@ export class RaftReader {
    */
   private async readFederated({ now, status: own, members, federated, lost }: PollRound) {
     this.firstRegions ??= new Set(members.map(({ tags }) => tagValue(tags, "region")));
-    const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
+    const names = own.ok || !isFailure(own.error) ? await federated(this.ids?.datacenters ?? []) : undefined;
     if (names?.ok) this.otherLeaders = new Map(names.value.map((name) => [name, this.probeOf(name)]));
     for (const name of this.regions.keys()) if (!this.otherLeaders.has(name)) this.regions.delete(name);
 
@@ -415,10 +416,14 @@ export class RaftReader {
       this.regions.set(cluster, region);
       return region.probe;
     }
+    return this.datacenterOf(cluster).probe;
+  }
+
+  private datacenterOf(name: string): ConsulDatacenter {
     const datacenter =
-      this.datacenters.get(cluster) ?? new ConsulDatacenter(http, failed, cluster, this.home);
-    this.datacenters.set(cluster, datacenter);
-    return datacenter.probe;
+      this.datacenters.get(name) ?? new ConsulDatacenter(this.http, this.failed, name, this.home);
+    this.datacenters.set(name, datacenter);
+    return datacenter;
   }
 }
 

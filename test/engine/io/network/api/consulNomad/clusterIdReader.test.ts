@@ -48,6 +48,8 @@ async function watch(ids: (string | undefined)[], access: Partial<AttachRequest>
     },
   }));
 
+  const datacenters = IPS.map(() => ["dc1"]);
+
   let port = 0;
   for (const [at, ip] of IPS.entries()) {
     if (ids[at] === undefined) continue;
@@ -58,6 +60,7 @@ async function watch(ids: (string | undefined)[], access: Partial<AttachRequest>
         "/v1/agent/self": { Config: { NodeName: `srv-${at + 1}`, Datacenter: "dc1", Server: true } },
         "/v1/status/leader": peers[at]?.[1],
         "/v1/status/peers": peers[at],
+        "/v1/catalog/datacenters": datacenters[at],
         "/v1/connect/ca/roots": { TrustDomain: `${ids[at]}.consul` },
       };
       response.end(JSON.stringify(pages[url.split("?")[0] ?? ""] ?? []));
@@ -81,7 +84,7 @@ async function watch(ids: (string | undefined)[], access: Partial<AttachRequest>
     const merges = observer.viewBuilder.get("findings").filter(({ kind }) => kind === "raft");
     return { ...reading.value, merges: merges.map(({ sentence }) => textOf(sentence)) };
   };
-  return { read, requests, peers };
+  return { read, requests, peers, datacenters };
 }
 
 it("calls two IDs among the servers a merge at the second reading, and sends no token for them", async () => {
@@ -118,4 +121,10 @@ it.each([{ asksServers: false }, { confirmedCidrs: [] }])("asks no other server 
   const { read, requests } = await watch([A, B, B], access);
   expect((await read()).ids?.own).toEqual([A]);
   expect(requests.filter(({ at }) => at > 0)).toEqual([]);
+});
+
+it("asks for a datacenter that the named server has forgotten, and another one still lists", async () => {
+  const { read, datacenters } = await watch([A, A, A]);
+  datacenters[2] = ["dc1", "ams"];
+  expect((await read()).otherReports?.map(({ forwardedTo }) => forwardedTo)).toEqual(["ams"]);
 });

@@ -1,6 +1,7 @@
 /** From a stand-in for a Consul server's API to the report: restarts, late followers, and large clusters. */
 import { expect, it, onTestFinished, vi } from "vitest";
 import { textOf } from "../../../../../../engine/base/message.ts";
+import { Secret } from "../../../../../../engine/base/secret.ts";
 import { ApiPool } from "../../../../../../engine/io/network/api/apiPool.ts";
 import { ConsulAgent } from "../../../../../../engine/io/network/api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "../../../../../../engine/io/network/api/consulNomad/consulHttp.ts";
@@ -38,6 +39,9 @@ class StandIn {
   primary = "fra";
   settings = {};
   peerings: { Name: string; State: string; Remote?: object }[] = [];
+  token: Secret | undefined;
+  /** The datacenters whose service mesh isn't that of fra. */
+  strangers: string[] = [];
   /** The status and text for requests that contain the key. */
   errors: Record<string, [number, string]> = {};
   readonly requests: string[] = [];
@@ -83,6 +87,9 @@ class StandIn {
         Config: { NodeName: "srv-1", Datacenter: "fra", PrimaryDatacenter: this.primary, Server: true },
         DebugConfig: this.settings,
       },
+      "/v1/connect/ca/roots": {
+        TrustDomain: (this.strangers.includes(searchParams.get("dc") ?? "") ? "b" : "a").repeat(36),
+      },
       "/v1/peerings": this.peerings,
       ...Object.fromEntries(this.peerings.map((each) => [`/v1/peering/${each.Name}`, each])),
       "/v1/status/leader": Servers[0]?.Address,
@@ -104,7 +111,7 @@ async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "l
     if (error !== undefined) response.writeHead(error[0]).end(error[1]);
     else if (route.searchParams.get("dc") !== api.dead) response.end(JSON.stringify(api.page(route)));
   });
-  const http = new ConsulHttp(new URL(base), undefined, {});
+  const http = new ConsulHttp(new URL(base), api.token, {});
   const others = new OtherServers(http, { seed: { host: http.host, port: 0 }, confirmedCidrs: [] });
   const agent = new ConsulAgent(http, poolType, poolType === "lan" ? others : "listOnly");
   onTestFinished(() => agent.end());
@@ -318,3 +325,23 @@ it("opens an incident if requests to another datacenter keep failing with unknow
   await after(10);
   expect(new Playback().see(report(), 60).map(({ kind }) => kind)).toEqual(["opened"]);
 });
+
+it.each([
+  ["wan", [], true],
+  ["wan", ["oslo"], false],
+  ["lan", ["oslo"], true],
+] as const)(
+  "sends the keyring's request for the %s pool, with the strangers %j: %s",
+  async (poolType, strangers, isSent) => {
+    const token = new Secret(Buffer.from("token"));
+    const { api, agent, read } = await watch(
+      { token, others: ["ams", "oslo"], strangers: [...strangers] },
+      poolType,
+    );
+    await read();
+    const answer = await agent.keyring(10_000);
+
+    expect(api.requests.some((url) => url.includes("keyring"))).toBe(isSent);
+    expect(answer.kind === "unknown" && textOf(answer.reason).includes("on to oslo.")).toBe(!isSent);
+  },
+);

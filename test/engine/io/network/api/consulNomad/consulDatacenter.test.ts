@@ -21,6 +21,8 @@ class Ams {
   readonly tokens: boolean[] = [];
   mesh: string | typeof TIMEOUT = "ours";
   accepts: "token" | "anybody" | "nobody" = "token";
+  /** What has a failing check that the token may not read. */
+  hidden: "service" | "node" | undefined;
   readonly reader: ConsulDatacenter;
   private now = 0;
 
@@ -37,7 +39,14 @@ class Ams {
       autopilotIn: (_: string, __: string, withToken: boolean) =>
         Promise.resolve(isLetIn(withToken) ? ok({ servers: [SERVER], mayFail: 0, term: 2 }) : REFUSED),
       failedNodesIn: (_: string, withToken: boolean) =>
-        Promise.resolve(ok({ names: isLetIn(withToken) ? ["web-7"] : [], isWhole: withToken })),
+        Promise.resolve(
+          ok({
+            names: isLetIn(withToken) ? ["web-7"] : [],
+            isWhole: withToken && !this.hidden,
+            isFiltered: Boolean(this.hidden),
+          }),
+        ),
+      showsAllNodesIn: () => Promise.resolve(isLetIn(true) ? ok(this.hidden !== "node") : REFUSED),
     };
     const home = { meshId: () => Promise.resolve(homeMesh ?? undefined), hasAcls: () => true };
     this.reader = new ConsulDatacenter(http, new FailedRequests(), "ams", home);
@@ -60,14 +69,31 @@ it("reads the servers and failed clients of a datacenter that has our mesh", asy
   expect(facts.unread).toBeUndefined();
 });
 
-it("asks a stranger nothing more, even if a server of ours answers under its name later", async () => {
+it("gives a stranger no token, even if a server of ours answers under its name later", async () => {
   const ams = new Ams();
   ams.mesh = "theirs";
   expect((await ams.read()).unread).toBe("stranger");
   ams.mesh = "ours";
   expect((await ams.read()).unread).toBe("stranger");
-  expect(ams.tokens).toEqual([]);
+  expect(ams.tokens).toEqual([false, false]);
 });
+
+it("reads a datacenter with another mesh without the token, if it lets anybody read", async () => {
+  const ams = Object.assign(new Ams(), { mesh: "theirs", accepts: "anybody", hidden: "service" });
+  const facts = await ams.read();
+  expect([facts.unread, facts.servers.length, facts.failedClients]).toEqual([undefined, 1, ["web-7"]]);
+  expect(ams.tokens).not.toContain(true);
+});
+
+it.each([
+  ["service", true],
+  ["node", false],
+] as const)(
+  "knows whether all clients are read if ACLs hide a failing %s",
+  async (hidden, areClientsRead) => {
+    expect(await Object.assign(new Ams(), { hidden }).read()).toMatchObject({ areClientsRead });
+  },
+);
 
 it("doesn't rely on an earlier proof", async () => {
   const ams = new Ams();
