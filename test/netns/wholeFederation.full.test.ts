@@ -127,7 +127,12 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
       gossipKey: security.gossipKey,
     });
     const extra = { log_level: "trace" };
-    await startCluster(own, [{ ...lab.place(STRANGER), bootstrapExpect: 1, joinWan: lab.ip("a1"), extra }]);
+    const [stranger] = await startCluster(own, [
+      { ...lab.place(STRANGER), bootstrapExpect: 1, joinWan: lab.ip("a1"), extra },
+    ]);
+    // With our token, it would answer.
+    const rights = ["-policy-name", "global-management"];
+    await stranger?.command("acl", "token", "create", "-secret", security.readingToken, ...rights);
     await untilCheck(/lab wasn't checked, because it needs a token, and its service mesh is another one/);
 
     expect((await check("--accept", "leftovers=2", "--fail-on", "error")).code).toBe(0);
@@ -135,8 +140,6 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     context.skip(!isConsulFrom(1, 21), "Debian's Consul doesn't log the requests that it serves");
     const calls = lab.log(STRANGER);
     expect(calls).toContain("ConnectCA.Roots");
-    // A token that it doesn't know would be "not found", and not "anonymous".
-    expect(calls).toContain("Operator.ServerHealth");
-    expect(calls).not.toMatch(/Operator\.ServerHealth.*ACL not found|Health\.ChecksInState/);
+    expect(calls).not.toContain("Health.ChecksInState");
   });
 });

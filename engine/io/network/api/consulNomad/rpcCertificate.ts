@@ -66,7 +66,11 @@ async function certificateAt(
       tunnel ? await tunnel.connect(to, signal) : createConnection({ host: to.ip, port: to.port, signal }),
     );
     await new Promise((resolve) => socket.write(Uint8Array.of(TLS_START[kind]), resolve));
-    await once(opened(connectTls({ ...tlsOptions(tls), host: to.ip, socket })), "secureConnect", { signal });
+    const secure = opened(connectTls({ ...tlsOptions(tls), host: to.ip, socket }));
+    await once(secure, "secureConnect", { signal });
+
+    // The server logs a handshake whose last message was never sent.
+    await once(secure.end(), "finish", { signal }).catch(() => undefined);
     return "valid";
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "CERT_HAS_EXPIRED" ? "expired" : "untested";
