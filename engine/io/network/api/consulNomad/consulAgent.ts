@@ -57,6 +57,7 @@ export class ConsulAgent implements ApiAgent {
   private lastList: readonly ListedMember[] | undefined;
   /** The last answer from /v1/catalog/datacenters. */
   private datacenters: readonly string[] | undefined;
+  private readonly everListed = new Set<string>();
   private lastRound: { readonly at: Instant; readonly self: string | undefined } | undefined;
 
   /**
@@ -251,7 +252,11 @@ export class ConsulAgent implements ApiAgent {
     const answer = await this.failed.ask("datacenters", now, () => this.http.datacenters());
     if (!answer.ok) return answer;
     this.datacenters = answer.value;
-    const all = [...new Set([...answer.value, ...ofServers])];
+
+    // Other servers only add what this agent has never shown us. If it forgets a dead datacenter while we watch, that
+    // incident stays open anyway, and another server's later restart must not look like the datacenter's removal.
+    for (const name of answer.value) this.everListed.add(name);
+    const all = [...answer.value, ...ofServers.filter((name) => !this.everListed.has(name))];
     if (all.length < 2) return ok([]);
 
     const ofLan = this.poolType === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
