@@ -15,6 +15,7 @@ import {
   gapsToShow,
   idleInstances,
   incompleteLists,
+  leavingServers,
   missingList,
   serversOutsideWan,
   unexplainedDifferences,
@@ -57,6 +58,8 @@ const CONDITIONS: readonly ((given: Case) => Iterable<DiagnosisGap>)[] = [
   openWarnings,
   // No log ends in the middle of a join or an election.
   unfinishedStarts,
+  // No server is on its way out.
+  leavingServers,
   // A debug archive, or an agent's count of failed members, comes with a list of the cluster's own members.
   missingList,
   // No text contains an agent's config.

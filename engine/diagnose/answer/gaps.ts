@@ -225,6 +225,23 @@ export function* idleInstances({ pools }: Case): Generator<DiagnosisGap> {
   }
 }
 
+/**
+ * Servers that a list shows as "leaving". One that was killed stays so in the WAN pool after Autopilot has forced it out,
+ * but so can one that has returned and works.
+ */
+export function* leavingServers({ evidence, program }: Case): Generator<DiagnosisGap> {
+  for (const { from, members, isOutdated } of evidence.lists) {
+    const leaving = members.filter((member) => isServer(member) && member.state === "leaving");
+    if (leaving.length > 0 && isOutdated !== true)
+      yield {
+        kind: "unfinished",
+        check: "servers",
+        what: msg`${from} lists ${namesOf(leaving)} as leaving. Such a server may have stopped or crashed.`,
+        ask: askFor(program).raft,
+      };
+  }
+}
+
 /** Lists that are known to lack members, or to hide their addresses. */
 export function* incompleteLists(given: Case): Generator<DiagnosisGap> {
   const { pools, evidence } = given;

@@ -5,6 +5,7 @@ import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { isMismatch, refusalOf } from "../catalog/facts.ts";
 import { matchCauses } from "../catalog/causes.ts";
 import type { Evidence } from "../evidence/evidence.ts";
+import { failedWith } from "../evidence/failure.ts";
 import type { AgentLog, Refusal } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { aboutNames } from "../evidence/subjects.ts";
@@ -23,8 +24,12 @@ export const refusedJoins: Detector = {
 
     // 10.2.0.1 tried to join this agent.
     const incoming = factsOf(log, "refusedHere").filter((fact) => isOpen(fact) && fact.from !== "");
-    for (const { refused, addresses } of byReason(incoming, ({ from }) => withoutPort(from)))
-      yield refusedHere(log, refused, addresses);
+    const lacksLeader = failedWith(evidence.failures, "noLeader").some(({ isCurrent }) => isCurrent);
+    for (const { refused, addresses } of byReason(incoming, ({ from }) => withoutPort(from))) {
+      // A server with a wrong key keeps trying. So one refusal in a whole log isn't why there is no leader.
+      const isAside = lacksLeader && log.hasStart && refused.length === 1;
+      yield { ...refusedHere(log, refused, addresses), ...(isAside && { certainty: "possible" }) };
+    }
 
     // This agent tried to join 10.2.0.1.
     const outgoing = factsOf(log, "joinFailed").filter((fact) => isOpen(fact) && fact.address !== "");

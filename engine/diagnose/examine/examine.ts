@@ -108,7 +108,8 @@ function headCount(
     }),
   );
   const downNames = new Set([...namesIn(evidence, "failed"), ...namesIn(evidence, "suspect")]);
-  const alive = new Set(present.map(({ name }) => name).filter((name) => !downNames.has(name)));
+  const staying = present.filter((member) => member.state !== "leaving" || !isServer(member));
+  const alive = new Set(staying.map(({ name }) => name).filter((name) => !downNames.has(name)));
 
   const areRingsRead = evidence.stores.some(({ keys }) => keys.length > 0) && evidence.signals.length > 0;
   const rings = areRingsRead || pools.some(({ ring = "members" }) => ring !== "members") ? "read" : "unread";

@@ -107,6 +107,11 @@ export class EvidenceBuilder {
         // The output of the last command ends here, so a filter such as `grep ERROR` doesn't apply to later log lines.
         this.hasListOfCommand = true;
         if (!this.command.isMembers) this.command = { ...this.command, isPartial: false };
+        // After `ops@srv-2:~$ less agent.log`, the lines are another agent's.
+        if (block.kind === "prompt" && block.host && block.host !== this.agent) {
+          this.agent = block.host;
+          this.logs.close();
+        }
         break;
       case "self":
         this.agent = block.name;

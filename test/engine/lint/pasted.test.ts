@@ -55,3 +55,20 @@ it("no output has a secret of the config", () => {
   expect(verdict).toBe("problem");
   expect(text + JSON.stringify([gaps, report])).not.toContain(key.slice(0, 8));
 });
+
+it("a config ends where the output of `consul info` begins, and the other way round", () => {
+  const config = ['datacenter = "quay"', 'data_dir = "/opt/consul"', "server = true"];
+  const info = [
+    "agent:",
+    "\tchecks = 0",
+    "consul:",
+    "\tleader = false",
+    "\tleader_addr = ",
+    "\tserver = true",
+  ];
+  info.push("raft:", "\tnum_peers = 2", "\tstate = Candidate", "serf_lan:", "\tfailed = 0", "\tmembers = 3");
+  for (const { text } of [answer(...config, ...info), answer(...info, ...config)]) {
+    expect(text).toContain("No leader");
+    expect(text).not.toContain("HCL");
+  }
+});

@@ -91,12 +91,15 @@ export class AgentLogs {
   private size = 0;
   private compactAt = COMPACT_EVERY;
   private isShortened = false;
-  /** How many logs have been opened, which is also the `run` number of the next one. */
-  private opened = 0;
+  /** The highest `run` number so far. Opening a log and closing all each take a new one. */
+  private newest = 0;
 
-  /** The `run` number of the log that got the last line; if no log is open, that of the next log. */
+  /**
+   * The `run` number of the log that got the last line. Lines outside of any log, such as a command's error, have a
+   * number of their own: a log below them may be older or another host's, so it can't show that their trouble is over.
+   */
   get run(): number {
-    return this.last?.run ?? this.opened;
+    return this.last?.run ?? this.newest;
   }
 
   /** `agent`: the agent named earlier in the text, or "". `isPartial`: a command filtered the lines. */
@@ -170,6 +173,7 @@ export class AgentLogs {
     const first = Math.max(0, this.logs.length - this.byHost.size);
     this.logs.push(...joinFalseHosts(this.logs.splice(first)).filter(isInformative));
     this.byHost.clear();
+    this.newest += 1;
     this.last = undefined;
   }
 
@@ -202,8 +206,8 @@ export class AgentLogs {
     this.last = known;
     if (known !== undefined) return known;
     const name = copyText(host);
-    this.last = newLog(name || agent, this.opened);
-    this.opened += 1;
+    this.newest += 1;
+    this.last = newLog(name || agent, this.newest);
     this.byHost.set(name, this.last);
     this.logs.push(this.last);
     return this.last;
@@ -329,10 +333,10 @@ function joinFalseHosts(logs: readonly OpenLog[]): readonly OpenLog[] {
   ];
 }
 
-/** Whether a log is worth keeping. Even without facts, it may show which program runs, and so which input to ask for. */
-function isInformative({ facts, unread, mentioned, product, program, hasStart }: OpenLog): boolean {
+/** Whether a log is worth keeping. Even without facts, it may show who wrote it, or which program runs. */
+function isInformative({ facts, unread, mentioned, product, program, hasStart, reporter }: OpenLog): boolean {
   const isOtherProgram = product === "ring" || program === "swarm" || program === "metallb";
-  return facts.length + unread.length + mentioned.size > 0 || isOtherProgram || hasStart;
+  return facts.length + unread.length + mentioned.size > 0 || isOtherProgram || hasStart || reporter !== "";
 }
 
 /** Sorts by time if the first item is newer than the last, since log viewers may show the newest line first. */

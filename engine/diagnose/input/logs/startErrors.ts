@@ -6,6 +6,8 @@
  */
 import { HIDDEN, isSecretName } from "../../../base/hideSecrets.ts";
 
+const FAILURE = String.raw`.{0,200}\b(?:[Ee]rror|[Ff]ailed|[Ii]nvalid|[Uu]nknown|[Uu]nable|[Cc]annot|denied)\b`;
+
 /**
  * The `==> ` lines that are not errors. Consul, Nomad and Serf print that arrow before both progress messages and
  * errors, and errors have no fixed wording. So every such line counts as an error unless it matches here. Source:
@@ -18,8 +20,9 @@ const PROGRESS = new RegExp(
     String.raw`^(?:Consul|Nomad|Serf) agent (?:running|started|configuration)\b|^Vault \w+ (?:configuration|started|triggered)`,
     // Other commands, the script of Consul's image, and `tail`.
     String.raw`^(?:Saved|Using|Found|Created|Monitoring|Evaluation|Downloading|Installing)\b|^\d{4}-| saved to\b|(?:\.{3}| <==)$`,
-    // Vagrant and Packer name a machine, and Homebrew prints headings.
-    String.raw`^(?!Error)[\w.-]+:(?:$| +(?!Error|Failed|Invalid|Unknown|Unable|Cannot)[^a-z'"\d])|^(?:default|[a-z-]+\d+): |^[A-Z][a-z]+!?$`,
+    // Vagrant and Packer name a machine (`web: Booting VM`), and Homebrew prints headings. An agent's error may begin
+    // with a name too: `config: Open failed on …`, `bind_addr: No addresses found`.
+    String.raw`^(?!Error|\S*(?:config|_addr))[\w.-]+:(?:$| +(?!${FAILURE})[^a-z'"\d])|^(?:default|[a-z-]+\d+): |^[A-Z][a-z]+!?$`,
   ].join("|"),
 );
 

@@ -104,7 +104,7 @@ export type ParsedBlock = {
   | { readonly kind: "self"; readonly name: string }
   | { readonly kind: "command"; readonly command: TypedCommand }
   /** A prompt with an unrelated command, or an output that says nothing about a pool. It ends the open table. */
-  | { readonly kind: "prompt" }
+  | { readonly kind: "prompt"; readonly host?: string | undefined }
   /** A title such as `--- ams ---`. `isInside`: it is directly between two rows, or two lines of a log. */
   | { readonly kind: "heading"; readonly name: string; readonly isInside: boolean }
   | {

@@ -69,7 +69,9 @@ export function readCommand(
   if (typed === undefined || (prompt === undefined && !/^(?:consul|serf|nomad|curl) /.test(line))) {
     // Below a table, a line of text that begins with `> ` is taken for the next prompt, not for a quote.
     const isBelow = open !== undefined && line.startsWith("> ") && !hasColumns(line);
-    return prompt?.isSure === true || isBelow ? { kind: "prompt", next: at + 1 } : undefined;
+    return prompt?.isSure === true || isBelow
+      ? { kind: "prompt", next: at + 1, host: prompt?.host }
+      : undefined;
   }
   if (line.startsWith("#") && !ARGUMENT.test(words)) return undefined;
 

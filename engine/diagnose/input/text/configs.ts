@@ -21,6 +21,7 @@ const FIRST_LINE =
   /^\s*(?:\w+ *= *(?:["[\d{$]|true|false)|\w+(?: "[^"]*")? *\{|\{\s*(?:"|$)|"\w+"\s*:)|^\w+:$/;
 /** Other lines that may continue a config: comments, list items, closing brackets, template tags, and indented YAML. */
 const NEXT_LINE = /^$|^\s*(?:#|\/\/|["\]}{])|^\s+[\w-]/;
+const YAML_KEY = /^\w+:$/;
 const LINES_MAX = 2_000;
 
 /** Creates the reader. It remembers how far it has looked (`untried`), so that no line is searched twice. */
@@ -36,16 +37,18 @@ export function configReader(): BlockReader {
 
 /**
  * Returns the index after the last line of the config that may begin at `first`. A JSON object ends at its closing
- * brace. A comment or a blank line is included only if more settings follow it.
+ * brace, and HCL at a line of another syntax, such as the `agent:` of `consul info`. A comment or a blank line is included only if more settings follow it.
  */
 function endOfValues(lines: readonly string[], first: number): number {
   const isObject = headOf(lines[first]).trimStart().startsWith("{");
+  const isYaml = YAML_KEY.test(headOf(lines[first]));
   let depth = 0;
   let end = first;
   for (let at = first; at < lines.length && at < first + LINES_MAX; at += 1) {
     const line = headOf(lines[at]);
     const beginsValue = depth === 0 && at > first && /^\s*(?:\{(?![{%])|\[|[A-Z])/.test(line);
-    if (beginsValue || !(FIRST_LINE.test(line) || NEXT_LINE.test(line))) break;
+    const isOtherSyntax = depth === 0 && /^\w/.test(line) && YAML_KEY.test(line) !== isYaml;
+    if (beginsValue || isOtherSyntax || !(FIRST_LINE.test(line) || NEXT_LINE.test(line))) break;
 
     depth += line.split(/[[{]/).length - line.split(/[\]}]/).length;
     if (!/^\s*(?:#|\/\/|$)/.test(line)) end = at + 1;

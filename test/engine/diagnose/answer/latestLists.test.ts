@@ -85,3 +85,24 @@ describe("lists without a common member", () => {
     expect(apart.text).toContain("The lanes are separate");
   });
 });
+
+describe("a healthy list doesn't hide", () => {
+  const good = members("kiln-1", "alive", "alive", "alive");
+
+  it.each([
+    "config: Open failed on /etc/a.hcl. open /etc/a.hcl: no such file or directory",
+    "advertise_addr: Multiple addresses found",
+    "keyring: Reading the file failed",
+  ])("the failed start `%s`", (error) => {
+    const { verdict, text } = answer([`${good}\n==> ${error}`]);
+    expect(verdict).toBe("problem");
+    expect(text).toContain(error);
+  });
+
+  it("a server that is leaving, until a later list has it alive", () => {
+    const leaving = members("kiln-1", "alive", "alive", "leaving");
+    expect(answer([leaving]).text).toMatch(/2 alive[^]*kiln-3 as leaving/);
+    expect(answer([good, leaving]).verdict).toBe("unknown");
+    expect(answer([`${leaving}\n${good}`]).verdict).toBe("apart");
+  });
+});

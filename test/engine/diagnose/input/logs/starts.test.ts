@@ -231,3 +231,32 @@ it.each([
   expect(shown).toContain("•••");
   expect(shown).not.toContain(secret.slice(0, 8));
 });
+
+const NO_LEADER = "Error getting peers: Unexpected response code: 500 (No cluster leader)";
+const LOGGED = at(0, '[ERROR] agent: Coordinate update error: error="No cluster leader"');
+
+it.each([
+  ["another host's command", ["ops@heron-3:~$ consul operator raft list-peers", NO_LEADER]],
+  ["a command of unknown time", ["ops@heron-1:~$ consul operator raft list-peers", NO_LEADER]],
+  ["another host's log", ["ops@heron-3:~$ less agent.log", LOGGED]],
+])("a start that finds a leader doesn't end the error of %s", (_, trouble) => {
+  for (const log of [healthy(5), healthy(5).slice(1)])
+    for (const program of ["cat", "less"])
+      expect(diagnosed([...trouble, `ops@heron-1:~$ ${program} agent.log`, ...log]).verdict).not.toBe(
+        "apart",
+      );
+});
+
+it("one refused connection in a whole log comes after the loss of the leader", () => {
+  const refused =
+    "memberlist: failed to receive: No installed keys could decrypt the message from=10.9.0.7:50958";
+  const { report } = diagnosed([
+    ...healthy(0),
+    at(1, `[ERROR] agent.server.memberlist.lan: ${refused}`),
+    ...[1, 2, 3].map((second) =>
+      at(2, '[ERROR] agent: Coordinate update error: error="No cluster leader"', second),
+    ),
+  ]);
+  expect(textOf(report.headline)).toContain("No leader");
+  expect(report.problems.map(({ kind }) => kind)).toContain("foreignJoin");
+});
