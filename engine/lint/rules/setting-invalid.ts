@@ -73,6 +73,7 @@ function strayReport(product: GossipProduct, { at, written, node }: Assignment):
       : t`${name} reads no flags after this word, so it ignores ${listed(lost, Infinity)}.`;
   const effect = product === "consul" ? t`${name} won't start, because this word is no flag.` : ignored;
 
+  if (written === "") return { at, message: t`${effect} Remove it, or put its flag before it.` };
   switch (flagOf(product, written.slice(1))?.kind) {
     case "switch":
       return { at, message: t`${effect} Write \`${written}\` alone, or \`${written}=false\`.` };

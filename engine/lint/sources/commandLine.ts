@@ -11,7 +11,7 @@ import { parseHcl1 } from "../parse/hcl1.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { flagOf, meantFlag, type Flag } from "../settings/flags.ts";
 import { hasKnownFlags, programOf, type GossipProgram } from "./programs.ts";
-import { isStray, STRAY_WORD } from "./strayWord.ts";
+import { isStray, onlyLaunch, STRAY_WORD } from "./strayWord.ts";
 
 export interface Word {
   /** Without quotes and escapes. */
@@ -53,19 +53,25 @@ export interface ConfigPath {
   readonly at: Location;
 }
 
+interface Surroundings {
+  readonly image?: GossipProgram | undefined;
+  readonly mayBeCustomImage?: boolean;
+  readonly mayBeProse?: boolean;
+}
+
 /**
  * Reads one command; `undefined` if it starts no agent and joins nothing. `image`: what its container image
- * runs.
+ * runs. `mayBeProse`: the words stood in a string that may be a message, as in `die "consul agent -dev failed"`.
  */
 export function readCommandLine(
   words: readonly Word[],
-  image?: GossipProgram,
-  mayBeCustomImage = false,
+  { image, mayBeCustomImage = false, mayBeProse = false }: Surroundings = {},
 ): CommandLine | undefined {
   for (const [at, { text }] of words.entries()) {
     const product = programOf(text.replace(/^@/, ""))?.product;
     if (product === undefined || product === "memberlist") continue;
-    const read = readVerb(product, words.slice(at + 1), words);
+    const isRun = !mayBeProse && onlyLaunch(words.slice(0, at).map((word) => word.text));
+    const read = readVerb(product, words.slice(at + 1), words, isRun);
     if (read !== undefined) return hasKnownFlags(text) ? read : unjudged(read);
   }
 
@@ -81,9 +87,9 @@ export function readCommandLine(
   if (image.product === "memberlist") return undefined;
   // In the images of Consul and Nomad, a command may be just `agent …`, or flags alone.
   if (verb === -1 && /^--?[a-z]{2}/.test(words[0]?.text ?? ""))
-    return readAgentFlags(image.product, words, words);
+    return readAgentFlags(image.product, words, words, true);
   const isWrapped = /entrypoint/.test(words[verb - 1]?.text ?? "");
-  return readVerb(image.product, isWrapped ? words.slice(verb) : words, words);
+  return readVerb(image.product, isWrapped ? words.slice(verb) : words, words, true);
 }
 
 /** The command of a program that may have flags of its own. */
@@ -158,9 +164,10 @@ function readVerb(
   product: GossipProduct,
   words: readonly Word[],
   command: readonly Word[],
+  isRun: boolean,
 ): CommandLine | undefined {
   const [first, second] = words;
-  if (first?.text === "agent") return readAgentFlags(product, words.slice(1), command);
+  if (first?.text === "agent") return readAgentFlags(product, words.slice(1), command, isRun);
   if (first?.text === "join") return readJoin(product, words.slice(1), command);
   if (product === "nomad" && first?.text === "server" && second?.text === "join") {
     return readJoin(product, words.slice(2), command);
@@ -172,6 +179,7 @@ export function readAgentFlags(
   product: GossipProduct,
   words: readonly Word[],
   command: readonly Word[],
+  isRun = false,
 ): CommandLine {
   const line = { lists: [] as Assignment[], scalars: [] as Assignment[], configPaths: [] as ConfigPath[] };
   const wrongFlags: Assignment[] = [];
@@ -186,7 +194,7 @@ export function readAgentFlags(
     const word = words[i];
     if (word === undefined) break;
     const given = readFlag(word, words[i + 1], product);
-    const stray = given === undefined && isJudged ? strayAt(i, words, previous, product) : undefined;
+    const stray = given === undefined && isJudged ? strayAt(i, words, previous, product, isRun) : undefined;
     previous = given;
     if (stray !== undefined) wrongFlags.push(stray);
     isCutOff ||= stray !== undefined && product !== "consul";
@@ -226,16 +234,19 @@ function strayAt(
   words: readonly Word[],
   previous: GivenFlag | undefined,
   product: GossipProduct,
+  isRun: boolean,
 ): Assignment | undefined {
   const word = words[index];
+  if (word === undefined || (index > 0 && previous?.flag === undefined)) return undefined;
   // If a flag took the next flag for its value, a variable or a number between them may be out of sight.
-  if (word === undefined || previous?.flag === undefined || previous.value.startsWith("-")) return undefined;
+  if (previous?.value.startsWith("-") === true) return undefined;
   const texts = words.map(({ text }) => text);
-  if (!isStray(product, texts, index, previous.flag)) return undefined;
+  if (!isStray(product, texts, index, previous?.flag, isRun)) return undefined;
 
   const later = new Set(texts.slice(index).flatMap((text) => /^--?([\w-]+)/.exec(text)?.[1] ?? []));
   const lost = [...later].filter((name) => flagOf(product, name) !== undefined).map((name) => `-${name}`);
-  return wordAssignment(STRAY_WORD, lost.join(" "), word.at, word.at, `-${previous.name}`, "flag");
+  const before = previous === undefined ? "" : `-${previous.name}`;
+  return wordAssignment(STRAY_WORD, lost.join(" "), word.at, word.at, before, "flag");
 }
 
 /** Go answers `-h`, `-help` and `-version` itself. */

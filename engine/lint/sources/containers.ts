@@ -36,7 +36,7 @@ export function startedBy(container: {
 
   const isJudged = image === "" || (program !== undefined && hasKnownFlags(image));
   const line = commands
-    .flatMap((words) => readCommandLine(words, program, mayBeCustomImage) ?? [])
+    .flatMap((words) => readCommandLine(words, { image: program, mayBeCustomImage }) ?? [])
     .map((each) => (isJudged ? each : unjudged(each)))
     .find(({ kind }) => kind === "agent");
   // A custom image may contain config files, such as one that sets the datacenter.

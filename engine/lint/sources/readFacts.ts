@@ -53,7 +53,14 @@ import { readChartMentions, readChartValues, readReleases } from "./releases.ts"
 import { readCopies, readDockerfile, readLaunches, readLooseFlags } from "./scripts.ts";
 import { carriedScriptOf, scriptOf } from "./shell.ts";
 import { problemsOfTemplate, withInnerProblems } from "./syntax.ts";
-import { joinsInEdits, joinsOfRemoteModules, mayHoldJoin, unreadIn, unreadJoins } from "./unreadJoins.ts";
+import {
+  joinsInEdits,
+  joinsOfRemoteModules,
+  mayHoldJoin,
+  unreadCommands,
+  unreadIn,
+  unreadJoins,
+} from "./unreadJoins.ts";
 import { readFileContents, readWrittenFiles } from "./writtenFiles.ts";
 
 /** A config language, or another kind of file that starts an agent, sets up its machine, or names it. */
@@ -151,7 +158,7 @@ export function readFacts(source: SourceText, isNamed = false, context: FileCont
   const found = readKind(source, isNamed, context);
   const facts = {
     ...withInnerProblems(found.facts, context),
-    unread: [...found.facts.unread, ...joinsInSecrets(source)],
+    unread: [...found.facts.unread, ...joinsInSecrets(source), ...unreadCommands(found.facts)],
   };
   const hasComments =
     found.comments.length > 0 || !source.text.includes("lanekeeper-") || /readme|\.json$/i.test(source.path);

@@ -24,7 +24,7 @@ import { readShell, withoutCommentLines, type ScriptCommand } from "./shell.ts";
 /** One launch for each agent that the commands start. A `consul join` belongs to the agent before it. */
 export function readLaunches(source: SourceText, commands: readonly ScriptCommand[]): Launch[] {
   const lines = commands.flatMap((command) => {
-    const line = readCommandLine(command.words);
+    const line = readCommandLine(command.words, { mayBeProse: command.mayBeProse });
     return line === undefined ? [] : [{ ...command, line }];
   });
 

@@ -19,6 +19,8 @@ export interface ScriptCommand {
   readonly isVerbatim: boolean;
   /** The later branches of the enclosing `if` or `case`, which don't run if this command does. */
   readonly rivals: Location | undefined;
+  /** Whether it stands in a string that no shell is known to run, as in `die "consul agent -dev failed"`. */
+  readonly mayBeProse: boolean;
 }
 
 export interface Script {
@@ -97,18 +99,25 @@ export function readShell(written: SourceText, dialect = dialectOf(written), dep
     const appends =
       parsed.commands[writer]?.appends ?? lines.some((line) => /\btee (?:-a|--append)/.test(line));
     const isVerbatim = lines.every((line) => /\b(?:cat|echo|tee|envsubst)\b/.test(line));
-    script.commands.push({ words, target, content, appends, isVerbatim, rivals });
+    script.commands.push({ words, target, content, appends, isVerbatim, rivals, mayBeProse: false });
 
     const inside = [
       ...words.flatMap(scriptIn),
       ...(content && !/\.(?:hcl|json)$/.test(target ?? "") ? [content] : []),
     ];
+    const runsStrings = words.some(({ text }) => /(?:^|\/)(?:(?:ba|da|a|s)?sh|su)$/.test(text));
     for (const inner of inside) {
+      const isMessage = !runsStrings && !(inner === content && target !== undefined);
       const found =
         depth < DEPTH_MAX
           ? readShell(inner, undefined, depth + 1)
           : { commands: [], comments: [], tooDeep: [inner.firstLine()] };
-      for (const each of found.commands) script.commands.push({ ...each, rivals: each.rivals ?? rivals });
+      for (const each of found.commands)
+        script.commands.push({
+          ...each,
+          rivals: each.rivals ?? rivals,
+          mayBeProse: each.mayBeProse || isMessage,
+        });
       for (const each of found.comments) script.comments.push(each);
       script.tooDeep.push(...found.tooDeep.slice(0, 1));
     }

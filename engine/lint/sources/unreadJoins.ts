@@ -66,6 +66,22 @@ export function unreadJoins(
   return [];
 }
 
+/** `command: agent -server oops -datacenter=fra`, of a container whose image doesn't say which program it runs. */
+const AGENT_COMMAND =
+  /(?<=^[ \t]{0,40}command:[ \t["']{1,9})agent\b.{0,1000}?[ "']--?(?:datacenter|bootstrap-expect|encrypt)\b/gm;
+
+export function unreadCommands({ source, launches }: FileFacts): UnreadLocation[] {
+  if (!source.text.includes("command:")) return [];
+  const what = t`this command may start an agent, but couldn't be read`;
+  return [...source.text.matchAll(AGENT_COMMAND)]
+    .map(({ 0: text, index }) => ({
+      at: source.where(index, index + text.length),
+      what,
+      isSkipped: true as const,
+    }))
+    .filter(({ at }) => !launches.some(({ lines }) => lines.some((line) => overlaps(line.at.span, at.span))));
+}
+
 /** Signs that a file in a computed language configures an agent. */
 const SETS_UP = new RegExp(
   [

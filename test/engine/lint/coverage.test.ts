@@ -176,3 +176,11 @@ it("leaves out downloaded charts, and the samples of a published one", () => {
   });
   expect(agents).toEqual(["logs/charts/own/templates/map.yaml", "logs/ci/map.yaml"]);
 });
+
+it("names a container's command that looks like an agent's, but couldn't be read", () => {
+  const gapsWith = (command: string): string[] =>
+    check({ "compose.yaml": `services:\n  a:\n    build: a\n    command: ${command}\n` }).gaps;
+  expect(gapsWith("agent -server oops -datacenter=osl")).toEqual(["compose.yaml:4"]);
+  expect(gapsWith("agent -server -datacenter=osl -retry-join=10.1.0.1")).toEqual([]);
+  expect(gapsWith("agent run -config=/etc/vault.hcl")).toEqual([]);
+});

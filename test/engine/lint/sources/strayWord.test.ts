@@ -15,10 +15,23 @@ it.each([
   ["consul agent -retry-join provider=aws tag_key=mesh", "tag_key=mesh", "in quotes"],
   ["nomad agent -server true -region=fra -node=a", "true", "ignores `-region` and `-node`"],
   ["serf agent -join 10.1.0.1 10.1.0.2", "10.1.0.2", "ignores this word"],
+  ["consul agent -server -datacenter=fen oops", "oops", "won't start"],
+  ["exec /usr/bin/consul agent oops -server", "oops", "put its flag before it"],
+  ["sudo sh -c 'consul agent -server -ui oops'", "oops", "won't start"],
+  ["cat > consul.service <<EOF\n[Service]\nExecStart=/bin/consul agent -ui oops\nEOF", "oops", "won't start"],
+  ["nomad agent server -region=fra", "server", "ignores `-region`"],
   ["consul agent -server=yes", "yes", "true or false"],
   ["consul agent -server -bootstrap-expect=three", "three", "a number"],
 ])("marks the slip in `%s`", (command, word, said) => {
   expect(invalid("start.sh", `${command}\n`)).toEqual([{ word, message: expect.stringContaining(said) }]);
+});
+
+it.each([
+  ["consul.service", "[Service]\nExecStart=/usr/bin/consul agent -server -node=a oops"],
+  ["compose.yaml", "services:\n  a:\n    image: hashicorp/consul\n    command: agent -node=a oops"],
+  ["compose.yaml", "services:\n  a:\n    image: hashicorp/consul\n    command: [agent, oops, -node=a]"],
+])("marks a word beside the flags in %s: %j", (path, text) => {
+  expect(invalid(path, `${text}\n`)).toMatchObject([{ word: "oops" }]);
 });
 
 it("doesn't repeat a stray word, which may be a key", () => {
@@ -37,6 +50,13 @@ it.each([
   ["start.sh", 'die "consul agent -server has failed"'],
   ["start.sh", 'die "nomad agent -config /etc/nomad.d failed"'],
   ["start.sh", 'usage "run consul agent -dev or -server"'],
+  ["start.sh", 'die "consul agent needs -server"'],
+  ["start.sh", "warn consul agent -server -ui failed"],
+  ["start.sh", "consul agent $MODE -server"],
+  ["start.sh", "pgrep -f consul agent -server running"],
+  ["tasks/main.yml", "- name: Start consul agent in -dev mode\n- name: Run consul agent -server again"],
+  ["main.tf", 'variable "a" {\n  description = "consul agent -server flags"\n}'],
+  ["README.md", "consul agent -dev works"],
   ["start.sh", "docker run fen/consul agent -server eth0 -ui"],
   ["start.sh", "consul agent -server MORE_FLAGS"],
   ["tasks/main.yml", "- shell: consul agent -data-dir=/opt/consul chdir=/opt creates=/opt/consul/raft"],
