@@ -106,11 +106,17 @@ export function isolationRelapse(context: RunbookContext, stopped?: SideKey): Re
   const lost = ownSideSightings(context, verified.isolate, (state) => state === "failed").filter(
     ({ member }) => member.state === "alive" && member.side !== stopped,
   );
-  if (lost.length > 0)
+  if (lost.length > 0) {
+    // One host without rules passes on the other side's gossip, in which all members of this side have failed.
+    const isStillHeard = otherSideSightings(context, verified.isolate, takesPart).length > 0;
+    const ifRunning = isStillHeard
+      ? msg`If they run, verify the rules on every host: the sides still hear each other, and one host without rules spreads false failures. Only if every host has them, they block too much: then undo them at once.`
+      : msg`Only if they run, the rules block too much: then undo them at once.`;
     return {
       backTo: undefined,
-      reason: msg`Some of your own members failed: ${joinMessages(sightingText(lost))} If they are down, start them, or record them as stopped. Only if they run, the rules block too much: then undo them at once.`,
+      reason: msg`Some of your own members failed: ${joinMessages(sightingText(lost))} If they are down, start them, or record them as stopped. ${ifRunning}`,
     };
+  }
 
   const hole = openPair(context) ?? neverFailed(context);
   if (hole !== undefined)

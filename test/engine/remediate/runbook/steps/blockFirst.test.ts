@@ -29,6 +29,8 @@ const OPTIONS = { firewallFormat: "nftables" as const, findings: [], nowMs: NOW 
 interface Lists {
   readonly cache: MemberState;
   readonly queue?: MemberState;
+  /** A member that its own side lists as failed. */
+  readonly lost?: number;
 }
 
 class Repair {
@@ -84,13 +86,14 @@ class Repair {
   }
 
   private driver(): RunbookDriver {
+    const atHome = (id: number): MemberState => (id === this.lists.lost ? "failed" : "alive");
     const listsOf = (own: number[], other: MemberState | undefined) =>
       other === undefined
         ? []
         : own.map((agent) => ({
             agent,
             atMs: this.nowMs,
-            stateOf: (id: number) => (own.includes(id) ? "alive" : other),
+            stateOf: (id: number) => (own.includes(id) ? atHome(id) : other),
           }));
     const lists = [...listsOf(CACHE, this.lists.cache), ...listsOf(QUEUE, this.lists.queue)];
     return new RunbookDriver(this.journal, this.nowMs, { ...NOTHING_SEEN, lists });
@@ -118,6 +121,16 @@ describe("with both sides read", () => {
 
     repair.wait(5, { cache: "failed", queue: "failed" });
     expect(textOf(repair.state.status.check.progress)).toContain("has worked");
+  });
+
+  it("suspects a host without rules first, if a member fails while the sides still hear each other", () => {
+    const repair = new Repair({ cache: "alive", queue: "alive" });
+    repair.block({ cache: "alive", queue: "alive" });
+    repair.wait(40, { cache: "alive", queue: "alive", lost: 1 });
+    expect(textOf(repair.state.status.alarm)).toContain("verify the rules on every host");
+
+    repair.wait(10, { cache: "failed", queue: "failed", lost: 1 });
+    expect(textOf(repair.state.status.alarm)).toContain("Only if they run, the rules block too much");
   });
 
   it("gives a force-leave for each side, and doesn't go on while one side isn't clean", () => {
