@@ -11,7 +11,7 @@ export { parseDatacenters } from "./simulate/testCluster/topology.ts";
 export { parseApiUrl } from "./protocol/products/apiUrl.ts";
 export type { FirewallFormat, RuleFile } from "./remediate/firewall/format.ts";
 export { fromStoredMember, toStoredMember, type StoredMember } from "./remediate/firewall/storedMember.ts";
-export { rosterOfView, type Roster } from "./remediate/firewall/roster.ts";
+export { rosterOfView, withKnownAddresses, type Roster } from "./remediate/firewall/roster.ts";
 export { clusterName, isServer, type RosterMember } from "./diagnose/evidence/member.ts";
 export {
   assign,

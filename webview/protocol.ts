@@ -251,8 +251,8 @@ export function requestSchemas() {
     sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean(), pool }),
     /** The pool's present ID and members are right, although others are remembered. */
     acceptChange: v.strictObject({ pool }),
-    /** Ends the remembered merge that began at this time, on the user's word. */
-    endMerge: v.strictObject({ sinceMs: v.number() }),
+    /** Ends the remembered merge that began at this time: its sides are clean, or else meant to be one pool. */
+    endMerge: v.strictObject({ sinceMs: v.number(), isClean: v.boolean() }),
     ...runbookSchemas(shortText, memberIds),
     /** The same commands as in the Pools view; they may ask the user for more. */
     poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS), pool }),

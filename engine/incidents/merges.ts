@@ -19,11 +19,19 @@ export interface RunbookMerge extends KnownMerge {
  * The merges to remember after this report: only those that were diagnosed, since runbooks keep their own. Before the
  * cluster's first answer (`report.whole` is undefined), the earlier ones are kept.
  */
-export function mergesAfter(before: readonly KnownMerge[], report: Report): readonly KnownMerge[] {
+export function mergesAfter(
+  before: readonly KnownMerge[],
+  report: Report,
+  nowMs: number,
+): readonly KnownMerge[] {
   if (report.whole === undefined) return before;
-  return knownMergesIn(report)
+
+  const reported = knownMergesIn(report)
     .filter(({ finding }) => finding !== undefined)
     .map(({ cure: _cure, separation: _separation, ...merge }) => merge);
+  // The user may be wrong, and then the sides meet again when the rules are removed.
+  const saidClean = before.filter(({ isSaidClean, untilMs }) => isSaidClean === true && nowMs < untilMs);
+  return distinctMerges([...reported, ...saidClean]);
 }
 
 /** Removes duplicates. Two observed addresses that turn out to be one cluster may each have remembered the same merge. */
@@ -72,4 +80,12 @@ export function isGivenUp(
 ): boolean {
   if (topic !== "merge" || report.whole === undefined || mergesIn(report).length > 0) return false;
   return before.some(({ untilMs }) => untilMs <= nowMs);
+}
+
+/** Ends the merge that began at `sinceMs`: the user has said that both sides are clean, or else that they are one pool. */
+export function endedByUser(merges: readonly KnownMerge[], sinceMs: number, isClean: boolean): KnownMerge[] {
+  return merges.flatMap((merge) => {
+    if (merge.sinceMs !== sinceMs) return merge;
+    return isClean ? { ...merge, isSaidClean: true } : [];
+  });
 }

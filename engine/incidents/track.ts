@@ -152,7 +152,7 @@ export function track(
       pending,
       rowsRead: withRowsRead(before.rowsRead, report),
       accepted: withoutLapsed(before.accepted ?? [], report, nowMs),
-      merges: mergesAfter(before.merges ?? [], report),
+      merges: mergesAfter(before.merges ?? [], report, nowMs),
     },
     events: [...events, ...ends],
   };

@@ -86,7 +86,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     },
     sayOnePool: ({ pool = poolId, finding, isMeant }) => sessions.setMeant(pool, finding, isMeant),
     acceptChange: ({ pool = poolId }) => Promise.resolve(services.statuses.acceptChange(pool)),
-    endMerge: ({ sinceMs }) => Promise.resolve(services.statuses.endMerge(poolId, sinceMs)),
+    endMerge: ({ sinceMs, isClean }) => Promise.resolve(services.statuses.endMerge(poolId, sinceMs, isClean)),
     showLog: () => Promise.resolve(log.show()),
     closeResult: () => Promise.resolve(panel.closeResult()),
     noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),

@@ -135,9 +135,9 @@ export class PoolStatuses implements vscode.Disposable {
     this.renew();
   }
 
-  endMerge(poolId: string, sinceMs: number): void {
+  endMerge(poolId: string, sinceMs: number, isClean: boolean): void {
     const cluster = this.clusterOf(poolId);
-    if (cluster !== undefined) this.stories.endMerge(namedIn(cluster).pool.id, sinceMs);
+    if (cluster !== undefined) this.stories.endMerge(namedIn(cluster).pool.id, sinceMs, isClean);
     this.renew();
   }
 

@@ -12,6 +12,7 @@ import {
 } from "../../engine/incidents/story.ts";
 import { backgroundOf } from "../../engine/incidents/track.ts";
 import type { Report } from "../../engine/view/report/report.ts";
+import { endedByUser } from "../../engine/incidents/merges.ts";
 
 const STORIES = "lanekeeper.stories";
 /** Without news, the time up to which a cluster was watched is stored this often. */
@@ -52,10 +53,10 @@ export class Stories {
     this.stories.set(mainId, { ...story, tracking: { ...story.tracking, accepted } });
   }
 
-  /** Forgets the merge that began at this time. If a detector still sees it, the next report has it again. */
-  endMerge(mainId: string, sinceMs: number): void {
+  /** Ends the merge that began at this time. If a detector still sees it, the next report has it again. */
+  endMerge(mainId: string, sinceMs: number, isClean: boolean): void {
     const story = this.stories.get(mainId);
-    const merges = story?.tracking.merges?.filter((merge) => merge.sinceMs !== sinceMs) ?? [];
+    const merges = endedByUser(story?.tracking.merges ?? [], sinceMs, isClean);
     if (story !== undefined) this.stories.set(mainId, { ...story, tracking: { ...story.tracking, merges } });
   }
 

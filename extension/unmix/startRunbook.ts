@@ -9,14 +9,18 @@ import {
   assign,
   isIsolationNext,
   rosterOfView,
+  withKnownAddresses,
   type FirewallFormat,
   type MemberId,
   type PoolView,
+  type Roster,
   type RosterMember,
   type RunbookCase,
   type SideKey,
   type SidesRule,
 } from "../../engine/index.ts";
+import { knownMergesIn } from "../../engine/view/report/report.ts";
+import { isPoolOf } from "../../engine/view/separation/knownMerge.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { pickStep, runSteps, type StepFrame, type StepResult } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
@@ -32,6 +36,7 @@ interface Draft {
   readonly isShortCure: Tools["isShortCure"];
   readonly globalState: vscode.Memento;
   readonly view: PoolView;
+  readonly roster: Roster;
   readonly selection: readonly MemberId[];
   /** The sides that were chosen, without the answers in `placements`. */
   sides?: SidesRule;
@@ -57,11 +62,14 @@ export async function askForCase(
     usualFirewallFormat(globalState),
   ]);
   const selection = selectionIn(sessions, view);
+  const report = statuses.clusterOf(view.info.id)?.report;
+  const merges = (report === undefined ? [] : knownMergesIn(report)).filter((each) => isPoolOf(each, view));
   const draft: Draft = {
     openCase,
     isShortCure,
     globalState,
     view,
+    roster: withKnownAddresses(rosterOfView(view), merges),
     selection,
     firewallFormat,
     groups: [],
@@ -94,7 +102,7 @@ function lastSteps(draft: Draft): readonly Step[] {
 /** Sets the sides, and clears the answers that belonged to other sides. */
 function setSides(draft: Draft, sides: SidesRule): void {
   draft.sides = sides;
-  draft.groups = undecided(rosterOfView(draft.view), sides);
+  draft.groups = undecided(draft.roster, sides);
   draft.placements.clear();
   draft.kind = undefined;
 }
@@ -185,5 +193,5 @@ function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
     findings: view.findings,
     nowMs: Date.now(),
   };
-  return openCase(rosterOfView(view), rule, kind === undefined ? options : { ...options, kind });
+  return openCase(draft.roster, rule, kind === undefined ? options : { ...options, kind });
 }

@@ -39,7 +39,8 @@
 <section class="card remedy" aria-labelledby="remedies-title">
   <h2 id="remedies-title">{t`Separate any two sides`}</h2>
   {#if !hasMerge}
-    <p><Sentence text={view.census?.question?.sentence ?? t`No merge found in ${name}.`} /></p>
+    {@const open = problems.find(({ merge }) => merge !== undefined) ?? view.census?.question}
+    <p><Sentence text={open?.sentence ?? t`No merge found in ${name}.`} /></p>
   {/if}
   <p class="quiet">
     {t`A runbook gives the steps in a safe order, says how long to wait, and how to undo each step. It

@@ -148,6 +148,7 @@ function reasonFor(
   const separation = separationOf(merge, views, stale);
   const { isMixed, near, far } = separation;
   const { finding, cure } = merge;
+  if (merge.isSaidClean === true && cure === undefined && !isMixed) return undefined;
 
   // Raft's peers can show a merge that gossip no longer has.
   const isRaftShown = live !== undefined && live.kind === "raft";
@@ -159,7 +160,7 @@ function reasonFor(
   const isCut = cure?.isApplied === true || (!isMixed && far.isRead);
   const atHome = new Set(far.downAtHome);
   const common = {
-    merge: { ...merge, cleanSinceMs, separation },
+    merge: { ...merge, cleanSinceMs, isSaidClean: undefined, separation },
     pool: live?.pool ?? views[0] ?? cluster.own,
     ...(live?.live && { live: live.live }),
     ...(cure && { step: [{ text: cure.alarm || whatRemains(separation, cure) }] }),

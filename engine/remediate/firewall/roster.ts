@@ -1,4 +1,5 @@
 /** The members that firewall rules are made for, from a live view, pasted lists or agent configs. */
+import { parseHostPort } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import type { Evidence, RaftConfiguration, TextLine } from "../../diagnose/evidence/evidence.ts";
 import { placedByName, type Member, type RosterMember } from "../../diagnose/evidence/member.ts";
@@ -8,6 +9,7 @@ import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { isMemberList, poolsOf, toPool, type Pool } from "../../diagnose/model/pools.ts";
 import { isIncomplete } from "../../view/members/poolFacts.ts";
 import type { MemberState, PoolKind, PoolType, PoolView } from "../../view/pool/poolView.ts";
+import type { KnownMerge } from "../../view/separation/knownMerge.ts";
 
 export interface Roster {
   /** Shown name of the pool. */
@@ -60,6 +62,22 @@ export function placed(roster: Roster, others: readonly Roster[]): Roster {
   const members = roster.members.map((member) =>
     member.ip === "" ? { ...(known.get(member.name) ?? member), id: member.id, state: member.state } : member,
   );
+  return { ...roster, members };
+}
+
+/** Like `placed`, with the addresses that remembered merges have for the members of their sides. */
+export function withKnownAddresses(roster: Roster, merges: readonly KnownMerge[]): Roster {
+  const known = new Map(
+    merges
+      .flatMap(({ sides }) => sides)
+      .flatMap(({ members, addresses = [] }) => members.map((name, at) => [name, addresses[at] ?? ""])),
+  );
+  const members = roster.members.map((member) => {
+    const address = parseHostPort(known.get(member.name) ?? "", 0);
+    return member.ip === "" && address.ok
+      ? { ...member, ip: address.value.host, port: address.value.port }
+      : member;
+  });
   return { ...roster, members };
 }
 

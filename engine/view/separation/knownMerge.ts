@@ -37,6 +37,8 @@ export interface KnownMerge {
   readonly untilMs: number;
   /** Since when neither side's member lists have had a member of the other side as alive or failed (see `isClean`). */
   readonly cleanSinceMs?: number | undefined;
+  /** The user has said that both sides are clean. The merge is reported again only if they gossip again. */
+  readonly isSaidClean?: boolean | undefined;
   /**
    * What the diagnosis said about the merge. Absent if only the user knows of the merge, and has begun to separate the
    * sides.
@@ -49,6 +51,8 @@ export interface KnownMerge {
 export interface KnownSide {
   readonly name: string;
   readonly members: readonly string[];
+  /** `ip:port` of each member, in the same order. Behind a block, gossip soon keeps only their names. */
+  readonly addresses?: readonly string[];
 }
 
 /** How far the runbook of a merge has come. */

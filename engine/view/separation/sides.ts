@@ -17,6 +17,7 @@ import { unansweredQuestion, type MeantPool } from "./declaredPools.ts";
 import { isActive, isInPool } from "../members/memberStates.ts";
 import { opposingReporters, unjoinedReporters } from "../members/poolFacts.ts";
 import {
+  addressOf,
   memberDatacenter,
   memberName,
   stateOf,
@@ -74,6 +75,7 @@ export function sidesOfFinding(view: PoolView, finding: FindingRow): KnownMerge[
   const [a, b] = shownSidesOf(view, finding).map(({ title, ids }) => ({
     name: title,
     members: ids.filter(isOnSide).map((id) => memberName(view, id)),
+    addresses: ids.filter(isOnSide).map((id) => addressOf(view, id)),
   }));
   return a?.members.length && b?.members.length ? [a, b] : undefined;
 }

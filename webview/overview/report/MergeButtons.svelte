@@ -24,7 +24,7 @@
   }
 
   function forget(): void {
-    dashboard.send("endMerge", { sinceMs: merge.sinceMs });
+    dashboard.send("endMerge", { sinceMs: merge.sinceMs, isClean: mayBeClean });
   }
 </script>
 

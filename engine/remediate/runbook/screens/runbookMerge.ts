@@ -3,6 +3,7 @@
  * report. The runbook's firewall rules make each side list the other as failed. With this summary, the report doesn't take
  * that for an outage, and can name the next step. `journal` is the runbook's saved state, and its `case` lists the members.
  */
+import { formatAddress } from "../../../base/address.ts";
 import { msg } from "../../../base/message.ts";
 import { hasForceLeave } from "../../../base/products.ts";
 import { clusterName } from "../../../diagnose/evidence/member.ts";
@@ -22,10 +23,11 @@ export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | 
   if (!hasTwoSides(runbookCase) || !hasForceLeave(runbookCase.poolKind)) return undefined;
 
   const split = caseSplit(runbookCase);
-  const side = (key: "a" | "b") => ({
-    name: runbookCase.names[key],
-    members: split[key].filter(({ state }) => isInPool(state)).map(({ name }) => name),
-  });
+  const side = (key: "a" | "b") => {
+    const members = split[key].filter(({ state }) => isInPool(state));
+    const addresses = members.map((member) => (member.ip === "" ? "" : formatAddress(member)));
+    return { name: runbookCase.names[key], members: members.map(({ name }) => name), addresses };
+  };
   const merge = {
     poolType: runbookCase.poolType,
     datacenters: distinctDatacenters([...split.a, ...split.b].map(clusterName)),

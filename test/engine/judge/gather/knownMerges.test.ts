@@ -2,7 +2,9 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { RunbookMerge } from "../../../../engine/incidents/merges.ts";
 import { CACHE, MergedWatch, QUEUE } from "./mergedWatch.ts";
-import { overallTone } from "../../../../engine/view/report/report.ts";
+import { withKnownAddresses } from "../../../../engine/remediate/firewall/roster.ts";
+import { member, roster } from "../../remediate/firewall/rosters.ts";
+import { knownMergesIn, overallTone } from "../../../../engine/view/report/report.ts";
 
 const WERE_MERGED = "Pools cache and queue were merged, and aren't fully separated yet";
 
@@ -39,6 +41,25 @@ describe("a merge that was seen", () => {
 
   it("gets no end in the incident that the other side's source has opened", () => {
     expect(merged().takeOverFromQueue().watch(300)).toEqual([]);
+  });
+
+  it("is back if sides that the user has called clean meet again", () => {
+    const watch = merged();
+    watch.block().watch(60);
+    watch.set("cache", "left", QUEUE).reload().watch(60);
+    expect(watch.sayClean().watch(600)).toEqual([expect.stringMatching(/^ended/)]);
+    expect(watch.problems).toEqual([]);
+
+    expect(watch.set("cache", "alive", QUEUE).watch(30)).toEqual([expect.stringMatching(/^opened/)]);
+    expect(watch.headline).toMatch(/cache and queue have.* merged/);
+  });
+
+  it("keeps the addresses that a later runbook needs", () => {
+    const watch = merged();
+    watch.block().watch(60);
+    const names = roster([member({ id: 0, name: "queue-1", ip: "", port: 0 })]);
+    const [placed] = withKnownAddresses(names, knownMergesIn(watch.reload().report)).members;
+    expect(placed).toMatchObject({ ip: expect.stringMatching(/^10\./) as string, port: 7946 });
   });
 
   it("isn't ended by a block, which is no network outage", () => {

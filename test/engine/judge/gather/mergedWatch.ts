@@ -1,7 +1,7 @@
 /** A guest's watch of two Serf pools without tags, on a clock of its own. A test changes what each side lists. */
 import assert from "node:assert";
 import { textOf } from "../../../../engine/base/message.ts";
-import { withRunbooks, type RunbookMerge } from "../../../../engine/incidents/merges.ts";
+import { endedByUser, withRunbooks, type RunbookMerge } from "../../../../engine/incidents/merges.ts";
 import { continueStory, startStory, type Story } from "../../../../engine/incidents/story.ts";
 import { backgroundOf } from "../../../../engine/incidents/track.ts";
 import { incidentSentence } from "../../../../engine/incidents/words.ts";
@@ -80,6 +80,17 @@ export class MergedWatch {
       this.story,
       { ...startStory("queue"), tracking: { ...tracking, open } },
     ]);
+    return this;
+  }
+
+  /** Clicks *I Checked: Both Sides Are Clean*. */
+  sayClean(): this {
+    const { tracking } = this.story;
+    const { merges = [] } = tracking;
+    this.story = {
+      ...this.story,
+      tracking: { ...tracking, merges: endedByUser(merges, merges[0]?.sinceMs ?? 0, true) },
+    };
     return this;
   }
 
