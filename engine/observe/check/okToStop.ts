@@ -18,6 +18,7 @@ import {
 import { isSameServer, peerName } from "../../diagnose/evidence/raft.ts";
 import { isFullSet } from "../../diagnose/health/clusterSize.ts";
 import { spareVotes } from "../../diagnose/health/servers.ts";
+import type { CertificateState, RemainingVoters } from "../client/raft/remainingVoters.ts";
 import { isAnswering, mayLackMembers } from "../../view/members/poolFacts.ts";
 import { suspectedMerge, type Report } from "../../view/report/report.ts";
 import { removalOf, type RaftAnswer, type RaftPeer } from "../../view/pool/raft.ts";
@@ -36,16 +37,6 @@ export interface StopAnswer {
   /** With a yes: what `withCertificates` needs. */
   readonly remaining?: RemainingVoters;
 }
-
-/** The voters that have to keep the quorum. If the asked server leads, they must also elect one of them. */
-export interface RemainingVoters {
-  readonly cluster: string;
-  readonly voters: readonly Member[];
-  readonly mustElect: boolean;
-}
-
-/** What a new connection to a server's RPC port has shown. */
-export type CertificateState = "valid" | "expired" | "untested";
 
 /** The asked server, and its own Raft. */
 interface Asked {

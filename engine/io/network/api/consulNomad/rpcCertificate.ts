@@ -11,7 +11,7 @@ import { connect as connectTls } from "node:tls";
 import type { Address } from "../../../../base/address.ts";
 import { rpcPortOf, type RaftKind } from "../../../../base/products.ts";
 import type { Member } from "../../../../diagnose/evidence/member.ts";
-import type { CertificateState, RemainingVoters } from "../../../../observe/check/okToStop.ts";
+import type { CertificateState, RemainingVoters } from "../../../../observe/client/raft/remainingVoters.ts";
 import { contactable } from "../../../../observe/client/connection/ranges.ts";
 import type { AttachRequest, TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
 import { tlsOptions } from "../../http/agentClient.ts";
