@@ -4,7 +4,14 @@
  */
 import { groupBy } from "../../base/collections.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
-import { fullestWindow, isAfterPause, joinedHere, laterArrivals, WAVE_MS } from "../evidence/arrivals.ts";
+import {
+  firstSeen,
+  fullestWindow,
+  isAfterPause,
+  joinedHere,
+  laterArrivals,
+  WAVE_MS,
+} from "../evidence/arrivals.ts";
 import type { MemberList, RaftConfiguration } from "../evidence/evidence.ts";
 import { expectedServers, isPresent, isServer, successorOf, type Member } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
@@ -57,28 +64,47 @@ export function isUnusualNumber(running: Members): boolean {
   );
 }
 
-/**
- * The members from before, and those that came with a second whole set of servers, all at once and under our eyes.
- * Gossip shows whether servers joined this pool themselves. An API doesn't, so there every such set counts.
- */
-export function sidesOfArrival(
-  pool: MemberList,
-  servers: Members,
-): { own: Members; came: Members } | undefined {
-  const seenAt = ({ firstSeenMs = 0 }: Member): number => firstSeenMs;
+/** A second whole set of servers that came all at once and under our eyes, and the servers from before it. */
+export interface SecondSet {
+  readonly earlier: Members;
+  readonly came: Members;
+}
+
+export function secondSetAmong(pool: MemberList, servers: Members): SecondSet | undefined {
   const late = laterArrivals(pool, servers).filter((one) => !isAfterPause(seenAt(one), pool.pauses ?? []));
-  const wave = fullestWindow(late, seenAt, WAVE_MS);
-  const [first] = wave;
-  if (first === undefined || !couldBootstrap(wave)) return undefined;
-  if (pool.isFromApi !== true && wave.every(joinedHere)) return undefined;
+  const came = fullestWindow(late, seenAt, WAVE_MS);
+  const earlier = servers.filter((server) => came.every((each) => seenAt(server) < seenAt(each)));
+  const set = { earlier, came };
+  return couldBootstrap(came) && isWhole(earlier, earlier) && isInDoubt(pool, set) ? set : undefined;
+}
 
-  const earlier = servers.filter((server) => seenAt(server) < seenAt(first));
-  const remains = (set: Members): boolean => set.some(({ state }) => !hasLeft(state));
-  if (!isWhole(earlier, earlier) || !remains(earlier) || !remains(wave)) return undefined;
+/**
+ * Whether the pool may still hold two clusters: neither set has wholly left. Gossip also shows whether the new servers
+ * joined this pool themselves. An API doesn't, so there every such set counts.
+ */
+export function isInDoubt(pool: MemberList, { earlier, came }: SecondSet): boolean {
+  const remaining = (set: Members): Member[] =>
+    pool.members.filter((member) => !hasLeft(member.state) && isAmong(set, member));
+  const strangers = remaining(came).filter((server) => pool.isFromApi === true || !joinedHere(server));
+  return remaining(earlier).length > 0 && strangers.length > 0;
+}
 
-  const isWithWave = (member: Member): boolean =>
-    isServer(member) ? wave.includes(member) : Math.abs(seenAt(member) - seenAt(first)) <= WAVE_MS;
-  const members = pool.members.filter((member) => !isServer(member) || servers.includes(member));
-  const came = laterArrivals(pool, members).filter(isWithWave);
-  return { own: members.filter((member) => seenAt(member) < seenAt(first) && !came.includes(member)), came };
+/** The members from before the second set, and those that came with it. */
+export function sidesOfArrival(pool: MemberList, set: SecondSet): { own: Members; came: Members } {
+  const atMs = firstSeen(set.came) ?? 0;
+  const isWithSet = (member: Member): boolean =>
+    isServer(member) ? isAmong(set.came, member) : Math.abs(seenAt(member) - atMs) <= WAVE_MS;
+  const isEarlier = (member: Member): boolean =>
+    isServer(member) ? isAmong(set.earlier, member) : seenAt(member) < atMs;
+
+  const came = laterArrivals(pool, pool.members).filter(isWithSet);
+  return { own: pool.members.filter((member) => isEarlier(member) && !came.includes(member)), came };
+}
+
+export function isAmong(servers: Members, { name }: Member): boolean {
+  return servers.some((server) => server.name === name);
+}
+
+function seenAt({ firstSeenMs = 0 }: Member): number {
+  return firstSeenMs;
 }

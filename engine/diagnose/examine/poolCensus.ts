@@ -11,9 +11,18 @@ import { hasLeft } from "../../view/members/memberStates.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { firstAndMore } from "../../view/text/groupNames.ts";
 import { selectorFor } from "../census/selectorFor.ts";
-import { areTwoSets, countedServers, isUnusualNumber, sidesOfArrival } from "../census/serverCount.ts";
-import { inReport } from "../steps/stepParts.ts";
-import { copyIfSo, copyInThatCase, copyRaft } from "../steps/steps.ts";
+import {
+  areTwoSets,
+  countedServers,
+  isAmong,
+  isInDoubt,
+  isUnusualNumber,
+  secondSetAmong,
+  sidesOfArrival,
+  type SecondSet,
+} from "../census/serverCount.ts";
+import { inFull, inReport } from "../steps/stepParts.ts";
+import { copyRaft, copyUnlessAdded } from "../steps/steps.ts";
 import { describe, summarizeCensus } from "./censusSummary.ts";
 import { ALL_READ, isPasted, type Evidence, type RaftConfiguration } from "../evidence/evidence.ts";
 import { clusterName, isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
@@ -66,14 +75,15 @@ function takeCensuses(all: Pools): PoolCensus[] {
 }
 
 /** The groups of a pool, and the first question that they raise. */
-export function censusOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[] = []): CensusView {
-  const census = summarizeCensus(pool, evidence.raft, lanes);
-  const sets = serversInPool(pool, evidence).filter(
-    (set) => !areInOneLane(lanes, set) && !areOneRelease(set),
-  );
+export function censusOf(
+  pool: Pool,
+  evidence: Evidence,
+  lanes: readonly Lane[] = [],
+  secondSet = secondSetOf(pool, evidence, lanes),
+): CensusView {
+  if (secondSet !== undefined && isInDoubt(pool, secondSet)) return askAboutArrival(pool, secondSet);
 
-  const ofArrival = sets.filter(areTwoSets).flatMap((set) => askAboutArrival(pool, set) ?? [])[0];
-  if (ofArrival !== undefined) return ofArrival;
+  const census = summarizeCensus(pool, evidence.raft, lanes);
   if (census.question !== undefined) return census;
 
   const ofClients = lanes.length === 0 && isPasted(evidence) ? askAboutLoneClients(pool) : undefined;
@@ -85,8 +95,38 @@ export function censusOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[] 
   if (doubled.length > 0) return { ...census, question: askAboutServers(pool, doubled, evidence) };
 
   // A finished replacement must pass, so servers that have left raise no question.
-  const left = sets.filter(areTwoSets).flatMap((set) => set.filter(({ state }) => hasLeft(state)));
+  const left = enoughForTwo(pool, evidence, lanes).flatMap((set) =>
+    set.filter(({ state }) => hasLeft(state)),
+  );
   return left.length === 0 ? census : { ...census, leftOfTwoSets: left.map(({ name }) => name) };
+}
+
+/**
+ * The second set for a watch to remember, given the one that it has `known` so far. The count alone would lose it: once
+ * one of six servers is pruned, or a restarted agent has forgotten it, the rest look like a cluster of five.
+ */
+export function nextSecondSet(
+  pool: Pool,
+  evidence: Evidence,
+  known: SecondSet | undefined,
+): SecondSet | undefined {
+  const found = secondSetOf(pool, evidence, []);
+  if (known === undefined || found?.came.some((server) => !isAmong(known.came, server))) return found;
+
+  // An agent that has just restarted lists only itself, which doesn't show that anybody has left.
+  return isInDoubt(pool, known) || pool.members.length === 1 ? known : undefined;
+}
+
+function secondSetOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): SecondSet | undefined {
+  if (isWanPool(pool.product, pool.poolType)) return undefined;
+  return enoughForTwo(pool, evidence, lanes).flatMap((servers) => secondSetAmong(pool, servers) ?? [])[0];
+}
+
+/** The servers of each datacenter or region that has enough for two clusters, unless they are known to be one. */
+function enoughForTwo(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): Member[][] {
+  return serversInPool(pool, evidence).filter(
+    (set) => areTwoSets(set) && !areInOneLane(lanes, set) && !areOneRelease(set),
+  );
 }
 
 /** The servers that count, for each datacenter or region. */
@@ -96,11 +136,10 @@ function serversInPool({ members }: Pool, { raft }: Evidence): Member[][] {
 }
 
 /** srv-4 to srv-6 came at once. If they are another cluster, Raft's data is at risk, so this question pages. */
-function askAboutArrival(pool: Pool, servers: readonly Member[]): CensusView | undefined {
-  const sides = isWanPool(pool.product, pool.poolType) ? undefined : sidesOfArrival(pool, servers);
-  if (sides === undefined) return undefined;
-
-  const came = sides.came.filter(isServer).sort((a, b) => compareNames(a.name, b.name));
+function askAboutArrival(pool: Pool, set: SecondSet): CensusView {
+  const sides = sidesOfArrival(pool, set);
+  const came = [...set.came].sort((a, b) => compareNames(a.name, b.name));
+  const step = copyUnlessAdded(pool.product, namesOf(came));
   const sentence = msg`A second whole set of servers has joined: ${namesOf(came)}. Did you add ${came.length}{it|them}? If not, two clusters have merged.`;
   const groups = [sides.own, sides.came].map((members) => {
     const selector = selectorFor(members, pool.members, []);
@@ -110,12 +149,12 @@ function askAboutArrival(pool: Pool, servers: readonly Member[]): CensusView | u
     by: [],
     groups,
     question: {
-      id: idOfServers(servers),
+      id: idOfServers([...set.earlier, ...came]),
       sentence,
       sides: groups.map(({ selector }) => selector),
       arrived: came.map(({ name }) => name),
-      caution: copyIfSo(pool.product),
-      step: inReport(copyInThatCase(pool.product)),
+      caution: inFull(step),
+      step: inReport(step),
     },
   };
 }

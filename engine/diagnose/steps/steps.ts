@@ -81,11 +81,12 @@ export function copyFirst(kind: ProductId): Message {
 
 /** Like `copyFirst`, but it begins with "In that case". It is for log lines that healthy clusters write too. */
 export function copyIfSo(kind: ProductId): Message {
-  return inFull(copyInThatCase(kind));
+  return inFull(copy(kind, msg`In that case, copy Raft's folder on every server, now:`));
 }
 
-export function copyInThatCase(kind: ProductId): Parts {
-  return copy(kind, msg`In that case, copy Raft's folder on every server, now:`);
+/** For servers that may be another cluster's. It states its own condition, because it also leads other problems' steps. */
+export function copyUnlessAdded(kind: ProductId, servers: Message): Parts {
+  return copy(kind, msg`If nobody added ${servers} on purpose, copy Raft's folder on every server, now:`);
 }
 
 /**

@@ -3,7 +3,8 @@ import { proposeRemembered } from "../../../diagnose/detectors/clusterIds.ts";
 import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import { deadInstances, hasLoneIngester, ringsIn } from "../../../diagnose/evidence/rings.ts";
 import { proposeSides } from "../../../diagnose/examine/censusSummary.ts";
-import { censusOf } from "../../../diagnose/examine/poolCensus.ts";
+import type { SecondSet } from "../../../diagnose/census/serverCount.ts";
+import { censusOf, nextSecondSet } from "../../../diagnose/examine/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
 import { countLinks, datacentersAt, passes, type LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
 import type { Member } from "../../../diagnose/evidence/member.ts";
@@ -63,6 +64,7 @@ export class LiveFindings {
   /** When the census may run again. It costs about 20 microseconds per member, so large pools wait longer. */
   private censusDueAtMs = -Infinity;
   private isCensusStale = false;
+  private secondSet: SecondSet | undefined;
   private gaps: Gaps = new Map();
   readonly ringTracker: RingTracker;
   private readonly ringCopies = new RingCopies();
@@ -267,7 +269,8 @@ export class LiveFindings {
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
 
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
-      const census = withMemberIds(censusOf(pool, evidence), pool);
+      this.secondSet = nextSecondSet(pool, evidence, this.secondSet);
+      const census = withMemberIds(censusOf(pool, evidence, [], this.secondSet), pool);
       const merge = this.viewBuilder.get("findings").find(hasTwoSides);
       const sides =
         merge && (proposeRemembered(pool, this.surprises) ?? proposeSides(pool, evidence.raft, merge));

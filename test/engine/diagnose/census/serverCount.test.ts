@@ -3,7 +3,8 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { examine, toExamined } from "../../../../engine/diagnose/examine/examine.ts";
-import { censusesOf } from "../../../../engine/diagnose/examine/poolCensus.ts";
+import type { SecondSet } from "../../../../engine/diagnose/census/serverCount.ts";
+import { censusesOf, censusOf, nextSecondSet } from "../../../../engine/diagnose/examine/poolCensus.ts";
 import type { MemberList, RaftConfiguration } from "../../../../engine/diagnose/evidence/evidence.ts";
 import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { client, evidence, list, raftOf, server } from "../answer/lists.ts";
@@ -67,6 +68,41 @@ it("asks about a second whole set that arrives, with sides, until the first has 
   });
   expect(arrival("3 3 3", "3 3 3l")).toBeDefined();
   expect(arrival("3l 3l 3l", "3 3 3")).toBeUndefined();
+});
+
+/** The question after each list of a watch. Its first list has node-1 to node-3, and the second set that joined them. */
+function questionsAfter(...lists: readonly (readonly Member[])[]) {
+  let known: SecondSet | undefined;
+  return [[...FIRST, ...SECOND], ...lists].flatMap((members) => {
+    const { all } = examined(members, { isFromApi: true });
+    return all.pools.map((pool) => {
+      known = nextSecondSet(pool, all.evidence, known);
+      return censusOf(pool, all.evidence, [], known).question;
+    });
+  });
+}
+
+const FIRST = servers("3 3 3");
+const SECOND = servers("3 3 3", 4, 60_000);
+const FIVE = [...FIRST, ...SECOND.slice(1)];
+
+it.each([
+  ["one is pruned", [FIVE]],
+  ["only three run", [[...servers("3 3f 3f"), ...servers("3 3 3f", 4, 60_000)]]],
+  ["the asked agent has listed only itself", [FIRST.slice(0, 1), FIVE]],
+])("a watch keeps the same question if %s", (_, lists) => {
+  const questions = questionsAfter(...lists);
+  expect(questions.at(-1)).toMatchObject({ id: questions[0]?.id, arrived: ["node-4", "node-5", "node-6"] });
+});
+
+it("a watch forgets the question once either set has wholly left", () => {
+  expect(questionsAfter(FIRST, FIVE).slice(1)).toEqual([undefined, undefined]);
+  expect(questionsAfter([...servers("3l 3l 3l"), ...SECOND]).at(-1)).toBeUndefined();
+});
+
+it("the question's step has its own condition, since another problem's page may begin with it", () => {
+  const text = arrival("3 3 3", "3 3 3")?.step?.[0]?.text ?? "";
+  expect(textOf(text)).toMatch(/^If nobody added node-4, node-5 and node-6 on purpose, copy/);
 });
 
 it("doesn't for growth, for the servers that the first waited for, or if gossip saw them join this pool", () => {
