@@ -210,7 +210,10 @@ export class Observer {
     const selfId = self === undefined ? undefined : this.viewBuilder.table.find(self);
     if (selfId !== undefined) this.reporters.setMember(reporter, selfId);
     this.reporters.setPartial(reporter, partial?.message);
-    const datacenters = (rest.otherReports ?? []).flatMap(({ forwardedTo }) => forwardedTo ?? []);
+    // Only this agent's restarts are known. If another server drops a datacenter, it may merely have restarted.
+    const datacenters = (rest.otherReports ?? [])
+      .flatMap(({ forwardedTo }) => forwardedTo ?? [])
+      .filter((name) => rest.agentDatacenters?.includes(name) ?? true);
     this.removals.handleDatacenters(datacenters, selfId, rest.hasAgentRun === true);
 
     const info = this.viewBuilder.get("info");

@@ -138,6 +138,8 @@ export interface AgentReading extends RaftReport {
   readonly leftGracefully?: readonly string[];
   /** Whether the agent hasn't restarted since its previous list. If absent, it counts as so unless a request has failed. */
   readonly hasAgentRun?: boolean | undefined;
+  /** The datacenters in the asked agent's own list. `otherReports` may have more, which only other servers know. */
+  readonly agentDatacenters?: readonly string[] | undefined;
   readonly catalog?: CatalogReading | undefined;
   /** A request has failed or a follower is late, and another round will show whether that lasts. */
   readonly isUndecided?: boolean;

@@ -123,6 +123,7 @@ export class ConsulAgent implements ApiAgent {
       members: members === this.lastList ? undefined : members,
       ...(leftGracefully && { leftGracefully }),
       hasAgentRun: first.value.hasAgentRun && list.value.hasAgentRun,
+      agentDatacenters: this.datacenters,
       catalog,
       partial,
       // Pass on Serf's Lamport clock only if it covers the same members as the list: not for a partial list, and not

@@ -74,9 +74,11 @@ describe("a server", () => {
     }) as const;
 
   /** Each round has whether the agent has run, and whether it still lists srv-2 as left, and the datacenter ams. */
-  function removedAfter(...rounds: readonly (readonly [hasAgentRun: boolean, isListed: boolean])[]) {
+  function removedAfter(
+    ...rounds: readonly (readonly [hasAgentRun: boolean, isListed: boolean, doOthersList?: boolean])[]
+  ) {
     const observer = new Observer({ ...poolOf("lan", { fra: "srv-1" }).info, attach: "api" });
-    for (const [at, [hasAgentRun, isListed]] of rounds.entries())
+    for (const [at, [hasAgentRun, isListed, doOthersList = isListed]] of rounds.entries())
       observer.handleReading(5_000 * (at + 1), {
         ...{
           reporter: "api",
@@ -87,7 +89,8 @@ describe("a server", () => {
           coordinates: [],
         },
         members: [server("srv-1", "alive"), ...(isListed ? [server("srv-2", "left")] : [])],
-        otherReports: isListed ? [{ reporter: "api, ams", self: undefined, forwardedTo: "ams" }] : [],
+        agentDatacenters: isListed ? ["fra", "ams"] : ["fra"],
+        otherReports: doOthersList ? [{ reporter: "api, ams", self: undefined, forwardedTo: "ams" }] : [],
         hasAgentRun,
       });
 
@@ -102,6 +105,12 @@ describe("a server", () => {
 
   it("or a datacenter is only forgotten by a restart, even if it had left", () => {
     expect(removedAfter([true, true], [false, false], [true, false], [true, false])).toEqual([]);
+  });
+
+  it("or a datacenter is only forgotten in a rolling restart, though other servers list it for longer", () => {
+    expect(
+      removedAfter([true, true], [false, false, true], [true, false, true], [true, false], [true, false]),
+    ).toEqual([]);
   });
 });
 
