@@ -93,7 +93,14 @@ export function okToStop(
       openForMs: RENEWALS_MS,
     };
 
-  return byVotes({ self, cluster, servers, raft, leavingWan });
+  return withReplacedServers(byVotes({ self, cluster, servers, raft, leavingWan }), report);
+}
+
+/** A finished replacement passes. But a merge whose dead server was removed looks the same, so a yes says what it assumes. */
+function withReplacedServers(answer: StopAnswer, { survey: { leftOfTwoSets: left } }: Report): StopAnswer {
+  if (answer.verdict !== "yes" || left === undefined) return answer;
+  const assumed = msg`This assumes that ${listed(left)} ${left.length}{was|were} replaced on purpose. Otherwise, two clusters may have merged.`;
+  return { ...answer, reason: joinMessages([answer.reason, assumed]) };
 }
 
 /** For a server that gives no member list. One that knows no leader may refuse any token, but that is an answer too. */
