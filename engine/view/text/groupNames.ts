@@ -63,7 +63,7 @@ export function isListOf(selector: string, members: Names): boolean {
 }
 
 /**
- * `node-1 and 3 more`. Stays English, as does `lettered` below: the id of a set of firewall rules is derived from the
+ * `node-1 and 3 more`. Stays English: the id of a set of firewall rules is derived from the
  * names of its sides, and must not change with the user's language.
  */
 export function firstAndMore(members: Names): string {
@@ -72,6 +72,7 @@ export function firstAndMore(members: Names): string {
   return others.length === 0 ? host : `${host} and ${others.length} more`;
 }
 
+/** `side A (node-1 and 3 more)`. Stays English, for the same reason. */
 function lettered(at: number, members: Names): string {
   const side = `side ${String.fromCodePoint("A".charCodeAt(0) + at)}`;
   const name = `${side} (${firstAndMore(members)})`;

@@ -84,6 +84,15 @@ const SCENES: Readonly<Record<string, Scene>> = {
     code: 0,
     says: "Yes: fra can spare fra-2, because it doesn't vote",
   },
+  "one of five that expect three, after a sixth has left": {
+    change: ({ agents }) =>
+      agents.push(
+        ...[4, 5].map((host) => agent(`fra-${host}`, host, { raft: "voter" })),
+        agent("fra-6", 6, { raft: "removed", status: "left" }),
+      ),
+    code: 0,
+    says: "This assumes that fra-6 was replaced on purpose.",
+  },
   "beside a rebuilt server": {
     change: ({ agents }) => agents.push(agent("fra-0", 3, { raft: "removed", status: "failed" })),
     code: 0,
