@@ -80,12 +80,13 @@ describe.skipIf(isSkipped)("two Nomad clusters that both kept the region `global
   const agents: RunningAgent[] = [];
 
   beforeAll(async () => {
-    for (const net of [`${LOOPBACK}.2`, `${LOOPBACK}.3`]) {
+    // With names that tell nothing, this would look like a replacement in a new subnet, which gets only a question.
+    for (const [name, net] of Object.entries({ shop: `${LOOPBACK}.2`, mail: `${LOOPBACK}.3` })) {
       const shared = { datacenter: "global", bootstrapExpect: 2 };
-      const first = await startAgent("nomad", { ...shared, name: `${net}-1`, ip: `${net}.1` });
+      const first = await startAgent("nomad", { ...shared, name: `${name}-1`, ip: `${net}.1` });
       agents.push(
         first,
-        await startAgent("nomad", { ...shared, name: `${net}-2`, ip: `${net}.2`, join: first.ip }),
+        await startAgent("nomad", { ...shared, name: `${name}-2`, ip: `${net}.2`, join: first.ip }),
       );
       await eventually(`a leader of ${net}`, async () =>
         (await first.command("operator", "raft", "list-peers").catch(() => "")).includes("leader"),
