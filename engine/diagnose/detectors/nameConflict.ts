@@ -138,7 +138,7 @@ function moveInLan(
 
   const addressIn = (run: AgentLog): string | undefined =>
     [mine, theirs].find((address) => ipOf(address) === lastEventOf(run, node)?.ip);
-  const before = logs.find(({ from, run }) => from === log.from && run === log.run - 1);
+  const before = logs.filter(({ from, run }) => from === log.from && run < log.run).at(-1);
   const old = before?.isOutdated && addressIn(before);
   const now = addressIn(log);
   return old === undefined || now === undefined || old === now ? undefined : { old, now };

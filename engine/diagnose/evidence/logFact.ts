@@ -140,7 +140,7 @@ export interface RaftStart {
 /** The log of one agent, or the part of it that was pasted. */
 export interface AgentLog {
   readonly from: string;
-  /** Its number among the logs of its text. */
+  /** Later logs of its text have higher numbers, but not always the next one. */
   readonly run: number;
   /** Name of the agent that wrote it, "" when not known. */
   readonly reporter: string;
