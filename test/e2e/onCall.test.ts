@@ -177,13 +177,15 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
   it("has the runbook's current step in place of the finding's advice", async () => {
     await workbench.page.locator(".statusbar-item", { hasText: "likely merged: dc1+dc2" }).click();
     const dashboard = await workbench.webview(".overview-page");
-    await dashboard.getByText("Current step of the runbook: Remove what rejoins the pools").waitFor();
+    await dashboard.getByText("Separating dc1 and dc2. Next: Remove what rejoins the pools").waitFor();
     expect(await dashboard.locator(".overview-page").innerText()).not.toMatch(
       /First step|Remove the other side/,
     );
   });
 
   it("asks for the kind of merge, not for the firewall, where no finding says which it is", async () => {
+    await workbench.run("Lanekeeper: Remove Runbook…");
+    await workbench.page.locator(".monaco-dialog-box").getByRole("button", { name: "Remove" }).click();
     const dashboard = await workbench.webview(".overview-page");
     await dashboard.getByTitle("More actions").click();
     await dashboard.getByRole("button", { name: "They Are Meant to Be One Pool" }).click();

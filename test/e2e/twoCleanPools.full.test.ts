@@ -55,3 +55,28 @@ describe.skipIf(isSkipped)("two merged Serf pools, of which one can't be read fr
     expect(scene.operator.steps.at(-1)).toContain("wasn't read from here");
   }, 900_000);
 });
+
+describe.skipIf(isSkipped)("two merged Serf pools, and a user who gives up half way", () => {
+  const scene = new MergedSerf("lkf-tired", BLANK_NAMES);
+  const { serf } = scene;
+  afterAll(() => scene.end());
+
+  it("are merged again, and shown so, after one side was called clean without a look", async () => {
+    await scene.start();
+    await scene.takeRules();
+    await scene.operator.followRunbook("Force-leave");
+    for (const host of ["b1", "b2"]) await serf.serf("a1", "force-leave", scene.nameOf(host));
+
+    await scene.reload();
+    await scene.headline(/Separating/);
+    const { workbench } = scene.operator;
+    await workbench.run("Lanekeeper: Remove Runbook…");
+    await workbench.page.locator(".monaco-dialog-box").getByRole("button", { name: "Remove" }).click();
+    const page = await scene.headline(/were merged/);
+    await page.getByRole("button", { name: "I Checked: Both Sides Are Clean" }).click();
+    await scene.headline(/is healthy/);
+
+    for (const host of ["a1", "a2", "a3", "b1", "b2"]) await serf.lab.exec(host, "sh", ["undo.sh"]);
+    await scene.headline(/have merged/);
+  }, 600_000);
+});
