@@ -66,8 +66,11 @@ export async function walkDemo(
     // The slow motion passes by itself, so a busy machine may miss its details.
     if (name === "refuting" && !isFull) continue;
     await guide.getByText(says).waitFor({ timeout: LONGEST_STEP_MS });
-    // At once, because a wrong headline would end by itself.
-    if (name === "apart") expect(await dashboard.locator(".headline").innerText()).toContain("are healthy");
+    // With the next report, because a wrong headline would end by itself after half a minute.
+    if (name === "apart")
+      await expect
+        .poll(() => dashboard.locator(".headline").innerText(), { timeout: 5_000 })
+        .toContain("are healthy");
     await dashboard.getByText(shows).first().waitFor();
     if (row !== undefined && isFull && isWide) await workbench.row(row).first().waitFor();
     if (name === "suspected" && isFull)

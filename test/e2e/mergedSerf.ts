@@ -85,7 +85,7 @@ export class MergedSerf {
     const { serf, operator } = this;
     await operator.followRunbook("Check that no member returns");
     const undoneAtMs = Date.now();
-    await this.headline(/Next: Check that no member returns/);
+    await this.headline(/This pool is healthy/);
 
     await this.tab("Separate");
     await operator.finishRunbook();

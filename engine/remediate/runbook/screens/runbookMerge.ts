@@ -35,7 +35,10 @@ export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | 
     sinceMs: runbookCase.openedAtMs,
     untilMs: runbookCase.openedAtMs,
   } as const;
-  if (status.current === undefined) return { ...merge, endedAtMs: Math.max(...Object.values(verified)) };
+  // With the undo, two pools are separate. The last step only watches them, and goes back if a member returns.
+  const isUndone = runbookCase.kind === "pools" && verified.lift !== undefined && status.alarm === "";
+  if (status.current === undefined || isUndone)
+    return { ...merge, endedAtMs: Math.max(...Object.values(verified)) };
 
   // The sides are apart once the firewall step is done (`isolate`), or, in a runbook without a firewall, once one side is
   // stopped (`stopAll`).

@@ -159,6 +159,13 @@ describe("with both sides read", () => {
 
     repair.wait(60);
     expect(nextStep()).toBe("Remove the rules");
+
+    repair.commands();
+    repair.answer("done");
+    expect([repair.step, runbookMerge(repair.state)?.cure]).toEqual(["watch", undefined]);
+
+    repair.wait(10, { cache: "alive", queue: "alive" });
+    expect(nextStep()).toBe("Isolate");
   });
 });
 
