@@ -37,7 +37,7 @@ export interface SeenPool {
 }
 
 /** The running members of one datacenter or region in a pool, and its ID if that has just been read. */
-interface Seen extends Pick<KnownCluster, "name" | "place" | "servers" | "clients"> {
+interface CurrentCluster extends Pick<KnownCluster, "name" | "place" | "servers" | "clients"> {
   readonly poolId: string;
   readonly cluster: string;
   readonly id: ClusterId | undefined;
@@ -51,7 +51,7 @@ const POOLS_MAX = 20;
 
 export class KnownClusters {
   /** By pool and place: the last reading that had an ID. */
-  private readonly lastRead = new Map<string, Seen>();
+  private readonly lastRead = new Map<string, CurrentCluster>();
 
   /** `known` has the latest first. `save` is called with all of them after each change. */
   constructor(
@@ -93,7 +93,7 @@ export class KnownClusters {
     this.save(this.known);
   }
 
-  private learn(seen: Seen): void {
+  private learn(seen: CurrentCluster): void {
     const { id, poolId } = seen;
     if (id === undefined || seen.servers.length === 0) return;
 
@@ -112,7 +112,7 @@ export class KnownClusters {
       this.put(withMembers({ ...own, id: latest(own.id, id, KEYS_MAX) }, seen), seen, own);
   }
 
-  private surpriseOf(seen: Seen): Surprise | undefined {
+  private surpriseOf(seen: CurrentCluster): Surprise | undefined {
     const own = this.ownOf(seen);
     if (own === undefined) return undefined;
 
@@ -144,7 +144,7 @@ export class KnownClusters {
    * The remembered cluster that this is supposed to be: one whose servers run here. If all servers are new, as after a
    * rebuild, it is the one that was last read through this pool, or else one most of whose clients run here.
    */
-  private ownOf(seen: Seen): KnownCluster | undefined {
+  private ownOf(seen: CurrentCluster): KnownCluster | undefined {
     const all = this.inPlace(seen);
     const id = this.idOf(seen) ?? [];
     const isOfPool = ({ pools }: KnownCluster): boolean => pools.includes(seen.poolId);
@@ -162,19 +162,19 @@ export class KnownClusters {
   }
 
   /** A change isn't over just because the ID can't be read any more. So the last one holds while its servers run. */
-  private idOf(seen: Seen): ClusterId | undefined {
+  private idOf(seen: CurrentCluster): ClusterId | undefined {
     const last = this.lastRead.get(keyOf(seen));
     const areOthers =
       seen.servers.length > 0 && !seen.servers.some((nodeId) => last?.servers.includes(nodeId));
     return seen.id ?? (areOthers ? undefined : last?.id);
   }
 
-  private inPlace({ place }: Seen): KnownCluster[] {
+  private inPlace({ place }: CurrentCluster): KnownCluster[] {
     return this.known.filter((each) => each.place === place);
   }
 
   /** Stores `cluster` in place of `before`, as the one that this pool leads to. */
-  private put(cluster: KnownCluster, { place, poolId }: Seen, before?: KnownCluster): void {
+  private put(cluster: KnownCluster, { place, poolId }: CurrentCluster, before?: KnownCluster): void {
     const others = this.known
       .filter((each) => each !== before && membersOf(each).length > 0)
       .map((each) =>
@@ -187,7 +187,7 @@ export class KnownClusters {
 }
 
 /** Empty for a test cluster, whose addresses and names are used again and again, and for Consul's WAN pool. */
-function seenIn({ poolId, view, nameFor }: SeenPool): Seen[] {
+function seenIn({ poolId, view, nameFor }: SeenPool): CurrentCluster[] {
   const { kind, poolType } = view.info;
   if (!hasRaft(kind) || isWanPool(kind, poolType) || isTest(view)) return [];
 
@@ -223,7 +223,7 @@ function runningIn(view: PoolView) {
   return groupBy(members, ({ id }) => memberDatacenter(view, id));
 }
 
-function keyOf({ poolId, place }: Seen): string {
+function keyOf({ poolId, place }: CurrentCluster): string {
   return `${poolId} ${place}`;
 }
 
@@ -239,11 +239,11 @@ function has(members: Members, nodeId: string): boolean {
   return memberSet(members).has(nodeId);
 }
 
-function sharesMembers(known: KnownCluster, seen: Seen): boolean {
+function sharesMembers(known: KnownCluster, seen: CurrentCluster): boolean {
   return membersOf(seen).some((nodeId) => has(known, nodeId));
 }
 
-function emptyCluster({ name, place }: Seen, id: ClusterId): KnownCluster {
+function emptyCluster({ name, place }: CurrentCluster, id: ClusterId): KnownCluster {
   return { name, place, id, pools: [], servers: [], clients: [] };
 }
 
@@ -259,7 +259,7 @@ function withMembers(known: KnownCluster, { servers, clients }: Members): KnownC
  * Takes the members that run in another cluster now out of this one. If both have exactly the same servers, they were
  * set up with the same node IDs, and each keeps its members.
  */
-function without(known: KnownCluster, seen: Seen): KnownCluster {
+function without(known: KnownCluster, seen: CurrentCluster): KnownCluster {
   const stays = (nodeId: string): boolean => !has(seen, nodeId);
   const isCloned = !known.servers.some(stays) && seen.servers.every((nodeId) => has(known, nodeId));
   if (known.place !== seen.place || isCloned) return known;
