@@ -34,8 +34,8 @@ import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import { onlyMerge, parseClick, sidesOfClick, type Click, type Clicked } from "./click.ts";
 import { namesText, sideOptions, typedOptions } from "./sideOptions.ts";
-import { knownMergesIn } from "../../engine/view/report/report.ts";
-import { isPoolOf, rowsOfSides } from "../../engine/view/separation/knownMerge.ts";
+import { knownMergesOf } from "../../engine/view/report/report.ts";
+import { rowsOfSides } from "../../engine/view/separation/knownMerge.ts";
 
 /** Registers a command that gets what was clicked. */
 export function onClick(id: string, run: (click: Click) => unknown): void {
@@ -118,10 +118,7 @@ export function evidentSides(
 ): SidesRule | undefined {
   if (selection.length > 1) return undefined;
 
-  const report = statuses.clusterOf(view.info.id)?.report;
-  const [merge, another] = (report === undefined ? [] : knownMergesIn(report)).filter((each) =>
-    isPoolOf(each, view),
-  );
+  const [merge, another] = knownMergesOf(statuses.clusterOf(view.info.id)?.report, view);
   const shown = onlyMerge(view);
   if (merge === undefined || another !== undefined || (shown !== undefined && merge.separation.isMixed))
     return shown;

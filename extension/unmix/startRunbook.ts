@@ -19,8 +19,7 @@ import {
   type SideKey,
   type SidesRule,
 } from "../../engine/index.ts";
-import { knownMergesIn } from "../../engine/view/report/report.ts";
-import { isPoolOf } from "../../engine/view/separation/knownMerge.ts";
+import { knownMergesOf } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { pickStep, runSteps, type StepFrame, type StepResult } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
@@ -62,8 +61,7 @@ export async function askForCase(
     usualFirewallFormat(globalState),
   ]);
   const selection = selectionIn(sessions, view);
-  const report = statuses.clusterOf(view.info.id)?.report;
-  const merges = (report === undefined ? [] : knownMergesIn(report)).filter((each) => isPoolOf(each, view));
+  const merges = knownMergesOf(statuses.clusterOf(view.info.id)?.report, view);
   const draft: Draft = {
     openCase,
     isShortCure,

@@ -34,7 +34,7 @@ import type { PoolProblem, PoolView } from "../pool/poolView.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, Step } from "../kinds/reportParts.ts";
-import type { KnownMerge, Separation } from "../separation/knownMerge.ts";
+import { isPoolOf, type KnownMerge, type Separation } from "../separation/knownMerge.ts";
 
 /** The lines below the rows, in their order. */
 const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
@@ -296,4 +296,9 @@ export function explainedBlocks({ problems, explained }: Report): Block[] {
 /** The remembered merges, whether their sides still gossip or not. */
 export function knownMergesIn(report: Pick<Report, "problems" | "notes">): NonNullable<Problem["merge"]>[] {
   return [...report.problems, ...report.notes].flatMap(({ merge }) => merge ?? []);
+}
+
+/** The remembered merges of the pool that this view shows. None while there is no report. */
+export function knownMergesOf(report: Report | undefined, view: PoolView): NonNullable<Problem["merge"]>[] {
+  return report === undefined ? [] : knownMergesIn(report).filter((merge) => isPoolOf(merge, view));
 }

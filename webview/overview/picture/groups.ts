@@ -9,9 +9,8 @@
 import { isServer, ownDatacenter, shownDatacenter } from "../../../engine/view/members/datacenters.ts";
 import { compareNames } from "../../../engine/view/text/nameOrder.ts";
 import { hasNature } from "../../../engine/view/kinds/problemKinds.ts";
-import { knownMergesIn, shareOf, type Problem, type Report } from "../../../engine/view/report/report.ts";
+import { knownMergesOf, shareOf, type Problem, type Report } from "../../../engine/view/report/report.ts";
 import { isObserver } from "../../../engine/view/members/role.ts";
-import { isPoolOf } from "../../../engine/view/separation/knownMerge.ts";
 import { knownSides, sidesIn, type ShownSide } from "../../../engine/view/separation/sides.ts";
 import { stateCode, type MemberId, type PoolView } from "../../../engine/view/pool/poolView.ts";
 import type { ClusterPool } from "../../../engine/view/cluster/wholeCluster.ts";
@@ -61,7 +60,7 @@ export function groupsOf(
   return datacenters.flatMap(([datacenter, ids], at) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
     // A merge that was found earlier keeps its remembered sides, even once a firewall hides it from the member lists.
-    const merge = report && knownMergesIn(report).find((each) => isPoolOf(each, view));
+    const [merge] = knownMergesOf(report, view);
     const reported = (
       merge === undefined ? sidesIn(view, datacenter, meant) : knownSides(view, merge)
     ).filter((side) => report === undefined || isReported(side, view, report));
