@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The button for force-leave commands. While they can't work, it is disabled and says why. */
-  import { whyNoForceLeave } from "../../engine/view/cluster/leaveFacts.ts";
+  import { whyNoForceLeave } from "../../engine/view/report/leaveFacts.ts";
   import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";

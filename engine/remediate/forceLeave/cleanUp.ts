@@ -27,7 +27,7 @@ import { isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isAboutHealth } from "../../view/kinds/findingKinds.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
-import { factsOfMember } from "../../view/cluster/leaveFacts.ts";
+import { factsOfMember } from "../../view/report/leaveFacts.ts";
 import {
   refusalWords,
   refuseForceLeave,

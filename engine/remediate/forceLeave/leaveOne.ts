@@ -18,7 +18,7 @@ import { examine } from "../../diagnose/examine/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { MemberRef, WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { forbidsCut } from "../../view/kinds/findingKinds.ts";
-import { factsOfMember, farSideWith, withCopyNotice } from "../../view/cluster/leaveFacts.ts";
+import { factsOfMember, farSideWith, withCopyNotice } from "../../view/report/leaveFacts.ts";
 import {
   refusalText,
   refusalWords,

@@ -7,7 +7,7 @@
 import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { isGone } from "../../view/members/memberStates.ts";
-import { factsForScript, whyNoForceLeave } from "../../view/cluster/leaveFacts.ts";
+import { factsForScript, whyNoForceLeave } from "../../view/report/leaveFacts.ts";
 import { divisionAt } from "../../view/report/places.ts";
 import type { Report } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";

@@ -1,7 +1,7 @@
 /**
  * Answers "may this member be force-left?" for every feature that offers a force-leave: the dashboard's button, the
  * command for one member, the cleanup of failed clients, and the scripts that separate two pools which merged by
- * mistake. The caller gathers the facts (for a live pool, with `../cluster/leaveFacts.ts`). If the answer is no, it
+ * mistake. The caller gathers the facts (for a live pool, with `../report/leaveFacts.ts`). If the answer is no, it
  * shows a text from `REFUSALS`:
  *
  *     web-7 can't be force-left: srv-2 still lists it as alive. Check the network, or wait until …

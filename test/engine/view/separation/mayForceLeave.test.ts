@@ -10,7 +10,7 @@ import { leaveOne } from "../../../../engine/remediate/forceLeave/leaveOne.ts";
 import { LEAVE_DEFAULTS } from "../../../../engine/remediate/forceLeave/leavePlan.ts";
 import { requestForceLeave } from "../../../../engine/remediate/forceLeave/leaveRequest.ts";
 import { findMember, type PoolView } from "../../../../engine/view/pool/poolView.ts";
-import { whyNoForceLeave } from "../../../../engine/view/cluster/leaveFacts.ts";
+import { whyNoForceLeave } from "../../../../engine/view/report/leaveFacts.ts";
 import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 import { SAMPLE_MS } from "../../../webview/samplePool.ts";
 import { wholeOf } from "../judged.ts";

@@ -11,7 +11,7 @@
  */
 import { joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, raftProductOf } from "../../base/products.ts";
-import { stateAt, type MemberRef, type WholeCluster } from "./wholeCluster.ts";
+import { stateAt, type MemberRef, type WholeCluster } from "../cluster/wholeCluster.ts";
 import { forbidsCut } from "../kinds/findingKinds.ts";
 import { reportedState } from "../members/beliefs.ts";
 import { isServer } from "../members/datacenters.ts";
