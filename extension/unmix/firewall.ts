@@ -26,6 +26,7 @@ import { showWarning } from "../workbench/showMessage.ts";
 import { loadTools } from "../tools.ts";
 import type { Click } from "./click.ts";
 import { chooseSides, completed, onClick, withAllAssigned } from "./sides.ts";
+import { standingFindings } from "../../engine/view/report/report.ts";
 
 /** Global state entry with the format that was used last. */
 const LAST_FIREWALL_FORMAT = "lanekeeper.lastDialect";
@@ -188,14 +189,14 @@ async function writePolicy(
  * runbook, which takes their place on the dashboard. False where no runbook begins with rules.
  */
 async function leadOn(
-  { sessions, runbooks }: Services,
+  { sessions, statuses, runbooks }: Services,
   { poolId, roster }: RulesSubject,
   { a, b }: Policy,
   format: FirewallFormat,
   files: readonly RuleFile[],
 ): Promise<boolean> {
-  const findings = sessions.get(poolId)?.view?.findings;
-  if (findings === undefined) return false;
+  const view = sessions.get(poolId)?.view;
+  if (view === undefined) return false;
 
   const idsOf = ({ members }: Policy["a"]): number[] => members.map(({ id }) => id);
   const placed = new Set([...idsOf(a), ...idsOf(b)]);
@@ -204,6 +205,7 @@ async function leadOn(
     b: sideOfMembers(b.name, idsOf(b)),
     apart: roster.members.map(({ id }) => id).filter((id) => !placed.has(id)),
   };
+  const findings = standingFindings(statuses.clusterOf(poolId)?.report, view);
   const options = { firewallFormat: format.id, findings, nowMs: Date.now() };
   const runbookCase = (await loadTools()).caseOfRules(roster, sides, options, files);
   if (runbookCase === undefined) return false;

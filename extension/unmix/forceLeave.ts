@@ -146,8 +146,7 @@ async function openScripts(services: Services, click: Click): Promise<void> {
 }
 
 async function offerLine(services: Services, { view, id }: MemberRef): Promise<void> {
-  const whole = services.statuses.clusterOf(view.info.id)?.whole;
-  const leave = (await loadTools()).leaveOne({ view, id }, whole);
+  const leave = (await loadTools()).leaveOne({ view, id }, services.statuses.clusterOf(view.info.id));
   if (!leave.ok) {
     const { text, kind } = leave.error;
     const isForRunbook = kind === "runs" || kind === "serverRuns" || kind === "sharedRaft";

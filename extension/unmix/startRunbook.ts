@@ -19,7 +19,7 @@ import {
   type SideKey,
   type SidesRule,
 } from "../../engine/index.ts";
-import { knownMergesOf } from "../../engine/view/report/report.ts";
+import { knownMergesOf, standingFindings } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { pickStep, runSteps, type StepFrame, type StepResult } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
@@ -36,6 +36,7 @@ interface Draft {
   readonly globalState: vscode.Memento;
   readonly view: PoolView;
   readonly roster: Roster;
+  readonly findings: ReturnType<typeof standingFindings>;
   readonly selection: readonly MemberId[];
   /** The sides that were chosen, without the answers in `placements`. */
   sides?: SidesRule;
@@ -61,13 +62,14 @@ export async function askForCase(
     usualFirewallFormat(globalState),
   ]);
   const selection = selectionIn(sessions, view);
-  const merges = knownMergesOf(statuses.clusterOf(view.info.id)?.report, view);
+  const report = statuses.clusterOf(view.info.id)?.report;
   const draft: Draft = {
     openCase,
     isShortCure,
     globalState,
     view,
-    roster: withKnownAddresses(rosterOfView(view), merges),
+    roster: withKnownAddresses(rosterOfView(view), knownMergesOf(report, view)),
+    findings: standingFindings(report, view),
     selection,
     firewallFormat,
     groups: [],
@@ -179,7 +181,7 @@ function isKindInDoubt(draft: Draft): boolean {
 
 /** Undefined while the sides are not known. */
 function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
-  const { openCase, view, sides, placements, firewallFormat, kind } = draft;
+  const { openCase, view, findings, sides, placements, firewallFormat, kind } = draft;
   if (sides === undefined) return undefined;
   let rule = sides;
   for (const [group, to] of placements) {
@@ -188,7 +190,7 @@ function caseOf(draft: Draft): ReturnType<Draft["openCase"]> | undefined {
   }
   const options = {
     firewallFormat: isRing(view) ? "gossip-keys" : firewallFormat.id,
-    findings: view.findings,
+    findings,
     nowMs: Date.now(),
   };
   return openCase(draft.roster, rule, kind === undefined ? options : { ...options, kind });

@@ -8,7 +8,7 @@
 
   let { view, members }: { view: PoolView; members: readonly MemberId[] } = $props();
 
-  const obstacle = $derived(whyNoForceLeave(view, members, dashboard.whole));
+  const obstacle = $derived(whyNoForceLeave(view, members, dashboard));
   const id = $props.id();
 </script>
 

@@ -206,8 +206,9 @@ function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Ma
   );
 }
 
-function factsOf(row: MemberId, whole: WholeCluster, { survey }: Report, trouble?: Problem): LeaveFacts {
-  const facts = factsOfMember(whole.placeOf(row), whole);
+function factsOf(row: MemberId, whole: WholeCluster, report: Report, trouble?: Problem): LeaveFacts {
+  const { survey } = report;
+  const facts = factsOfMember(whole.placeOf(row), { whole, report });
   const member = {
     cluster: shownDatacenter(whole.view, row),
     isServer: facts.isServer,

@@ -16,9 +16,14 @@ import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/examine/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { MemberRef, WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import type { MemberRef } from "../../view/cluster/wholeCluster.ts";
 import { forbidsCut } from "../../view/kinds/findingKinds.ts";
-import { factsOfMember, farSideWith, withCopyNotice } from "../../view/report/leaveFacts.ts";
+import {
+  factsOfMember,
+  farSideWith,
+  withCopyNotice,
+  type LeaveContext,
+} from "../../view/report/leaveFacts.ts";
 import {
   refusalText,
   refusalWords,
@@ -49,16 +54,17 @@ export interface NoLeave {
   readonly kind?: LeaveRefusal["kind"];
 }
 
-/** The command for a member of a live pool. `whole` adds what the cluster's other pools say about it. */
-export function leaveOne(place: MemberRef, whole?: WholeCluster): Result<OneLeave, NoLeave> {
+/** The command for a member of a live pool. */
+export function leaveOne(place: MemberRef, context: LeaveContext = {}): Result<OneLeave, NoLeave> {
   const { view, id } = place;
+  const { report } = context;
   const roster = rosterOfView(view);
   const member = roster.members.find((each) => each.id === id);
   if (member === undefined) return fail({ text: t`This member is no longer listed.` });
 
-  const leave = leaveMember({ roster, view }, member, factsOfMember(place, whole));
+  const leave = leaveMember({ roster, view, report }, member, factsOfMember(place, context));
   // Add a warning if the member belongs to another cluster that had merged with this one, and is now cut off.
-  if (!leave.ok || farSideWith(place).length === 0) return leave;
+  if (!leave.ok || farSideWith(place, report).length === 0) return leave;
   const advice = t`This cleans only one side. Keep the firewall rules until the other side has force-left this one too. ${leave.value.advice}`;
   return ok({ ...leave.value, advice });
 }
@@ -96,7 +102,7 @@ function leaveMember(
   member: RosterMember,
   facts: LeaveFacts,
 ): Result<OneLeave, NoLeave> {
-  const { roster, view } = source;
+  const { roster, view, report } = source;
   const { id } = member;
   const name = lineText(member.name, 128);
   const refusal = refuseForceLeave(facts);
@@ -104,7 +110,7 @@ function leaveMember(
     const text = refusalText(name, refusalWords(refusal));
     return fail({
       kind: refusal.kind,
-      text: view === undefined ? text : withCopyNotice(view, refusal, text),
+      text: view === undefined ? text : withCopyNotice(view, report, refusal, text),
     });
   }
 

@@ -70,7 +70,10 @@ export function requestForceLeave(
       // It is routine cleanup if the user picked members of such a pool, and all of them are already gone.
       isCleanUp: sides.rest !== undefined && isUnmerged && leaving.every(({ state }) => isGone(state)),
       lists: view === undefined ? reportedLists(lists, split) : agentLists(view, split),
-      factsOn: view && { a: factsForScript(view, idsOf(split.a)), b: factsForScript(view, idsOf(split.b)) },
+      factsOn: view && {
+        a: factsForScript(view, idsOf(split.a), report),
+        b: factsForScript(view, idsOf(split.b), report),
+      },
     },
   );
   const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
@@ -89,7 +92,7 @@ export function requestForceLeave(
   return {
     plan,
     sets,
-    obstacle: view === undefined || isScript ? "" : whyNoForceLeave(view, [...idsOf(leaving)]),
+    obstacle: view === undefined || isScript ? "" : whyNoForceLeave(view, [...idsOf(leaving)], { report }),
   };
 }
 

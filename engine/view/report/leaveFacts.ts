@@ -37,14 +37,26 @@ import {
   type ListedAs,
 } from "../separation/mayForceLeave.ts";
 import { copyNotice } from "../separation/safeRemedies.ts";
+import { rowsOfSides } from "../separation/knownMerge.ts";
+import { knownMergesOf, standingFindings, type Report } from "./report.ts";
 
-/** The facts about one member. With `whole`, its entries in the cluster's other pools count too, such as the WAN pool. */
-export function factsOfMember(place: MemberRef, whole?: WholeCluster): LeaveFacts {
-  const elsewhere = whole === undefined ? [] : otherEntries(place, whole);
-  const own = factsIn(place, [{ state: stateAt(place) }, ...listingsAbout(place)]);
+/** What is known beyond the member's own pool. A command that reads one pool once has neither. */
+export interface LeaveContext {
+  /** Adds the member's entries in the cluster's other pools, such as the WAN pool. */
+  readonly whole?: WholeCluster | undefined;
+  /** Adds the merges that are remembered. */
+  readonly report?: Report | undefined;
+}
+
+export function factsOfMember(place: MemberRef, { whole, report }: LeaveContext): LeaveFacts {
+  const elsewhere = whole === undefined ? [] : otherEntries(place, whole, report);
+  const own = factsIn(place, [{ state: stateAt(place) }, ...listingsAbout(place, report)], report);
   const others = elsewhere
     .filter(({ view }) => isAnswering(view))
-    .flatMap((other) => [{ state: stateAt(other), by: other.view.info.name }, ...listingsAbout(other)]);
+    .flatMap((other) => [
+      { state: stateAt(other), by: other.view.info.name },
+      ...listingsAbout(other, report),
+    ]);
   return {
     ...own,
     listings: [...own.listings, ...others],
@@ -58,7 +70,11 @@ export function factsOfMember(place: MemberRef, whole?: WholeCluster): LeaveFact
  * script runs. Lists of the other side don't count, since its members see each other as alive however well they are
  * isolated.
  */
-export function factsForScript(view: PoolView, asking: ReadonlySet<MemberId>): (id: MemberId) => LeaveFacts {
+export function factsForScript(
+  view: PoolView,
+  asking: ReadonlySet<MemberId>,
+  report: Report | undefined,
+): (id: MemberId) => LeaveFacts {
   const isOfOtherSide = (states: Uint8Array): boolean => {
     const alive = idsWith(view, states, stateCode("alive")).filter((id) => !isObserver(view, id));
     return asking.size > 0 && alive.length > 0 && !alive.some((id) => asking.has(id));
@@ -71,16 +87,18 @@ export function factsForScript(view: PoolView, asking: ReadonlySet<MemberId>): (
   return (id) => {
     const place = { view, id };
     const shown = showsOtherSide ? [] : [{ state: stateAt(place) }];
-    return factsIn(place, [...shown, ...currentListings(place, reporters)]);
+    return factsIn(place, [...shown, ...currentListings(place, reporters)], report);
   };
 }
 
 /** Why these members can't all be force-left by the rest of the pool, as sentences; "" if they can. */
-export function whyNoForceLeave(view: PoolView, members: readonly MemberId[], whole?: WholeCluster): string {
+export function whyNoForceLeave(view: PoolView, members: readonly MemberId[], context: LeaveContext): string {
   const chosen = new Set(members);
   const rest = new Set([...Array(view.count).keys()].filter((id) => !chosen.has(id)));
   const factsOf =
-    members.length === 1 ? (id: MemberId) => factsOfMember({ view, id }, whole) : factsForScript(view, rest);
+    members.length === 1
+      ? (id: MemberId) => factsOfMember({ view, id }, context)
+      : factsForScript(view, rest, context.report);
 
   const refused = members.flatMap((id) => {
     const refusal = refuseForceLeave(factsOf(id));
@@ -92,12 +110,23 @@ export function whyNoForceLeave(view: PoolView, members: readonly MemberId[], wh
 
   const { length } = refused.filter(({ refusal }) => reasonOf(refusal) === reasonOf(first.refusal));
   const who = length === 1 ? memberName(view, first.id) : msg`${length} members`;
-  return withCopyNotice(view, first.refusal, refusalText(who, refusalWords(first.refusal, length)));
+  return withCopyNotice(
+    view,
+    context.report,
+    first.refusal,
+    refusalText(who, refusalWords(first.refusal, length)),
+  );
 }
 
 /** If the refusal is because two clusters may share Raft, appends the more urgent advice to copy Raft's data. */
-export function withCopyNotice(view: PoolView, { kind }: LeaveRefusal, text: string): string {
-  return textOf(joinMessages([text, kind === "sharedRaft" ? copyNotice(view) : ""]));
+export function withCopyNotice(
+  view: PoolView,
+  report: Report | undefined,
+  { kind }: LeaveRefusal,
+  text: string,
+): string {
+  const notice = kind === "sharedRaft" ? copyNotice({ findings: standingFindings(report, view) }) : "";
+  return textOf(joinMessages([text, notice]));
 }
 
 function reasonOf(refusal: LeaveRefusal): string {
@@ -106,19 +135,25 @@ function reasonOf(refusal: LeaveRefusal): string {
 
 /**
  * The members of the side that `id` is on, if two merged pools have been blocked from each other and we see that whole
- * side as gone. Empty otherwise.
+ * side as gone. Empty otherwise. If no merge is remembered, the sides are those that the members' tags or names suggest.
  */
-export function farSideWith({ view, id }: MemberRef): readonly MemberId[] {
-  const side = view.census?.proposed?.find(({ ids }) => ids.includes(id))?.ids ?? [];
+export function farSideWith({ view, id }: MemberRef, report: Report | undefined): readonly MemberId[] {
+  const remembered = knownMergesOf(report, view).flatMap((merge) => rowsOfSides(merge, view));
+  const sides = remembered.length > 0 ? remembered : (view.census?.proposed ?? []).map(({ ids }) => ids);
+  const side = sides.find((ids) => ids.includes(id)) ?? [];
   return side.every((each) => isGone(stateAt({ view, id: each }))) ? side : [];
 }
 
-function factsIn({ view, id }: MemberRef, listings: readonly ListedAs[]): LeaveFacts {
+function factsIn(
+  { view, id }: MemberRef,
+  listings: readonly ListedAs[],
+  report: Report | undefined,
+): LeaveFacts {
   return {
     listings,
     isServer: hasRaft(view.info.kind) && isServer(view, id),
     hasNamesake: view.findings.some(({ kind, members }) => kind === "nameConflict" && members.includes(id)),
-    mayShareRaft: view.findings.some(forbidsCut),
+    mayShareRaft: standingFindings(report, view).some(forbidsCut),
     mayHaveLeft: true,
   };
 }
@@ -127,8 +162,8 @@ function factsIn({ view, id }: MemberRef, listings: readonly ListedAs[]): LeaveF
  * The member's entries in the cluster's other pools. For a member of the blocked-off side, pools of the same type are
  * skipped, because it is rightly alive in that side's own pool.
  */
-function otherEntries(place: MemberRef, whole: WholeCluster): MemberRef[] {
-  if (farSideWith(place).length > 0) return whole.otherPlaces(place);
+function otherEntries(place: MemberRef, whole: WholeCluster, report: Report | undefined): MemberRef[] {
+  if (farSideWith(place, report).length > 0) return whole.otherPlaces(place);
   const row = whole.rowOf(place);
   return row === undefined
     ? []
@@ -136,8 +171,8 @@ function otherEntries(place: MemberRef, whole: WholeCluster): MemberRef[] {
 }
 
 /** What the reporters say about one member, without its own list and those of its side in a separation. */
-function listingsAbout(place: MemberRef): ListedAs[] {
-  const leaving = new Set([place.id, ...farSideWith(place)]);
+function listingsAbout(place: MemberRef, report: Report | undefined): ListedAs[] {
+  const leaving = new Set([place.id, ...farSideWith(place, report)]);
   return currentListings(
     place,
     place.view.reporters.filter(({ member }) => member === undefined || !leaving.has(member)),

@@ -30,7 +30,7 @@ import { isMerge } from "../kinds/findingKinds.ts";
 import { hasNature, isKind, type ProblemKind } from "../kinds/problemKinds.ts";
 import type { Survey } from "../cluster/survey.ts";
 import { datacentersIn, type Subject } from "../kinds/subject.ts";
-import type { PoolProblem, PoolView } from "../pool/poolView.ts";
+import type { FindingRow, PoolProblem, PoolView } from "../pool/poolView.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, Step } from "../kinds/reportParts.ts";
@@ -301,4 +301,24 @@ export function knownMergesIn(report: Pick<Report, "problems" | "notes">): NonNu
 /** The remembered merges of the pool that this view shows. None while there is no report. */
 export function knownMergesOf(report: Report | undefined, view: PoolView): NonNullable<Problem["merge"]>[] {
   return report === undefined ? [] : knownMergesIn(report).filter((merge) => isPoolOf(merge, view));
+}
+
+/**
+ * The findings that every guard must heed: those of the view, and the merges that only the report remembers. Two merged
+ * clusters of three servers look like one cluster once a server has died, but they still share Raft.
+ */
+export function standingFindings(
+  report: Report | undefined,
+  view: PoolView,
+): Omit<FindingRow, "members" | "sinceMs">[] {
+  const remembered = [...(report?.problems ?? []), ...(report?.notes ?? [])].flatMap((problem) => {
+    const { merge } = problem;
+    return merge !== undefined && hasNature(problem, "merge") && isPoolOf(merge, view)
+      ? (merge.finding ?? [])
+      : [];
+  });
+  return [
+    ...view.findings,
+    ...remembered.filter(({ kind }) => !view.findings.some((each) => each.kind === kind)),
+  ];
 }

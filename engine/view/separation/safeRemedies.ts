@@ -31,7 +31,7 @@ export function offersRules(view: PoolView, finding: FindingRow | undefined): bo
  * Short advice to back up Raft's data folder, for places that are too small for the command. "" unless the servers of
  * two merged pools may share one Raft cluster.
  */
-export function copyNotice({ findings }: PoolView): string {
+export function copyNotice({ findings }: { readonly findings: readonly Pick<FindingRow, "kind">[] }): string {
   return findings.some(({ kind }) => kind === "raft")
     ? t`Copy Raft's folder on every server, now: minutes count. The overview has the command.`
     : "";

@@ -14,6 +14,8 @@ import { whyNoForceLeave } from "../../../../engine/view/report/leaveFacts.ts";
 import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 import { SAMPLE_MS } from "../../../webview/samplePool.ts";
 import { wholeOf } from "../judged.ts";
+import { knownMergesIn, type Report } from "../../../../engine/view/report/report.ts";
+import { NO_BACKGROUND } from "../../../../engine/view/report/background.ts";
 
 const NAMES = ["a-s1", "a-s2", "a-s3", "a-c1", "b-c1", "b-c2"];
 type States = Readonly<Record<string, string>>;
@@ -31,25 +33,31 @@ function poolWith(shown: States, ...lists: (readonly [agent: string, states: Sta
 const idsOf = (view: PoolView, names: readonly string[]) => names.map((name) => findMember(view, name) ?? -1);
 
 /** Each caller's reason for refusing `name`, or "" for a command. `beside` is a member that is plainly failed. */
-function answers(view: PoolView, name: string, beside = "b-c2") {
+function answers(view: PoolView, name: string, beside = "b-c2", report?: Report) {
   const [id = -1] = idsOf(view, [name]);
   const both = idsOf(view, [name, beside]);
   const whole = wholeOf(view);
   const reasonIn = (text = ""): string => /: ([^:]*?)\.( |$)/.exec(text)?.[1] ?? "";
 
-  const one = leaveOne({ view, id }, whole);
-  const source = { roster: rosterOfView(view), view };
+  const one = leaveOne({ view, id }, { whole, report });
+  const source = { roster: rosterOfView(view), view, report };
   const [script] = requestForceLeave(source, membersAgainstRest("two", both), LEAVE_DEFAULTS).sets;
-  const sheet = cleanUpSheet(whole, makeReport({ cluster: wholeOf(listOf({})) }), [
+  const sheet = cleanUpSheet(whole, report ?? makeReport({ cluster: wholeOf(listOf({})) }), [
     { poolId: view.info.id, member: id },
   ]);
   return {
-    button: reasonIn(whyNoForceLeave(view, [id], whole)),
+    button: reasonIn(whyNoForceLeave(view, [id], { whole, report })),
     command: one.ok ? "" : reasonIn(one.error.text),
-    buttonForSeveral: reasonIn(whyNoForceLeave(view, both, whole)),
+    buttonForSeveral: reasonIn(whyNoForceLeave(view, both, { whole, report })),
     script: textOf(script?.refused.find((each) => each.name === name)?.reason ?? ""),
     cleanUp: reasonIn(sheet.warnings.find((text) => text.startsWith("Left out"))),
   };
+}
+
+/** The report on `view`, by a watch that has seen `merged` before. */
+function reportAfter(merged: PoolView, view: PoolView): Report {
+  const merges = knownMergesIn(makeReport({ cluster: wholeOf(merged) }));
+  return makeReport({ cluster: wholeOf(view), background: { ...NO_BACKGROUND, merges } });
 }
 
 function all(reason: string): ReturnType<typeof answers> {
@@ -109,7 +117,24 @@ it("a server gets no command from anybody while Raft may be shared, and never on
   const shared = withFinding(view, "raft", /a-s/);
   const reason = "two clusters may share Raft, and removing a server now can cost the quorum";
   expect(answers(shared, "a-s3")).toEqual({ ...all(reason), cleanUp });
-  expect(whyNoForceLeave(shared, idsOf(view, ["a-s3"]))).toContain("Copy Raft's folder");
+  expect(whyNoForceLeave(shared, idsOf(view, ["a-s3"]), {})).toContain("Copy Raft's folder");
+});
+
+it("nor does it get one when its death has silenced the detector, but the merge is remembered", () => {
+  const merged = withFinding(poolWith(ALIVE, ["a-s1", ALIVE]), "raft", /b-c/);
+  const failed = { "a-s3": "failed", "b-c2": "failed" };
+  const view = poolWith(failed, ["a-s1", failed]);
+  const report = reportAfter(merged, view);
+
+  const reason = "two clusters may share Raft, and removing a server now can cost the quorum";
+  expect(answers(view, "a-s3", "b-c2", report)).toMatchObject({
+    button: reason,
+    buttonForSeveral: reason,
+    command: reason,
+    script: reason,
+  });
+  expect(cleanUpSheet(wholeOf(view), report).groups).toEqual([]);
+  expect(whyNoForceLeave(view, idsOf(view, ["a-s3"]), { report })).toContain("Copy Raft's folder");
 });
 
 it("a member that has left stays only in scripts, for agents that weren't read", () => {
@@ -119,7 +144,7 @@ it("a member that has left stays only in scripts, for agents that weren't read",
 
 it("counts the members that are refused, and warns if a server is among them", () => {
   const view = poolWith(ALIVE, ["a-s1", ALIVE]);
-  expect(whyNoForceLeave(view, idsOf(view, ["a-c1", "a-s3", "b-c1", "b-c2"]))).toMatch(
+  expect(whyNoForceLeave(view, idsOf(view, ["a-c1", "a-s3", "b-c1", "b-c2"]), {})).toMatch(
     /^3 members can't be force-left: they are still alive\. .*can cost the quorum/,
   );
 });
@@ -140,6 +165,11 @@ describe("with two halves that list each other as failed", () => {
       button: "it is still alive",
       command: "it is still alive",
     });
+  });
+
+  it("so it is if only the report still knows the sides", () => {
+    const report = reportAfter(withFinding(poolWith(ALIVE, ["a-s1", ALIVE]), "pools", /b-c/), split);
+    expect(answers(split, "b-c1", "b-c2", report)).toMatchObject({ button: "", command: "", script: "" });
   });
 
   it("each side gets a script for the other", () => {
