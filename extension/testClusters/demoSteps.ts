@@ -101,7 +101,7 @@ const STEPS: readonly Step[] = [
     number: 2,
     when: ({ isStopped, stoppedState }) => isStopped && stoppedState === "failed",
     sentence: t`The others would try to reach ${STOPPED} for three days, so get the command that removes it, and apply it.`,
-    button: [t`Get Force-Leave Command`, "forceLeave"],
+    button: [t`Force-Leave…`, "forceLeave"],
   },
   {
     number: 3,

@@ -1,5 +1,5 @@
 /**
- * The command *Force-Leave Commands…*: the dashboard's list of commands for failed clients, one line for a member that
+ * The command *Force-Leave…*: the dashboard's list of commands for failed clients, one line for a member that
  * needs more thought, scripts for two sides, or the reason why it can't work yet.
  */
 import * as vscode from "vscode";

@@ -193,7 +193,7 @@ describe.skipIf(isSkipped)("real Consul", () => {
 
     await page.getByRole("tab", { name: "Members" }).click();
     await page.getByRole("gridcell", { name: "dc1-client-1" }).click({ modifiers: ["Control"] });
-    await button("Force-Leave Commands").click();
+    await button("Force-Leave…").click();
     await look("clean-up", button("Force-Leave dc1-client-1"));
     await button("Force-Leave dc1-client-1").click();
     await button("Force-Leave dc2-client-1").click();

@@ -270,7 +270,7 @@ describe.skipIf(isSkipped)("a recording", () => {
     await dashboard.locator("[role=row]", { hasText: "dc1-client-1" }).first().click();
     await dashboard.getByText("1 member selected").waitFor();
     expect(await dashboard.getByText("Block Traffic…").isVisible()).toBe(false);
-    expect(await dashboard.getByText("Force-Leave Command").isVisible()).toBe(false);
+    expect(await dashboard.getByText("Force-Leave…").isVisible()).toBe(false);
   });
 
   it("is copied without names", async () => {

@@ -58,8 +58,8 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
     await page.keyboard.press("Control+Shift+K");
     await button("Pause east-client-2").click();
     await button("Stop west-client-3").click();
-    await button("Get Force-Leave Command").waitFor();
-    await workbench.run("Lanekeeper: Force-Leave Commands…");
+    await button("Force-Leave…").waitFor();
+    await workbench.run("Lanekeeper: Force-Leave…");
     await workbench.notice("consul force-leave west-client-3").getByText("Apply to Test Cluster").click();
     await button("Restore the Config").click();
     await button("Deploy the Config").click();

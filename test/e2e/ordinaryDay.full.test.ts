@@ -80,7 +80,7 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
 
   it("shows the commands of both datacenters in one place, with Copy", async () => {
     await workbench.screenshot("ordinary-overview");
-    await page.getByRole("button", { name: "Clean Up…" }).click();
+    await page.getByRole("button", { name: "Force-Leave…" }).click();
     const inFra = "consul force-leave fra-old-1\nconsul force-leave fra-old-2";
     await expect.poll(commands, { timeout: PATIENCE_MS }).toEqual(["consul force-leave ams-old-1", inFra]);
 
@@ -95,7 +95,7 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
     for (const name of ["fra-old-1", "ams-old-1", "fra-web"])
       await row(name).click({ modifiers: ["Control"] });
     await row("fra-old-1").click({ button: "right" });
-    const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave Commands…" });
+    const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave…" });
     await item.waitFor();
     await eventually("the menu to take the click", async () => {
       await item.click({ timeout: 1_000 }).catch(() => undefined);

@@ -198,7 +198,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await look("2-client", "3 of 3 servers");
     expect(await workbench.notice("").count()).toBe(0);
 
-    await page.getByRole("button", { name: "Show Force-Leave Commands" }).click();
+    await page.getByRole("button", { name: "Force-Leave…" }).click();
     await page
       .locator(".command-group", { hasText: /In ams, on ams-.*consul force-leave ams-web-2/s })
       .waitFor();

@@ -265,7 +265,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     ]);
     await card.getByRole("button", { name: "Include These Members…" }).waitFor();
     await page.getByText(/members can't be force-left: they are still alive/).waitFor();
-    expect(await page.getByRole("button", { name: "Force-Leave Commands" }).isDisabled()).toBe(true);
+    expect(await page.getByRole("button", { name: "Force-Leave…" }).isDisabled()).toBe(true);
     expect(await page.getByRole("search").count()).toBe(0);
     await look(page, "separate");
   });

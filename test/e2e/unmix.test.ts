@@ -163,7 +163,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
   it("writes no force-leave commands while the members are still alive, and says why", async () => {
     const row = workbench.row(/^dc2other datacenter.*2 members/).first();
     await row.click({ button: "right" });
-    const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave Commands…" });
+    const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave…" });
     // A menu ignores clicks just after it has opened, because it may have opened under the pointer.
     await eventually("the menu to take the click", async () => {
       await item.click({ timeout: 1_000 }).catch(() => undefined);
@@ -337,7 +337,7 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
     await agents.pop()?.stop();
     const row = workbench.row(/^dc2-web-2failed/).first();
     await row.click({ button: "right" });
-    const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave Commands…" });
+    const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave…" });
     await eventually("the menu to take the click", async () => {
       await item.click({ timeout: 1_000 }).catch(() => undefined);
       return (await item.count()) === 0;

@@ -74,10 +74,7 @@ describe.skipIf(isSkipped)("a cluster that is observed by its WAN address", () =
 
     const dashboard = await workbench.webview(".head");
     await dashboard.getByRole("button", { name: /^fra-web-2: / }).waitFor();
-    await dashboard
-      .getByRole("button", { name: /^Clean Up/ })
-      .first()
-      .waitFor();
+    await dashboard.getByRole("button", { name: "Force-Leave…" }).first().waitFor();
     await workbench.screenshot("wan-address");
     expect(await dashboard.locator("body").innerText()).not.toMatch(/Server fra-web-2/);
   });

@@ -96,7 +96,7 @@
     {/if}
     {#if !isRing && places.length > 1 && suspectedMerge(dashboard.report) === undefined}
       <Button
-        label={t`Force-Leave Commands`}
+        label={t`Force-Leave…`}
         needsPool
         onclick={() => dashboard.showSheet({ kind: "cleanUp", members: places.map(toChosen) })}
       />

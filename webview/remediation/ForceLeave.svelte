@@ -13,7 +13,7 @@
 </script>
 
 <Button
-  label={members.length === 1 ? t`Force-Leave Command` : t`Force-Leave Commands`}
+  label={t`Force-Leave…`}
   needsPool
   {obstacle}
   aria-describedby={id}

@@ -94,7 +94,7 @@ export function editorWords(): Bundle {
     [CLI.ringOrNot.pattern]: t`Serf agents need firewall rules, and Loki, Tempo, and Mimir need labels.`,
     [CLI.cidr.pattern]: t`the servers' IP ranges included`,
     [CLI.memberRanges.pattern]: t`the members' IP ranges included`,
-    [CLI.leaveOne.pattern]: t`“Force-Leave Commands”`,
+    [CLI.leaveOne.pattern]: t`“Force-Leave…”`,
     [CLI.ringRunbook.pattern]: t`the runbook of “Separate Pools”`,
     [CLI.undoFaults.pattern]: t`“Undo Fault”`,
     [CLI.startReal.pattern]: t`“Start Test Cluster” with real Consul`,

@@ -30,7 +30,7 @@
       <p class="quiet">
         <Sentence text={backgroundLines.leftovers} />
         {#if dashboard.pool.isLive}<Button
-            label={t`Clean Up…`}
+            label={t`Force-Leave…`}
             look="link"
             needsPool
             onclick={() => dashboard.showSheet({ kind: "cleanUp" })}

@@ -87,7 +87,7 @@
     <p>
       {t`For clients that are gone for good:`}
       <Button
-        label={t`Show Force-Leave Commands`}
+        label={t`Force-Leave…`}
         look="tool"
         needsPool
         onclick={() => dashboard.showSheet({ kind: "cleanUp" })}
