@@ -1,6 +1,6 @@
 /** A verification from the members' own vantage points finds one forgotten member: runbook scene P4, first hole. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { skip } from "../support/agents/agents.ts";
+import { eventually, skip } from "../support/agents/agents.ts";
 import { complaints, rules, writeRules } from "./generated.ts";
 import { labObstacle } from "./lab.ts";
 import { SerfLab } from "./serfLab.ts";
@@ -39,6 +39,8 @@ describe.skipIf(isSkipped)("a cut that forgot one member", () => {
     expect(standings(forgotten)).toMatchObject({ "one member missing": "shown" });
     await writeRules(pools, HOSTS, "nftables");
     expect(complaints(await rules(pools, HOSTS, "apply", ["--confirm-within", "0"]))).toEqual([]);
+    // As for a user who takes a moment: the first list that is read already has the other side as failed.
+    await eventually("a1 to list the other side as failed", () => pools.foreignAre("a1", HOSTS, ["failed"]));
     const whole = await toldByAll(pools, WORDS);
     expect(whole.code).toBe(0);
     // The members' lists say the rest: nothing is heard over TCP either.

@@ -56,7 +56,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       options.security,
       paces,
       options.pingTimeoutMs,
-      (member, lastAt) => this.context.rounds.find(member, lastAt),
+      this.context.rounds,
       () => this.pings.nextSeqNo(),
     );
   }

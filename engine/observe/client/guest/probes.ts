@@ -5,7 +5,6 @@
  * A plain ping goes over TCP, which costs the pool nothing: an ack over UDP would carry gossip and use up the
  * member's retransmits. Source: memberlist net.go, handleConn and handleIndirectPing.
  */
-import type { Address } from "../../../base/address.ts";
 import { unreachable } from "../../../base/assert.ts";
 import type { Outbox, StreamId } from "../../../base/machine.ts";
 import { t } from "../../../base/message.ts";
@@ -17,6 +16,7 @@ import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
 import { StreamReader } from "../../../protocol/wire/stream.ts";
 import type { MemberPaces } from "./budget.ts";
 import type { Endpoint, GuestTransport } from "./guestTransport.ts";
+import type { Rounds } from "./rounds.ts";
 
 export interface ProbeAnswered {
   readonly kind: "probed";
@@ -48,8 +48,7 @@ export class Probes {
     private readonly security: PacketSecurity,
     private readonly paces: MemberPaces,
     private readonly timeoutMs: number,
-    /** The endpoint of a member's name, or why nothing may be sent to it. */
-    private readonly find: (member: string, lastAt: Address | undefined) => Endpoint | string,
+    private readonly members: Pick<Rounds, "find" | "probeAnswered">,
     private readonly nextSeqNo: () => number,
   ) {}
 
@@ -89,6 +88,7 @@ export class Probes {
     if (message.kind !== "ackResp" && message.kind !== "nackResp") return false;
     const open = [...this.open].find((one) => one.stream === undefined && one.seqNo === message.seqNo);
     if (open === undefined) return false;
+    this.members.probeAnswered(open.asked);
     const isReached = message.kind === "ackResp";
     this.answer(open, isReached ? reached(open, now) : { kind: "notReached" }, out);
     return true;
@@ -149,12 +149,12 @@ export class Probes {
 
   /** Who receives the probe: the member itself, or the helper. */
   private asked(probe: MemberProbe): Endpoint | string {
-    return probe.kind === "ping" ? this.target(probe) : this.find(probe.helper, probe.lastAt?.helper);
+    return probe.kind === "ping" ? this.target(probe) : this.members.find(probe.helper, probe.lastAt?.helper);
   }
 
   private target(probe: MemberProbe): Endpoint | string {
     if (probe.kind === "ping" && probe.at !== undefined) return this.transport.admit(probe.at);
-    return this.find(probe.member, probe.kind === "ping" ? undefined : probe.lastAt?.member);
+    return this.members.find(probe.member, probe.kind === "ping" ? undefined : probe.lastAt?.member);
   }
 
   private refuse(probeId: number, reason: string, out: Outbox<ProbeAnswered>): true {

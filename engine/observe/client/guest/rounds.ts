@@ -97,6 +97,15 @@ export class Rounds {
     return [...this.addresses].find(([, address]) => formatAddress(address) === text)?.[0];
   }
 
+  /**
+   * A member has answered one of the user's probes, so its list can be read too. Otherwise only those are read that were
+   * once listed as running, and a guest that starts after a block would never read the far side.
+   */
+  probeAnswered(endpoint: Endpoint): void {
+    const isListed = [...this.addresses.values()].some((address) => formatAddress(address) === endpoint.text);
+    if (isListed) this.reads.add(endpoint, true);
+  }
+
   private nextInTurn(): Target | undefined {
     if (this.nextTarget >= this.targets.length) {
       this.nextTarget = 0;
