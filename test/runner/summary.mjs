@@ -54,7 +54,9 @@ function printSkipped(parts) {
   const reasons = new Set(parts.flatMap(({ log }) => log.match(/(?<=skipped: tests with ).*/g) ?? []));
   if (reasons.size === 0) return;
   const advice = "To get them, run this as root on Debian, or in a container with --privileged.";
-  console.log(`Skipped the tests with ${[...reasons].sort().join(", ")}. ${advice}`);
+  const lacksConsul = [...reasons].some((reason) => /consul/i.test(reason));
+  const own = lacksConsul ? " Or name a Consul of your own: CONSUL=/path/to/consul npm test" : "";
+  console.log(`Skipped the tests with ${[...reasons].sort().join(", ")}. ${advice}${own}`);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

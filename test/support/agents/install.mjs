@@ -75,8 +75,11 @@ function installFromDebian() {
     if (!run("apt-get", words, apt)) return false;
   }
   if (!debian || !root) return true;
+
+  // Debian 11 was the last to have Consul. Without it the scenes skip, which is a failure under REQUIRE, as in CI.
+  if (process.env.CONSUL === undefined && !unpacked("bullseye", ".vscode-test/agents/consul", "consul"))
+    console.log("missing: consul. Name one of your own: CONSUL=/path/to/consul npm test");
   return (
-    unpacked("bullseye", ".vscode-test/agents/consul", "consul") &&
     unpacked("trixie", ".vscode-test/agents/serf-0.10", "serf") &&
     // Labels came with Alertmanager 0.26.
     unpacked("trixie", ".vscode-test/agents/alertmanager", "prometheus-alertmanager") &&
