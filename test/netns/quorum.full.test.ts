@@ -173,7 +173,11 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     await pause(PROMOTION_MS);
     const printed = await watch(cluster, "--federation");
     for (const server of cluster.agents) {
-      await ACTS.restart(cluster, [server]);
+      // A Nomad leader that is back at once is often elected again, and then there is no new leader to print.
+      await cluster.stop([server], "SIGTERM");
+      await settle(cluster);
+      await cluster.start([server]);
+      await settle(cluster);
       await pause(15_000);
     }
     await pause(PROMOTION_MS);
