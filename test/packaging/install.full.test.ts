@@ -68,13 +68,13 @@ it("the tarball is enough for npm install --global", async () => {
 describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
   it("npm install --global, also over an older installation", async () => {
     const prefix = path.join(folder, "global");
-    const install = `npm install --global --prefix ${prefix} ${url}`;
+    const install = `npm install --global --allow-git=root --prefix ${prefix} ${url}`;
     expect(run(`${install} && ${install}`)).toMatchObject({ code: 0 });
     await expectToWork(prefix);
   }, 1_200_000);
 
   it("npx", () => {
-    expect(run(`npx --yes ${url} lint .`)).toEqual({ code: 1, out: found });
+    expect(run(`npx --yes --allow-git=root ${url} lint .`)).toEqual({ code: 1, out: found });
   });
 
   it.skipIf(run("python3 -m venv --help", folder).code !== 0)("pre-commit", () => {
