@@ -12,7 +12,7 @@ jobs:
     outputs:
       shards: ${{ steps.list.outputs.shards }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: echo "shards=$(node test/run.mjs --list-shards)" >>"$GITHUB_OUTPUT"
   shard:
@@ -30,12 +30,17 @@ jobs:
     env:
       REQUIRE: interop,netns,vscode,platforms
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       # Nomad and the programs of other platforms come from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # The rings' scenes build a member on dskit.
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: test/ring-member/go.mod
+          cache-dependency-path: test/ring-member/go.sum
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: node test/run.mjs --full install agents vscode
       # The random histories take further seeds from the date.
@@ -43,7 +48,7 @@ jobs:
       - run: npm run test:full -- --shard ${{ matrix.shard }}
         timeout-minutes: 45
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: results-${{ matrix.shard }}
           path: out/results

@@ -7,8 +7,7 @@ import { buildMember, ringObstacle, SOURCES, type Page, type RingLab } from "./r
 import { SCENES, type Scene } from "./ringScenes.ts";
 
 const obstacle = ringObstacle();
-// A machine that has all else for these tests may lack Go.
-const isSkipped = obstacle !== undefined && (obstacle.startsWith("Go ") || skip("netns", false, obstacle));
+const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
 
 /** A merge shows only if the other cluster has run for a while. */
 const CALM_MS = 30_000;

@@ -1,14 +1,6 @@
 /** Ansible itself renders our workspaces, over local connections, and must give each host the same join list. */
 import { execFile } from "node:child_process";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
@@ -16,11 +8,9 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { known } from "../../../../engine/lint/model/source.ts";
 import { createSession } from "../../../../engine/lint/session.ts";
 import { JOIN_LISTS, withAllLevels, withJoinList, type Files } from "./workspaces.ts";
+import { findProgram, isMissing } from "../../../platforms/programs.ts";
 
-const PLAYBOOK = (process.env["PATH"] ?? "")
-  .split(path.delimiter)
-  .map((folder) => path.join(folder, "ansible-playbook"))
-  .find((file) => existsSync(file));
+const PLAYBOOK = findProgram("ansible-playbook");
 
 async function renderWithAnsible(files: Files, inventory: string): Promise<Files> {
   const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-ansible-"));
@@ -60,19 +50,23 @@ function joinsByHost(files: Files): Record<string, string[]> {
   );
 }
 
-describe.skipIf(PLAYBOOK === undefined)("ansible-core (install.mjs --full)", { timeout: 300_000 }, () => {
-  it.each([
-    // Consul adds up the lists of a setting that is repeated.
-    [
-      "every way to write a join list",
-      withJoinList(Object.keys(JOIN_LISTS).join("\n\nretry_join = ")),
-      "hosts",
-      4,
-    ],
-    ["the precedence of variables", withAllLevels(), "inventory", 1],
-  ])("agrees on %s", async (_, files, inventory, hostCount) => {
-    const expected = joinsByHost(await renderWithAnsible(files, inventory));
-    expect(Object.values(expected).filter(({ length }) => length >= 19)).toHaveLength(hostCount);
-    expect(joinsByHost(files)).toEqual(expected);
-  });
-});
+describe.skipIf(isMissing("ansible-playbook"))(
+  "ansible-core (install.mjs --full)",
+  { timeout: 300_000 },
+  () => {
+    it.each([
+      // Consul adds up the lists of a setting that is repeated.
+      [
+        "every way to write a join list",
+        withJoinList(Object.keys(JOIN_LISTS).join("\n\nretry_join = ")),
+        "hosts",
+        4,
+      ],
+      ["the precedence of variables", withAllLevels(), "inventory", 1],
+    ])("agrees on %s", async (_, files, inventory, hostCount) => {
+      const expected = joinsByHost(await renderWithAnsible(files, inventory));
+      expect(Object.values(expected).filter(({ length }) => length >= 19)).toHaveLength(hostCount);
+      expect(joinsByHost(files)).toEqual(expected);
+    });
+  },
+);
