@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** The frame around all pages: tabs, the shared filter, the moment that is shown, and the keyboard shortcuts. */
+  /** The frame around all pages: the header, the moment that is shown, and the keyboard shortcuts. */
   import type { Component } from "svelte";
   import { poolStatus } from "../engine/incidents/poolStatus.ts";
   import { hasProblem } from "../engine/view/report/report.ts";
@@ -9,8 +9,6 @@
   import Later from "./controls/Later.svelte";
   import { passFocus } from "./controls/passFocus.ts";
   import ClusterBar from "./frame/ClusterBar.svelte";
-  import FilterBox from "./frame/FilterBox.svelte";
-  import Foot from "./frame/Foot.svelte";
   import GuideBar from "./frame/GuideBar.svelte";
   import Head from "./frame/Head.svelte";
   import Messages from "./frame/Messages.svelte";
@@ -44,8 +42,6 @@
     messages: GossipMessages,
     keys: GossipKeys,
   };
-  /** The pages on which the filter has an effect. */
-  const FILTERED: readonly Page[] = ["overview", "members", "timeline"];
 
   /** The pages that get the whole cluster's view. The others show only this pool, or read the cluster themselves. */
   const WHOLE: readonly Page[] = ["members", "timeline"];
@@ -64,7 +60,6 @@
     const title = pools.find((each) => each.id === id) ?? { id, name, address: "", environment };
     return poolStatus(title, dashboard.whole, dashboard.report);
   });
-  const ageMs = $derived(Math.max(0, nowMs - (status?.answeredAtMs ?? 0)));
   const isStale = $derived(status !== undefined && hasProblem(status, "silent"));
   const Shown = $derived(COMPONENTS[page]);
 
@@ -72,7 +67,10 @@
 
   const ACTS: Readonly<Record<Exclude<KeyAct, "pause">, () => void>> = {
     help: () => (isHelpShown = true),
-    filter: () => document.querySelector<HTMLElement>(".filter")?.focus(),
+    filter: () => {
+      if (page !== "timeline") dashboard.goTo("members");
+      dashboard.filter.wantsFocus = true;
+    },
     live: () => moment.goLive(),
     earlier: () => moment.step(-1),
     later: () => moment.step(1),
@@ -97,13 +95,7 @@
 
 <p class="unseen" aria-live="polite">{announcer.sentence}</p>
 <div class="frame" class:is-stale={isStale} class:is-recording={pool.playback !== undefined}>
-  <Head {status} {ageMs} {isStale} />
-  <div class="bar">
-    <Tabs {page} onhelp={() => (isHelpShown = true)} />
-    <Later>
-      {#if FILTERED.includes(page)}<FilterBox {view} />{/if}
-    </Later>
-  </div>
+  <Head {status}><Tabs {page} onhelp={() => (isHelpShown = true)} /></Head>
   {#if pool.playback !== undefined}<TimeBar {arePlainKeysOn} playback={pool.playback} />{/if}
   {#if pool.playback === undefined && moment.atMs !== undefined}
     {@const { atMs } = moment}
@@ -160,7 +152,6 @@
       <Later><Shown view={WHOLE.includes(page) ? view : (pool.view ?? view)} /></Later>
     {/if}
   </div>
-  {#if view !== undefined && dashboard.whole !== undefined}<Foot whole={dashboard.whole} />{/if}
 </div>
 {#if remedy.sheet?.kind === "cleanUp"}
   <CleanUpSheet members={remedy.sheet.members} onclose={() => (remedy.sheet = undefined)} />

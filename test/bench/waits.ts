@@ -103,7 +103,7 @@ async function crash(dashboard: Frame): Promise<Times> {
   await pause(5_000 + 5_000 * Math.random());
   const startMs = performance.now();
   victim.signal("SIGKILL");
-  await shows(dashboard, ".foot", failed);
+  await shows(dashboard, ".numbers", failed);
   return { ms: performance.now() - startMs, besideMs: (failedAtMs.get(victim.name) ?? NaN) - startMs };
 }
 

@@ -10,6 +10,7 @@ import { LOOPBACK } from "../support/agents/loopback.ts";
 import { makeConsulToken, Security } from "../support/agents/secured.ts";
 import type { RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { closeDrawer, openChecks } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -50,9 +51,10 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
 
     page = await workbench.webview(".drawing");
     const note = page.getByText("This watch depends on one agent");
-    await page.getByRole("button", { name: /^Connection/ }).click();
+    await openChecks(page);
     await note.waitFor();
     await workbench.screenshot("api-outage-healthy");
+    await closeDrawer(page);
     await page.getByRole("button", { name: /^Contact Members in/ }).click();
     await page.getByRole("button", { name: /^Contact Members in/ }).waitFor({ state: "detached" });
     await workbench.row("3 of 3 servers").first().waitFor();

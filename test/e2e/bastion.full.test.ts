@@ -6,6 +6,7 @@ import { Bastion, bastionObstacle, PASSPHRASE } from "../netns/bastion.ts";
 import { SerfLab } from "../netns/serfLab.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { confirmSerf, OBSERVE } from "../support/vscode/observing.ts";
+import { openChecks } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const obstacle = bastionObstacle("serf");
@@ -55,8 +56,8 @@ it.skipIf(isSkipped)("logs in once, in a terminal if ssh must ask, and logs out 
   await start("b1", "bastion");
   await confirmSerf(workbench, 2);
   await workbench.row("2 alive").first().click();
-  const dashboard = await workbench.webview(".check-strip");
-  await dashboard.getByRole("button", { name: /^Connection/ }).click();
+  const dashboard = await workbench.webview(".numbers");
+  await openChecks(dashboard);
   await dashboard.getByText("UDP is off, because ssh://bastion").first().waitFor();
   expect(bastion.logins).toBe(1);
   await detach();

@@ -152,7 +152,7 @@ describe.skipIf(isSkipped)("real Consul", () => {
   it("loses the quorum with one click, and gets it back with the step's button", async () => {
     await button("Lose the Quorum").click();
     await headline(/dc1 has (no leader|lost its quorum)/);
-    const startBoth = button(/^Start dc1-server-\d and dc1-server-\d$/);
+    const startBoth = button("Start 2 Agents");
     await look("quorum-lost", startBoth);
     expect(await button("Lose the Quorum").count()).toBe(0);
     expect(await page.locator(".overview-page").innerText()).not.toContain("lanekeeper cluster");
@@ -197,7 +197,7 @@ describe.skipIf(isSkipped)("real Consul", () => {
     await look("clean-up", button("Force-Leave dc1-client-1"));
     await button("Force-Leave dc1-client-1").click();
     await button("Force-Leave dc2-client-1").click();
-    await page.locator(".foot", { hasText: "2 have left" }).waitFor();
+    await page.getByRole("gridcell", { name: /left/ }).nth(1).waitFor();
     expect(workbench.violations).toEqual([]);
   });
 });
@@ -216,7 +216,7 @@ describe.skipIf(isSkipped)("built-in members", () => {
     expect((await menuOf(dot("dc1-client-3"))).join()).not.toContain("Log");
     await choose("Pause Member");
     await dot("dc1-client-3: failed").waitFor();
-    await button("Start dc1-client-3").click();
+    await button("Start the Agent").click();
     await workbench.row(/3 alive.*on loopback/).waitFor();
   });
 

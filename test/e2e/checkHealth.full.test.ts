@@ -19,7 +19,7 @@ it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { time
   await workbench.showViews();
   await workbench.run("Lanekeeper: Start Test Cluster…");
   await workbench.row("Two Consul datacenters, and a Serf cluster").click();
-  const dashboard = await workbench.webview(".foot");
+  const dashboard = await workbench.webview(".age");
 
   await workbench.run("Lanekeeper: Inject Fault…");
   const input = workbench.quickInput.locator("input.input").first();

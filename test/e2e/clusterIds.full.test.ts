@@ -7,6 +7,7 @@ import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { expectCheck, openChecks } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -66,7 +67,7 @@ describe.skipIf(isSkipped)("two clusters that were both observed", () => {
     await workbench.screenshot("cluster-ids-stray");
 
     await page.getByRole("button", { name: "They Belong Here" }).click();
-    await page.getByRole("button", { name: "Merges: passed" }).waitFor();
+    await expectCheck(page, "Merges: passed");
     expect(await page.locator("body").innerText()).not.toContain("They Belong Here");
   });
 
@@ -77,14 +78,14 @@ describe.skipIf(isSkipped)("two clusters that were both observed", () => {
     await workbench.screenshot("cluster-ids-rebuilt");
 
     await page.getByRole("button", { name: "Accept the New ID" }).click();
-    await page.getByRole("button", { name: "Merges: passed" }).waitFor();
+    await expectCheck(page, "Merges: passed");
     expect(await page.locator("body").innerText()).not.toContain("Accept the New ID");
   });
 
   it("name both clusters when their servers meet", async () => {
     await agents.get(STAGE)?.command("join", ipOf(PROD));
     const page = await pageWith("have merged");
-    await page.getByRole("button", { name: /^Merges/ }).click();
+    await openChecks(page);
     await page.getByText("has servers of 2 clusters").first().waitFor();
     await workbench.screenshot("cluster-ids-merged");
     expect(await page.locator("body").innerText()).toContain(`dc1 at ${ipOf(STAGE)}:8500`);

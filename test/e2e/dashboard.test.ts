@@ -24,7 +24,7 @@ beforeAll(async () => {
   await workbench.run("Lanekeeper: Start Test Cluster…");
   await workbench.choice("Custom…").click();
   await workbench.row("Three members, loopback").click();
-  dashboard = await workbench.webview(".foot");
+  dashboard = await workbench.webview(".age");
   await dashboard.getByText("3 alive").first().waitFor();
 });
 

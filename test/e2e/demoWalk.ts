@@ -1,6 +1,7 @@
 /** A newcomer's walk through the demo, who clicks only what the screen says. The waits are real. */
 import { expect } from "vitest";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
+import { members } from "../support/vscode/overview.ts";
 import type { Workbench } from "../support/vscode/workbench.ts";
 
 const LONGEST_STEP_MS = 200_000;
@@ -43,7 +44,7 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   { says: "separate pools again", shows: noneDown(14), name: "apart" },
 ];
 
-/** The footer, if no member is suspect or failed. */
+/** The number of members, if no member is suspect or failed. */
 function noneDown(alive: number): RegExp {
   return new RegExp(`^${alive} alive(?!.*(suspect|failed))`);
 }
@@ -78,7 +79,7 @@ export async function walkDemo(
     if (name !== undefined) await photograph?.(`${index}-${name}`);
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
     while (says === "Watch the link" && (await guide.getByText(says).isVisible())) {
-      expect(await dashboard.locator(".foot").innerText()).toMatch(noneDown(14));
+      expect(await members(dashboard).innerText()).toMatch(noneDown(14));
       await page.waitForTimeout(1_000);
     }
     if (says.startsWith("Watch") || name === "isolated") continue;

@@ -13,6 +13,7 @@ import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { axeFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { closeDrawer, expectCheck, members } from "../support/vscode/overview.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -74,7 +75,7 @@ async function expectSpareServer(where: Pick<Frame, "getByRole">): Promise<void>
   await where.getByRole("button", { name: "Close details" }).click();
 }
 
-const foot = (text: string | RegExp): Promise<void> => page.locator(".foot", { hasText: text }).waitFor();
+const counted = (text: string | RegExp): Promise<void> => members(page, text).waitFor();
 const topRows = () => workbench.page.locator('.monaco-list-row[aria-level="1"]', { hasText: "east" });
 
 /** Every text that these elements have from now on, however briefly. */
@@ -147,7 +148,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     tab.setDefaultTimeout(PATIENCE_MS);
     await tab.goto(String(url).trim());
     await tab.locator("h1", { hasText: "east, north and west" }).waitFor();
-    await tab.locator(".foot", { hasText: "6 alive" }).waitFor();
+    await members(tab, "6 alive").waitFor();
     await tab.getByRole("button", { name: "west-s1: leader" }).waitFor();
     await expectSpareServer(tab);
     await tab.screenshot({ path: ".vscode-test/screenshots/federation-browser.png" });
@@ -161,7 +162,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.answer();
     page = await workbench.webview(".drawing");
     await page.locator(".headline h2", { hasText: "east is healthy" }).waitFor();
-    await foot(/^6 alive[^·]*$/);
+    await counted(/^6 alive[^·]*$/);
     await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
     await expect
       .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })
@@ -190,12 +191,13 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.screenshot("federation-api");
   });
 
-  it("counts a dead datacenter in headline, footer, findings, recent changes and Members", async () => {
+  it("counts a dead datacenter in headline, numbers, findings, recent changes and Members", async () => {
     await agents.get("west-s1")?.stop();
     await page.locator(".headline.kind-broken", { hasText: "west" }).waitFor();
-    await foot(/^5 alive.* · 1 failed/);
-    await page.getByRole("button", { name: "WAN: failed" }).click();
+    await counted(/^5 alive.* · 1 failed/);
+    await page.getByRole("button", { name: /^Links.*broken/ }).click();
     await page.locator(".finding", { hasText: "west" }).first().waitFor();
+    await closeDrawer(page);
     await page.locator(".last-minutes .lane-title", { hasText: "west-s1" }).waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await workbench.screenshot("federation-west-dead");
@@ -248,7 +250,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
       .toBe("consul force-leave east-c1");
     await agents.get("east-s1")?.command("force-leave", "east-c1");
-    await foot("1 failed · 1 has left");
+    await counted("1 failed · 1 has left");
   });
 
   it("is observed again after a reload, with its key, its ranges and its API", async () => {
@@ -257,14 +259,14 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await topRows().filter({ hasText: "west unreachable" }).waitFor();
     await topRows().click();
     page = await workbench.webview(".drawing");
-    await foot(/^4 alive.* · 1 failed · 1 has left/);
+    await counted(/^4 alive.* · 1 failed · 1 has left/);
     await expectSpareServer(page);
     expect([
       await topRows().count(),
       await page.getByRole("button", { name: /^Contact Members in/ }).count(),
     ]).toEqual([1, 0]);
     expect((await bar()).filter((text) => text.trim().endsWith("alive"))).toEqual([]);
-    await page.getByRole("button", { name: "Leader of east and north: passed" }).waitFor();
+    await expectCheck(page, "Leader of east and north: passed");
     await workbench.screenshot("federation-reloaded");
   });
 
@@ -317,11 +319,11 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();
     await workbench.quickInput.locator("input.input").first().fill("east");
     await workbench.answer();
-    await page.getByText("joined as an observer").waitFor();
+    await page.getByText("live, as an observer").waitFor();
     await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
 
     client.signal("SIGSTOP");
-    await foot("1 suspect");
+    await counted("1 suspect");
     await workbench.screenshot("federation-joined");
     client.signal("SIGCONT");
     expect(await boxes()).toEqual(["east,north,west"]);

@@ -5,6 +5,7 @@ import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
+import { openChecks } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
@@ -40,10 +41,11 @@ it.skipIf(isSkipped)(
     };
 
     await button("Make a Member Unhealthy").click();
+    await openChecks(page);
     await page
-      .getByRole("button", { name: /^(Members|Network): failed/ })
+      .getByRole("heading", { name: /^(Members|Network): failed/ })
       .first()
-      .click();
+      .waitFor();
     await page.locator(".finding", { hasText: "dc1-client-12" }).first().waitFor();
     expect(await page.locator(".finding").first().innerText()).not.toContain("before observing began");
     await look("sick");

@@ -57,7 +57,7 @@ describe.skipIf(isSkipped)("a pool under a hostile member", () => {
       .first()
       .waitFor();
     await workbench.run("Lanekeeper: Open Dashboard");
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.getByRole("tab", { name: "Members" }).click();
     await dashboard.getByText("<img src=x").first().waitFor();
     expect(await dashboard.locator("img[src=x]").count()).toBe(0);
@@ -67,7 +67,7 @@ describe.skipIf(isSkipped)("a pool under a hostile member", () => {
   });
 
   it("answers every click while 50,000 packets a second come, and keeps none of them", async () => {
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     const before = workbench.memoryBytes();
     said = "";
     member.kill("SIGUSR2");

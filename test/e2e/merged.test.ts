@@ -92,20 +92,20 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
       .locator(".notification-list-item .monaco-button", { hasText: "Show" })
       .first()
       .click();
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.locator(".headline", { hasText: /dc1 and dc2 have.* merged/ }).waitFor();
     await dashboard.locator(".link-label.kind-merge", { hasText: /since \d\d:/ }).waitFor();
     await dashboard.getByText("Show as Table").click();
     await dashboard.getByRole("row", { name: /dc1 ↔ dc2.*merged/ }).waitFor();
     await workbench.screenshot("mixed-table");
     await dashboard.getByText("Show as Picture").click();
-    await dashboard.locator(".next-step", { hasText: "Don't force-leave any member yet." }).waitFor();
+    await dashboard.locator(".banner", { hasText: "Don't force-leave any member yet." }).waitFor();
     await workbench.screenshot("mixed-overview");
     expect(workbench.violations).toEqual([]);
   });
 
   it("turns pages by keyboard, and leaves nothing serious to axe on any of them", async () => {
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     for (const [key, name] of [
       ["Alt+2", "Members"],
       ["Alt+3", "Timeline"],
@@ -123,7 +123,7 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
   });
 
   it("shows firewall rules with one click on the link", async () => {
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.locator(".link-label.kind-merge").getByText("Block Traffic…").click();
     await dashboard.locator(".rules pre", { hasText: `${LOOPBACK}.22.` }).waitFor();
     await workbench.screenshot("mixed-rules");

@@ -73,8 +73,8 @@ export class MergedSerf {
   /** Clicks *Block Traffic…*, and takes the rules. */
   async takeRules(): Promise<void> {
     const { operator } = this;
-    const page = await operator.workbench.webview(".next-step");
-    await operator.click(page.locator(".next-step").getByRole("button", { name: "Block Traffic…" }));
+    const page = await operator.workbench.webview(".banner");
+    await operator.click(page.locator(".banner").getByRole("button", { name: "Block Traffic…" }));
     await page.locator(".rules pre").waitFor();
     await operator.click(page.getByRole("button", { name: "Copy rules.sh" }));
     await page.locator(".now h2", { hasText: "Step 1" }).waitFor();

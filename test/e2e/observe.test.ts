@@ -164,10 +164,10 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     await workbench.run("View: Close All Editors");
     await workbench.run("Lanekeeper: Open Dashboard");
     const dashboard = await workbench.webview(".head");
-    await dashboard.getByText("joined as an observer").waitFor();
+    await dashboard.getByText("live, as an observer").waitFor();
     await workbench.screenshot("join-dashboard");
     await dashboard.getByRole("button", { name: "Leave", exact: true }).click();
-    await dashboard.getByText("observed as a guest").waitFor();
+    await dashboard.getByText("live, as a guest").waitFor();
     await eventually("the agents to show it as left", async () => (await status("observer-1")) === "left");
     await workbench.notice("Leaving web stage").waitFor({ state: "hidden" });
     await workbench.screenshot("join-left");
@@ -188,7 +188,7 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     await page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();
     await workbench.quickInput.locator("input.input").first().fill("web stage");
     await workbench.answer();
-    await dashboard.getByText("joined as an observer").waitFor();
+    await dashboard.getByText("live, as an observer").waitFor();
 
     for (const agent of agents) agent.signal("SIGSTOP");
     await workbench.run("Lanekeeper: Detach from Pool");
@@ -219,7 +219,7 @@ describe.skipIf(isSkipped)("Observe Pool…", () => {
 
   it("shows the members in the dashboard, without a policy violation", async () => {
     await workbench.run("Lanekeeper: Open Dashboard");
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.getByRole("tab", { name: "Members" }).click();
     await dashboard.getByText("web-3").first().waitFor();
     await workbench.screenshot("dashboard-members");
@@ -230,7 +230,7 @@ describe.skipIf(isSkipped)("Observe Pool…", () => {
     agents[1]?.signal("SIGKILL");
     await workbench.row("web-2 failed").first().waitFor();
     await workbench.page.locator(".statusbar-item", { hasText: "web-2 failed" }).waitFor();
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard
       .getByText(/failed/)
       .first()

@@ -10,6 +10,7 @@ import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { commit } from "../support/vscode/git.ts";
 import { observeSerf } from "../support/vscode/observing.ts";
+import { closeDrawer, openChecks, openStep } from "../support/vscode/overview.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -103,10 +104,11 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
   it("opens with one click on the alarm", async () => {
     await workbench.page.locator(".statusbar-item", { hasText: "likely merged: dc1+dc2" }).click();
     const dashboard = await workbench.webview(".head h1:text-is('dc1 LAN')");
-    await dashboard.locator(".next-step", { hasText: "Don't force-leave any member yet." }).waitFor();
-    await dashboard.getByRole("button", { name: /^Merges/ }).click();
+    await dashboard.locator(".banner", { hasText: "Don't force-leave any member yet." }).waitFor();
+    await openChecks(dashboard);
     await dashboard.locator(".findings", { hasText: "since before observing began" }).waitFor();
-    await dashboard.getByRole("button", { name: /^Merges/ }).click();
+    await closeDrawer(dashboard);
+    await openStep(dashboard);
     await dashboard.locator(".join-lines", { hasText: /dc2.serf.json:7.*which is dc1-1 of dc1/s }).waitFor();
     await dashboard.getByRole("button", { name: "Who Changed It" }).click();
     await dashboard.getByText(/Changed by Second author on 2026-03-01 in \w+: Copy the join list/).waitFor();
@@ -125,6 +127,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     await look(dashboard, "oncall-one-pool");
     await dashboard.getByRole("button", { name: "Undo" }).click();
     await alarm.waitFor();
+    await openStep(dashboard);
     await dashboard.locator(".join-lines.has-lines").waitFor();
   });
 
@@ -140,7 +143,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     expect(texts.join()).not.toMatch(new RegExp(`\\bdc[12]\\b|serf\\.json|${LOOPBACK}\\.4[23]\\.`));
     await report.getByRole("link", { name: "the recording" }).click();
     const recording = await workbench.webview(".is-recording .headline");
-    await recording.getByRole("button", { name: /^Merges/ }).click();
+    await openChecks(recording);
     expect(texts.join()).toContain(
       (await recording.locator(".finding-sentence").first().innerText()).replace("likely ", "(likely): "),
     );

@@ -13,6 +13,7 @@ import { Security } from "../support/agents/secured.ts";
 import { startAgent } from "../support/agents/start.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { OBSERVE } from "../support/vscode/observing.ts";
+import { openChecks } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const obstacle = labObstacle(["consul"], ["nft", "iptables", "ufw"]);
@@ -62,7 +63,7 @@ async function openRules(name: string, wanted: RegExp, afterMs = 0): Promise<voi
   await workbench.page.waitForTimeout(afterMs);
   await headline().filter({ hasText: wanted }).waitFor(PATIENCE);
   await workbench.screenshot(`ports-${name}-1-headline`);
-  await page.locator(".next-step").getByRole("button", { name: "Open Ports…" }).click();
+  await page.locator(".banner").getByRole("button", { name: "Open Ports…" }).click();
   await sheet().locator("pre").first().waitFor();
   await sheet().getByRole("status").filter({ hasText: "Waiting until" }).waitFor();
 }
@@ -130,7 +131,7 @@ describe.skipIf(isSkipped)("one click gives the rules for this problem", { timeo
     await workbench.choice("a1").click();
     await workbench.quickInput.locator('input[type="password"]').fill(security.gossipKey);
     await workbench.answer();
-    page = await workbench.webview(".check-strip:has-text('Check Pool Health')");
+    page = await workbench.webview(".banner:has-text('Check Pool Health')");
     await page.getByRole("button", { name: "Contact Members in 10.77.2.0/24" }).click();
     await headline()
       .filter({ hasText: /healthy/ })
@@ -163,6 +164,7 @@ describe.skipIf(isSkipped)("one click gives the rules for this problem", { timeo
     expect(await apply("a4")).toMatchObject({ code: 0 });
     await untilGreen("udp");
 
+    await openChecks(page);
     await page.getByRole("button", { name: "Admit This Machine…" }).click();
     await sheet().getByText("This machine is admitted as 10.77.1.1").waitFor();
     expect(await apply("a4")).toMatchObject({ code: 0 });

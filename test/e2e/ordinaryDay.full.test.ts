@@ -9,6 +9,7 @@ import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { OBSERVE } from "../support/vscode/observing.ts";
+import { members, openStep } from "../support/vscode/overview.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -65,10 +66,10 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
     page = await workbench.webview(".drawing");
     await page.getByRole("button", { name: "Add Gossip Address…" }).click();
     await workbench.choice("fra-srv").click();
-    page = await workbench.webview(".check-strip:has-text('Check Pool Health')");
+    page = await workbench.webview(".banner:has-text('Check Pool Health')");
     await page.getByRole("button", { name: `Contact Members in ${LOOPBACK}.2.0/24` }).click();
     // The catalog has the leftovers of ams at once, but only its own pool has the living client.
-    await page.locator(".foot", { hasText: "4 alive · 3 leftovers" }).waitFor();
+    await members(page, "4 alive · 3 leftovers").waitFor();
   }, 300_000);
 
   afterAll(async () => {
@@ -120,8 +121,9 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
 
   it("offers the rules that open a broken link", async () => {
     for (const name of ["ams-srv", "ams-web"]) agents.get(name)?.signal("SIGSTOP");
-    const button = page.locator(".next-step").getByRole("button", { name: "Open Ports…" });
-    await page.locator(".next-step", { hasText: "force-leave -wan" }).waitFor({ timeout: 150_000 });
+    const button = page.locator(".banner").getByRole("button", { name: "Open Ports…" });
+    await button.waitFor({ timeout: 150_000 });
+    await openStep(page, "force-leave -wan");
     await workbench.screenshot("ordinary-broken-link");
     await button.click();
 
@@ -160,7 +162,8 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
       .click();
     await page.getByRole("tab", { name: "Overview" }).click();
 
-    page = await workbench.webview(".next-step:has-text('You have saved rules that block this traffic')");
+    page = await workbench.webview(".banner");
+    await openStep(page, "You have saved rules that block this traffic");
     expect(await page.getByRole("button", { name: "Open Ports…" }).count()).toBe(0);
     await workbench.screenshot("ordinary-blocked-on-purpose");
   });

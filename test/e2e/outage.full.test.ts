@@ -12,6 +12,7 @@ import type { AgentOptions } from "../support/agents/options.ts";
 import { Security } from "../support/agents/secured.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { OBSERVE } from "../support/vscode/observing.ts";
+import { closeDrawer, expectCheck, members, openStep } from "../support/vscode/overview.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -93,11 +94,12 @@ async function expectOutage(): Promise<void> {
   await page
     .locator(".headline.kind-broken", { hasText: /fra has (no|lost its quorum and) leader/ })
     .waitFor();
-  await page.getByRole("button", { name: "Leader: failed" }).waitFor();
+  await expectCheck(page, "Leader: failed");
   await statusBar()
     .and(workbench.page.locator(".error-kind", { hasText: "in fra" }))
     .waitFor();
-  await page.locator(".next-step", { hasText: /start fra-server-2(?! and)/i }).waitFor();
+  await openStep(page, /start fra-server-2(?! and)/i);
+  await closeDrawer(page);
   expect(await clusterRows().count()).toBe(1);
 }
 
@@ -143,7 +145,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await workbench.choice("CONSUL_HTTP_ADDR").click();
     page = await workbench.webview(".drawing");
     await headline("fra is healthy");
-    await page.getByRole("button", { name: "WAN: passed" }).waitFor();
+    await expectCheck(page, "WAN: passed");
     await look("0-connected", "3 of 3 servers");
   });
 
@@ -155,10 +157,10 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await workbench.quickInput.locator('input[type="password"]').fill(security.gossipKey);
     await workbench.answer();
 
-    page = await workbench.webview(".check-strip:has-text('Check Pool Health')");
+    page = await workbench.webview(".banner:has-text('Check Pool Health')");
     await page.getByRole("button", { name: `Contact Members in ${LOOPBACK}.2.0/24` }).click();
-    await page.locator(".foot", { hasText: "8 alive" }).waitFor();
-    await page.getByRole("button", { name: "Leader: passed" }).waitFor();
+    await members(page, "8 alive").waitFor();
+    await expectCheck(page, "Leader: passed");
     await look("1-gossip", "3 of 3 servers");
     expect([
       await clusterRows().count(),
@@ -175,7 +177,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await workbench.screenshot("outage-1-checked");
     for (const pool of ["fra LAN", "fra WAN", "ams LAN"]) expect(await result.innerText()).toContain(pool);
     expect(await result.innerText()).not.toMatch(/not checked|wasn't checked/i);
-    await page.getByRole("button", { name: "Network: passed" }).waitFor();
+    await expectCheck(page, "Network: passed");
     await result.getByRole("button", { name: "Close" }).click();
     await page.locator(".headline").scrollIntoViewIfNeeded();
   });
@@ -198,6 +200,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await look("2-client", "3 of 3 servers");
     expect(await workbench.notice("").count()).toBe(0);
 
+    await openStep(page);
     await page.getByRole("button", { name: "Force-Leave…" }).click();
     await page
       .locator(".command-group", { hasText: /In ams, on ams-.*consul force-leave ams-web-2/s })
@@ -220,13 +223,14 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
   it("is red, with one notification, once the quorum is lost", async () => {
     await agents.get("fra-server-2")?.stop();
     await expectOutage();
-    await page.locator(".next-step", { hasText: "Don't force-leave a server" }).waitFor();
+    await page.locator(".banner", { hasText: "Don't force-leave a server" }).waitFor();
     await expect.poll(() => workbench.notice("Outage in fra").count(), { timeout: PATIENCE_MS }).toBe(1);
     await look("4-quorum", "1 of 3 servers");
   });
 
   it("opens the recovery from its step", async () => {
-    await page.getByRole("button", { name: "Leader: failed" }).waitFor();
+    await expectCheck(page, "Leader: failed");
+    await openStep(page);
     await page.getByRole("button", { name: "Show Recovery with peers.json" }).click();
     const recovery = await workbench.webview("h1:has-text('peers.json')");
     await workbench.screenshot("outage-4-recovery");
@@ -239,7 +243,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
   it("shows the same after a reload, although the typed server is down", async () => {
     await reload();
     await expectOutage();
-    await page.locator(".foot", { hasText: "5 alive" }).waitFor();
+    await members(page, "5 alive").waitFor();
     // This window did not see the client fail.
     await workbench.row(/^ams1 of 1 server.*2 clients, 1 leftover/).waitFor();
     await look("5-reloaded", "1 of 3 servers");
@@ -253,7 +257,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
       () => "red",
     );
     await start("fra-server-1");
-    await page.locator(".foot", { hasText: "6 alive" }).waitFor();
+    await members(page, "6 alive").waitFor();
     expect(await canWrite()).toBe(false);
 
     await expectOutage();
@@ -278,13 +282,13 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await clusterRows().click();
     await workbench.row("8 alive").waitFor();
     page = await workbench.webview(".drawing");
-    await page.getByRole("button", { name: "Leader: passed" }).waitFor();
+    await expectCheck(page, "Leader: passed");
   });
 
   it("shows from the other datacenter that all of the typed one is down, also after a reload", async () => {
     for (const name of NAMES[0] ?? []) await agents.get(name)?.stop();
     await headline(/^All servers of fra are down/);
-    await page.locator(".foot", { hasText: "3 failed" }).waitFor();
+    await members(page, "3 failed").waitFor();
     await look("8-datacenter", "0 of 3 servers");
     await reload();
     await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();

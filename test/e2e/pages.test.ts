@@ -18,6 +18,7 @@ import {
   viewOfRunbook,
 } from "../extension/unmix/sampleJournal.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
+import { openChecks } from "../support/vscode/overview.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 import { numbered, poolOf, withFinding } from "../webview/overview/scenes.ts";
 import { samplePush } from "../webview/sampleDay.ts";
@@ -151,7 +152,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
   it("says in the headline of a merged pool that it is merged, and since when at the finding", async () => {
     const page = await open("lan/10.1.0.1:8301", [snapshot(merged), { kind: "pools", pools }], "light");
     await page.locator(".headline", { hasText: "probably merged" }).waitFor();
-    await page.getByRole("button", { name: /^Merges/ }).click();
+    await openChecks(page);
     await page.getByText("since before observing began").waitFor();
     await look(page, "merged");
   });
@@ -312,7 +313,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
         .evaluate((dot) => getComputedStyle(dot).color);
     const green = await colour();
     await post(page, { kind: "detached", reason: "The cluster has stopped." });
-    await page.getByText("Last known: 3 alive").waitFor();
+    await page.getByText("last answer").waitFor();
     expect(await colour()).not.toBe(green);
     await page.locator(".table-body [role=row]").first().click();
     expect(await page.getByRole("button", { name: "Block Traffic…" }).isDisabled()).toBe(true);

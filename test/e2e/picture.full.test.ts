@@ -15,6 +15,7 @@ import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { axeFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { closeDrawer, openStep } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -147,7 +148,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await eventually("the merge", async () => (await agents.get("prod-s1")?.members())?.length === 9);
     const page = await observe(`${prod}:8301`);
     await headline(page, /^Pools .* merged/);
-    await page.locator(".next-step", { hasText: "Copy Raft's folder" }).waitFor();
+    await page.locator(".banner", { hasText: "Copy Raft's folder" }).waitFor();
     await page.locator(".link-label", { hasText: "before observing began" }).waitFor();
     const names = (side: number) => page.locator(".group").nth(side).locator(".dot-name").allInnerTexts();
     expect(await names(0)).toEqual(["prod-s1", "prod-s2", "prod-s3", "prod-c1", "prod-c2"]);
@@ -181,7 +182,8 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
         await page
           .locator(".group", { hasText: /2 members.*b1: (alive|split off).*b2: (alive|split off)/s })
           .waitFor();
-        await page.locator(".next-step", { hasText: "between the two sides" }).waitFor();
+        await openStep(page, "between the two sides");
+        await closeDrawer(page);
         await look(page, "split");
       } finally {
         await serf.lab.remove();

@@ -75,7 +75,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.row("other datacenter").waitFor();
     await workbench.row("15 alive").first().waitFor();
     await workbench.run("Lanekeeper: Open Dashboard");
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.locator(".headline", { hasText: "dc1 and dc2 have merged" }).waitFor();
     await workbench.row("Merged pools").first().waitFor();
     await workbench.screenshot("readme-dashboard");

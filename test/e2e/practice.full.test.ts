@@ -28,7 +28,7 @@ it.skipIf(isSkipped)("separates two merged pools of a test cluster, and reports 
   await workbench.run("Lanekeeper: Start Test Cluster…");
   await choose("Custom…");
   await choose("Two merged pools");
-  const page = await workbench.webview(".next-step, .findings");
+  const page = await workbench.webview(".banner, .findings");
   const button = (text: string) => page.locator("vscode-button", { hasText: text }).first();
   const apply = (title: RegExp) =>
     page.getByRole("region", { name: title }).getByText("Apply to Test Cluster").first().click();

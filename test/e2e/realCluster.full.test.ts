@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, assert, beforeAll, describe, expect, it } from "vitest";
 import { findAgent, skip } from "../support/agents/agents.ts";
+import { openStep } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const consul = findAgent("consul");
@@ -56,7 +57,7 @@ describe.skipIf(isSkipped)("a test cluster of real Consul", () => {
 
   it("loses its quorum with one click, and recovers by the page's commands", async () => {
     await click("Lose the Quorum");
-    await (await dashboard()).getByRole("button", { name: "Show Recovery with peers.json" }).waitFor();
+    await openStep(await dashboard(), "Show Recovery with peers.json");
     await workbench.screenshot("real-quorum-lost");
     await click("Show Recovery with peers.json");
 

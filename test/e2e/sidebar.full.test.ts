@@ -7,6 +7,7 @@ import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, observeSerf } from "../support/vscode/observing.ts";
+import { members } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -79,7 +80,7 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
     await workbench.choice("Consul in simulated time").click();
     await workbench.choice("Not encrypted").click();
     const page = await workbench.webview(".cluster-bar");
-    await page.locator(".foot", { hasText: "300 alive" }).waitFor();
+    await members(page, "300 alive").waitFor();
     await workbench.row("us-west-23 of 3 servers · 87 clients").click();
     await workbench.row(/^87 clients/).click();
 

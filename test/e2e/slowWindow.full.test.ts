@@ -11,6 +11,7 @@ import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { SlowLink } from "../support/vscode/slowLink.ts";
+import { members } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -38,7 +39,7 @@ beforeAll(async () => {
   await workbench.run(OBSERVE);
   await enterAddress(workbench, `${SUBNET}.1:8301`);
   page = await workbench.webview(".drawing");
-  await page.locator(".foot", { hasText: "5 alive" }).waitFor();
+  await members(page, "5 alive").waitFor();
 });
 
 afterAll(async () => {

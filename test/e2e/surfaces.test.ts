@@ -61,7 +61,7 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await workbench.page.locator(".tab", { hasText: "dc1 LAN" }).waitFor();
     await workbench.run("View: Close All Editors");
     await workbench.page.locator(".statusbar-item", { hasText: "dc1 LAN: 2 alive" }).click();
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.getByRole("tab", { name: "Members" }).click();
     await dashboard.getByText("web-2").first().waitFor();
   });
@@ -80,7 +80,7 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await workbench.choice("web-2").waitFor();
     await workbench.screenshot("surface-find");
     await workbench.answer();
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.getByText(`${LOOPBACK}.2.2:7946`).first().waitFor();
   });
 

@@ -5,6 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
+import { members } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
@@ -34,7 +35,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
   });
 
   it("lets a person listen to its members: a ping, and the ack with the same number", async () => {
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.getByTitle("Advanced").click();
     await dashboard.getByRole("button", { name: "Gossip Messages" }).click();
     const ping = dashboard
@@ -61,8 +62,8 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.answer();
     await workbench.choice("dc1-client-3 is stopped").waitFor();
     // A look elsewhere leaves the question open.
-    const dashboard = await workbench.webview(".foot");
-    await dashboard.locator(".foot").click();
+    const dashboard = await workbench.webview(".age");
+    await dashboard.locator(".head h1").click();
     await workbench.choice("dc1-client-3 is stopped").click();
     await workbench
       .row(/is (stopped|cut off)/)
@@ -82,7 +83,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
   });
 
   it("pings the member that is open, disconnects it from its details, and undoes that in the bar", async () => {
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.getByRole("tab", { name: "Members" }).click();
     await dashboard.getByRole("gridcell", { name: "dc1-client-2", exact: true }).click();
     await workbench.run("Lanekeeper: Ping Member");
@@ -144,14 +145,14 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
       await box.getByText(`3 of 3 servers · ${count} clients`, { exact: true }).waitFor();
     }
     expect(await dashboard.locator("button.cell").count()).toBe(90);
-    await dashboard.locator(".foot", { hasText: /^1,000 alive\s*$/ }).waitFor();
+    await members(dashboard, /^1,000 alive\s*$/).waitFor();
     await workbench.screenshot("cluster-1000");
     await dashboard.getByRole("tab", { name: "Members" }).click();
     expect(await dashboard.getByRole("grid").getAttribute("aria-rowcount")).toBe("1001");
   });
 
   it("shows an error and no members after a damaged message, until it is loaded again", async () => {
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.evaluate(() => {
       const data = { kind: "update", number: 0, pushes: [], checksum: 1 };
       window.dispatchEvent(new MessageEvent("message", { data }));
@@ -159,6 +160,6 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await dashboard.getByRole("alert").getByText("damaged data").waitFor();
     expect(await dashboard.locator(".frame").innerText()).not.toMatch(/alive|failed/);
     await dashboard.getByRole("button", { name: "Load Again" }).click();
-    await dashboard.locator(".foot", { hasText: "1,000 alive" }).waitFor();
+    await dashboard.getByRole("button", { name: "all 1,000" }).waitFor();
   });
 });

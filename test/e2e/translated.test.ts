@@ -47,7 +47,7 @@ it.skipIf(isSkipped)("shows the pool in the language of the editor", async () =>
   await workbench.run("Lanekeeper: Start Test Cluster…");
   await workbench.choice("Custom…").click();
   await workbench.row("Three members, loopback").click();
-  const dashboard = await workbench.webview(".foot");
+  const dashboard = await workbench.webview(".age");
   await dashboard.getByRole("tab", { name: "[Overview]" }).waitFor();
   await dashboard.getByText("[3 alive]").waitFor();
   await workbench.row("[3 alive]").first().waitFor();

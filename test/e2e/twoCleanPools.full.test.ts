@@ -1,5 +1,6 @@
 /** The way from a merge to two clean pools, where things go less well than in `twoCleanPools.test.ts`. */
 import { afterAll, describe, expect, it } from "vitest";
+import { closeDrawer, openStep } from "../support/vscode/overview.ts";
 import { isSkipped, MergedSerf } from "./mergedSerf.ts";
 
 const BLANK_NAMES = ["node-4", "node-1", "node-3", "node-5", "node-2"];
@@ -16,7 +17,8 @@ describe.skipIf(isSkipped)("two merged Serf pools whose names tell nothing", () 
 
     serf.lab.signal(scene.nameOf("a3"), "SIGSTOP");
     const page = await scene.tab("Overview");
-    await page.locator(".next-step", { hasText: /own members failed.*node-3/ }).waitFor();
+    await openStep(page, /own members failed.*node-3/);
+    await closeDrawer(page);
     await page.getByText("node-3: failed").waitFor({ state: "attached" });
     await scene.headline(/Separating|node-3/);
     await scene.operator.workbench.screenshot("lkf-blank-near-failure");
@@ -28,9 +30,7 @@ describe.skipIf(isSkipped)("two merged Serf pools whose names tell nothing", () 
     for (const host of ["b1", "b2"]) await serf.serf("a1", "force-leave", scene.nameOf(host));
 
     const page = await scene.headline(/Next: Force-leave/);
-    await page
-      .locator(".next-step", { hasText: /still list node-1, node-3 and node-4|isn't known to be clean/ })
-      .waitFor();
+    await openStep(page, /still list node-1, node-3 and node-4|isn't known to be clean/);
     await scene.operator.workbench.screenshot("lkf-blank-one-side");
     expect(await page.locator(".headline").getAttribute("class")).not.toContain("kind-well");
   }, 240_000);

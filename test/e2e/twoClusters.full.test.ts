@@ -11,6 +11,7 @@ import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Security } from "../support/agents/secured.ts";
 import type { RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { expectCheck, openChecks } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -68,7 +69,7 @@ describe.skipIf(isSkipped)("a cluster that is read by gossip", () => {
 
   it("gets its leader from its own API, in the same row", async () => {
     await observeAndAddApi(SUBNETS.prod);
-    await page.getByRole("button", { name: "Leader: passed" }).waitFor();
+    await expectCheck(page, "Leader: passed");
     expect(await clusterRows().filter({ hasNotText: "not observed" }).count()).toBe(1);
   });
 
@@ -80,7 +81,7 @@ describe.skipIf(isSkipped)("a cluster that is read by gossip", () => {
     await pause(30_000);
 
     await workbench.page.locator('[id="status.notifications"]').click();
-    await page.getByRole("button", { name: /^Merges/ }).click();
+    await openChecks(page);
     await workbench.screenshot("two-clusters-merged");
     expect(await page.locator(".check-facts .finding").allInnerTexts()).toHaveLength(1);
     expect(

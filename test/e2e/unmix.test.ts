@@ -118,7 +118,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
   it("offers to contact the members of the other network too, so that the runbook need not ask", async () => {
     await workbench.page.locator(".tab", { hasText: "dc1 LAN" }).click();
     await removeRunbook();
-    const dashboard = await workbench.webview(".next-step, .finding");
+    const dashboard = await workbench.webview(".banner, .finding");
     await dashboard.getByTitle("More actions").click();
     await dashboard.getByRole("button", { name: "Include These Members…" }).click();
     await workbench.choice("Include These Members").click();
@@ -178,7 +178,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
 describe.skipIf(isSkipped)("members that are selected in the dashboard", () => {
   it("stay selected while another tab is in front, and can't be force-left while they are alive", async () => {
     await workbench.row("dc1 LAN").first().click();
-    const before = await workbench.webview(".foot");
+    const before = await workbench.webview(".age");
     await before.getByRole("tab", { name: "Members" }).click();
     for (const name of ["dc1-web-2", "dc2-web-2"])
       await before.getByRole("row", { name }).click({ modifiers: ["Control"] });
@@ -260,7 +260,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
 
   it("has the step and the matrix on the Separate page, and sends nothing by that", async () => {
     await workbench.page.locator(".statusbar-item", { hasText: "Separating 4/9" }).click();
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.locator("h2", { hasText: ": Isolate" }).waitFor();
     await dashboard.getByRole("button", { name: "Copy sh rules.sh check; sh rules.sh apply" }).click();
     await expect
@@ -278,7 +278,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
   });
 
   it("verifies from the page after a person agreed, and says that nothing is cut", async () => {
-    const dashboard = await workbench.webview(".foot");
+    const dashboard = await workbench.webview(".age");
     await dashboard.locator("vscode-button", { hasText: "Verify Isolation" }).click();
     await workbench.page
       .locator(".notification-list-item .monaco-button", { hasText: "Rules Are Confirmed" })

@@ -40,7 +40,7 @@ describe.skipIf(isSkipped)("two Consul clusters named dc1", () => {
     operator = await Operator.open(clusters.driven, "consul");
     const { workbench } = operator;
     await operator.observe(`${clusters.lab.ip("a1")}:8301`);
-    const page = await workbench.webview(".foot");
+    const page = await workbench.webview(".age");
     await operator.click(page.getByRole("tab", { name: "Separate" }));
     await operator.click(page.getByText("Separate Pools…"));
     const sides = workbench.choice("a* | b*");

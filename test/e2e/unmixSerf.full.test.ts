@@ -34,7 +34,7 @@ describe.skipIf(isSkipped)("two Serf pools without tags", () => {
     operator = await Operator.open(serf.driven(HOSTS, { SNAPSHOT: "serf.snapshot" }), "serf");
     const { workbench } = operator;
     await operator.observe(serf.address("a1"));
-    const page = await workbench.webview(".foot");
+    const page = await workbench.webview(".age");
     // Nothing shows this merge, so the page has no tab.
     await operator.click(page.getByTitle("Advanced"));
     await operator.click(page.getByRole("button", { name: "Separate", exact: true }));

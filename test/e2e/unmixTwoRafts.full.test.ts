@@ -60,7 +60,7 @@ describe.skipIf(isSkipped)("two Consul clusters whose leaders only list each oth
     operator = await Operator.open(driven, "two-rafts");
     const { workbench } = operator;
     await operator.observe(`${lab.ip("a1")}:8301`);
-    const page = await workbench.webview(".foot");
+    const page = await workbench.webview(".age");
     await operator.click(page.getByRole("tab", { name: "Separate" }));
     await operator.click(page.getByText("Separate Pools…"));
     await operator.click(workbench.choice("a1, a2, a3 | b1, b2, b3").first());

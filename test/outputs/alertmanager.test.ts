@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { readMembersPage } from "../../engine/observe/client/rings/membersPage.ts";
 import { memberName, type PoolView } from "../../engine/view/pool/poolView.ts";
-import { footText } from "../../webview/frame/footText.ts";
+import { members } from "../../webview/overview/report/numbers.ts";
 import { kindOf } from "../../webview/overview/report/checkMarks.ts";
 import { lanesWithin } from "../../webview/overview/lanes.ts";
 import { countsText, pictureOf } from "../../webview/overview/picture/picture.ts";
@@ -33,14 +33,14 @@ it("one list earns a tick neither on the page nor in the side bar", () => {
   expect([kindOf(reportOn(view)), rowFor(factsOf([view])).icon]).toEqual(["question", "unsure"]);
 });
 
-it("a forgotten peer is in the picture, the side bar and the footer", () => {
+it("a forgotten peer is in the picture, the side bar and the numbers", () => {
   const view = viewAfter(3, 3, 3, 2, 2, 2);
   const { cards } = pictureOf(wholeOf(view), reportOn(view));
 
   expect(cards.flatMap(({ forgotten }) => forgotten)).toMatchObject([{ name: "10.1.0.3", look: "unknown" }]);
   expect(cards.map(countsText)).toEqual(["2 members · 1 more missing"]);
   expect(rowFor(factsOf([view])).below?.()[0]).toMatchObject({ label: "10.1.0.3", description: "missing" });
-  expect(footText(wholeOf(view), reportOn(view))).toBe("2 alive · 1 missing");
+  expect(members(wholeOf(view), reportOn(view))).toMatchObject({ value: "2", detail: "alive · 1 missing" });
 });
 
 it("a peer that is dropped from the list is in the last minutes", () => {

@@ -27,7 +27,7 @@ import { interruptionFor, outageText } from "../../extension/status/interruption
 import { barSummary } from "../../extension/status/statusSummary.ts";
 import { poolRow } from "../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../extension/trees/treeRow.ts";
-import { footText } from "../../webview/frame/footText.ts";
+import { members } from "../../webview/overview/report/numbers.ts";
 import { kindOf } from "../../webview/overview/report/checkMarks.ts";
 import { ALIVE_MARK } from "../../webview/overview/picture/dots.ts";
 import { pageHints } from "../../webview/overview/hints.ts";
@@ -157,8 +157,9 @@ async function alarms(report: Report): Promise<Outputs["alarms"]> {
 function page(
   whole: WholeCluster,
   report: Report,
-): Pick<Outputs, "page" | "boxes" | "dots" | "links" | "footer"> {
+): Pick<Outputs, "page" | "boxes" | "dots" | "links" | "counts"> {
   const { cards, links } = pictureOf(whole, report);
+  const { value, detail } = members(whole, report);
   return {
     page: { text: textOf(report.headline), mark: kindOf(report) },
     boxes: cards.map((card) => ({ datacenter: card.datacenter, mark: card.tone, text: countsText(card) })),
@@ -183,7 +184,7 @@ function page(
       mark: kind,
       isWan: to.view.info.poolType === "wan",
     })),
-    footer: footText(whole, report),
+    counts: whole.isOld ? undefined : `${value} ${detail}`,
   };
 }
 

@@ -1,4 +1,4 @@
-/** Whether the picture, the side bar and the footer agree on each member, and whether every link is shown. */
+/** Whether the picture, the side bar and the numbers agree on each member, and whether every link is shown. */
 import type { Truth } from "./case.ts";
 import { colorOf, isAlarming, type Outputs } from "./said.ts";
 
@@ -26,19 +26,17 @@ function dotFailures({ dots, memberRows }: Outputs, { victims, shows }: Truth): 
   ];
 }
 
-function countFailures({ dots, footer, boxes, datacenterRows }: Outputs): string[] {
+function countFailures({ dots, counts, boxes, datacenterRows }: Outputs): string[] {
   const words = dots.flatMap(({ mark, state, word }) => [
     ...(state === "alive" ? ["alive"] : []),
     ...(mark === "alive" ? [] : [word]),
   ]);
   const counted = (word: string): number =>
-    [...footer.matchAll(new RegExp(`(\\d+) (?:has |have )?${word}s?(?=$|, \\d|\\)| [·(])`, "g"))].reduce(
-      (sum, [, count]) => sum + Number(count),
-      0,
-    );
+    [
+      ...(counts ?? "").matchAll(new RegExp(`(\\d+) (?:has |have )?${word}s?(?=$|, \\d|\\)| [·(])`, "g")),
+    ].reduce((sum, [, count]) => sum + Number(count), 0);
   const miscounted = [...new Set(words)].filter(
-    (word) =>
-      !footer.startsWith("Last known") && counted(word) !== words.filter((each) => each === word).length,
+    (word) => counts !== undefined && counted(word) !== words.filter((each) => each === word).length,
   );
 
   const unlike = datacenterRows.flatMap(({ datacenter, mark, text }) => {
@@ -49,7 +47,7 @@ function countFailures({ dots, footer, boxes, datacenterRows }: Outputs): string
       ? []
       : `box: ${box.mark} "${box.text}", but row ${mark} "${text}"`;
   });
-  return [...miscounted.map((word) => `footer: "${footer}" miscounts ${word}`), ...unlike];
+  return [...miscounted.map((word) => `numbers: "${counts ?? ""}" miscounts ${word}`), ...unlike];
 }
 
 /** A row has all that its box says. Its news comes first, and counts the servers' marks too. */

@@ -27,7 +27,8 @@ export interface Outputs {
     readonly mark: string;
     readonly isWan: boolean;
   }[];
-  readonly footer: string;
+  /** The number of members; undefined if it is only the last one known. */
+  readonly counts: string | undefined;
   readonly clusterRow: Shown;
   readonly datacenterRows: readonly (Shown & { readonly datacenter: string })[];
   readonly linkRows: readonly Shown[];

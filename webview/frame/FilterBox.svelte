@@ -1,20 +1,27 @@
 <script lang="ts">
-  /** The filter that all pages share, with suggestions: Arrow Down goes to them, Enter takes one. */
+  /** The filter that Members and Timeline share, with suggestions: Arrow Down goes to them, Enter takes one. */
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { suggestions } from "../filter/suggest.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
   const { filter } = dashboard;
-  let { view }: { view: PoolView | undefined } = $props();
+  let { view }: { view: PoolView } = $props();
 
   let box: HTMLElement;
   let isOpen = $state(false);
-  const offers = $derived(isOpen && view !== undefined ? suggestions(filter.text, view) : []);
+  const offers = $derived(isOpen ? suggestions(filter.text, view) : []);
 
   function field(): HTMLElement | null {
     return box.querySelector<HTMLElement>(".filter");
   }
+
+  $effect(() => {
+    if (!filter.wantsFocus) return;
+    // The toolkit draws the field's inside in a later task.
+    requestAnimationFrame(() => field()?.focus());
+    filter.wantsFocus = false;
+  });
 
   function oninput({ target }: Event): void {
     if (target !== null && "value" in target) filter.set(String(target.value));

@@ -1,28 +1,25 @@
 <script lang="ts">
-  /** Which pool this is, how it is watched, and how old the picture is. Here one joins it, and leaves it. */
+  /** Which pool this is, the tabs (`children`), and whether it answers. Here one joins it, and gets firewall rules. */
+  import type { Snippet } from "svelte";
   import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
   import { PRODUCTS } from "../../engine/base/products.ts";
   import { isRingView, productIn } from "../../engine/view/members/ringRoles.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
+  import { hasProblem } from "../../engine/view/report/report.ts";
   import { clockText, dateText, durationText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
+  import MoreMenu from "../controls/MoreMenu.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { encryptionText } from "../words.ts";
 
-  interface Props {
-    status: PoolStatus | undefined;
-    /** Time since the last answer. */
-    ageMs: number;
-    isStale: boolean;
-  }
-  let { status, ageMs, isStale }: Props = $props();
+  let { status, children }: { status: PoolStatus | undefined; children: Snippet } = $props();
   const { pool } = dashboard;
 
   const WATCHED: Readonly<Record<PoolView["info"]["attach"], string>> = {
-    shadow: t`observed as a guest`,
-    api: t`read from an agent's API`,
-    member: t`joined as an observer`,
+    shadow: t`as a guest`,
+    api: t`from an agent's API`,
+    member: t`as an observer`,
     cluster: t`test cluster`,
     simulation: t`simulated cluster`,
     recording: t`recording`,
@@ -44,46 +41,65 @@
     return (attach === "shadow" || attach === "api") && !PRODUCTS[kind].onlyServersGossip;
   });
   const playback = $derived(pool.playback);
-  const age = $derived.by(() => {
-    const { pastMs } = pool;
-    const shownMs = playback?.atMs ?? pastMs;
-    if (shownMs !== undefined) return t`as of ${dateText(shownMs)} ${clockText(shownMs)}`;
-    if (view?.info.attach === "simulation" && !isStale) return t`simulated time ${clockText(view.atMs)}`;
-    return isStale ? t`⚠ last answer ${durationText(ageMs)} ago` : t`updated ${durationText(ageMs)} ago`;
-  });
+  const isSilent = $derived(status !== undefined && hasProblem(status, "silent"));
 
-  function watchedText({ info }: PoolView): string {
-    if (isJoined) return WATCHED.member;
-    return info.attach === "member" ? t`no longer joined` : WATCHED[info.attach];
+  function watchedText({ info, atMs }: PoolView): string {
+    const shownMs = playback?.atMs ?? pool.pastMs;
+    if (shownMs !== undefined) return t`as of ${dateText(shownMs)} ${clockText(shownMs)}`;
+    if (isSilent)
+      return t`⚠ last answer ${durationText(Math.max(0, dashboard.nowMs - (status?.answeredAtMs ?? 0)))} ago`;
+    if (info.attach === "simulation") return t`simulated time ${clockText(atMs)}`;
+    return t`live, ${WATCHED[isJoined ? "member" : info.attach]}`;
   }
 </script>
 
 <header class="head">
   <h1>{status?.name ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
-    {@const how = `${watchedText(view)} · ${isRingView(view) ? productIn(view) : dashboard.report.survey.kind} · ${encryptionText(view.info.encrypted)}`}
+    <span class="product quiet" title={encryptionText(view.info.encrypted)}>
+      {isRingView(view) ? productIn(view) : PRODUCTS[dashboard.report.survey.kind].name}
+    </span>
     {#if view.info.environment in ENVIRONMENTS}<span class="chip environment-{view.info.environment}">
         {ENVIRONMENTS[view.info.environment]}
       </span>{/if}
     {#if playback !== undefined}<span class="chip">
         {playback.isRedacted ? t`recording, names redacted` : t`recording`}
       </span>{/if}
-    <span class="quiet" title={how}>{how}</span>
-    <span class="age" class:warning={isStale} class:is-fresh={pool.isLive && !isStale}>{age}</span>
-    {#if isJoined}
-      <Button
-        label={t`Leave`}
-        look="tool"
-        title={t`Leave the pool, and go on observing as a guest`}
-        onclick={() => dashboard.send("poolCommand", { command: "leave" })}
-      />
-    {:else if mayJoin}
-      <Button
-        label={t`Join as Observer…`}
-        look="tool"
-        title={t`See who suspects whom`}
-        onclick={() => dashboard.send("poolCommand", { command: "join" })}
-      />
-    {/if}
+  {/if}
+  <div class="bar">{@render children()}</div>
+  {#if view !== undefined}
+    <div class="head-end">
+      <span class="age" class:warning={isSilent} class:is-fresh={pool.isLive && !isSilent}>
+        {watchedText(view)}
+      </span>
+      {#if isJoined}
+        <Button
+          label={t`Leave`}
+          look="tool"
+          title={t`Leave the pool, and go on observing as a guest`}
+          onclick={() => dashboard.send("poolCommand", { command: "leave" })}
+        />
+      {:else if mayJoin}
+        <Button
+          label={t`Join as Observer…`}
+          look="tool"
+          title={t`See who suspects whom`}
+          onclick={() => dashboard.send("poolCommand", { command: "join" })}
+        />
+      {/if}
+      {#if playback === undefined && !isDetached}
+        <MoreMenu
+          label={t`Firewall Rules`}
+          isEllipsis={false}
+          actions={[
+            { label: t`Open Ports…`, run: () => dashboard.showSheet({ kind: "allow" }) },
+            !isRingView(view) && {
+              label: t`Block Traffic…`,
+              run: () => dashboard.send("chooseRuleSides", {}),
+            },
+          ]}
+        />
+      {/if}
+    </div>
   {/if}
 </header>

@@ -13,6 +13,12 @@
 {#each filter.filter.problems as problem (problem)}<p class="message" role="status">
     {t`Filter: ${problem}.`}
   </p>{/each}
+{#if filter.text !== "" && dashboard.page === "overview"}
+  <p class="message">
+    {t`Members that don't match ${filter.text} are dimmed.`}
+    <Button label={t`Clear Filter`} look="link" onclick={() => filter.set("")} />
+  </p>
+{/if}
 {#if dashboard.error !== ""}
   <p class="message" role="alert">
     {dashboard.error}

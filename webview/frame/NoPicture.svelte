@@ -4,7 +4,6 @@
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import ConnectVia from "./ConnectVia.svelte";
   import Result from "./Result.svelte";
 
   /** After this time, ms, the page says what it waits for. */
@@ -17,7 +16,7 @@
     return () => clearTimeout(timer);
   });
 
-  function command(name: "observe" | "setKey" | "detach"): void {
+  function command(name: "observe" | "setKey" | "connectVia" | "detach"): void {
     dashboard.send("poolCommand", { command: name });
   }
 </script>
@@ -42,7 +41,10 @@
           look={lack.isKeyWanted === true ? "secondary" : "primary"}
           onclick={() => command("observe")}
         />
-        {#if lack.mayNeedVia === true}<ConnectVia look="secondary" />{/if}
+        {#if lack.mayNeedVia === true}<Button
+            label={t`Connect Through SSH…`}
+            onclick={() => command("connectVia")}
+          />{/if}
       {/if}
       <Button label={t`Show Log`} onclick={() => dashboard.send("showLog", {})} />
     </p>

@@ -1,10 +1,11 @@
 <script lang="ts">
-  /** Buttons that filter for odd members, a menu of columns, and a menu that copies members as text. */
+  /** Buttons that filter for odd members, the filter, a menu of columns, and a menu that copies members as text. */
   import { membersCommand } from "../../engine/view/members/membersCommand.ts";
   import { isDisputed, isForeign } from "../../engine/view/members/role.ts";
   import { countStates, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { wholeText } from "../../engine/view/text/formatting.ts";
   import Menu from "../controls/Menu.svelte";
+  import FilterBox from "../frame/FilterBox.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { countText } from "../words.ts";
@@ -57,6 +58,7 @@
       </button>
     {/each}
   </div>
+  <FilterBox {view} />
   <Menu label={t`Columns`}>
     {#each TABLE_COLUMNS as { key, label } (key)}
       <label class="menu-item">

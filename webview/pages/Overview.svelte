@@ -2,29 +2,25 @@
   /** The Overview page: the report, the picture, and the last minutes. */
   import { areMany, manyTexts } from "../../engine/view/cluster/recentSuspicions.ts";
   import { offersRules } from "../../engine/view/separation/safeRemedies.ts";
-  import { otherFindings } from "../../engine/view/report/places.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
   import Result from "../frame/Result.svelte";
   import { t } from "../l10n.ts";
+  import Answered from "../overview/report/Answered.svelte";
   import Background from "../overview/report/Background.svelte";
-  import Checks from "../overview/report/Checks.svelte";
+  import Banner from "../overview/report/Banner.svelte";
   import Drawing from "../overview/picture/Drawing.svelte";
-  import Findings from "../overview/report/Findings.svelte";
-  import Headline from "../overview/report/Headline.svelte";
   import LastMinutes from "../overview/LastMinutes.svelte";
   import { BOXES_MAX } from "../overview/picture/layout.ts";
   import Legend from "../overview/picture/Legend.svelte";
   import { sidesOf, type GroupLink } from "../overview/picture/links.ts";
   import Matrix from "../overview/picture/Matrix.svelte";
-  import NextStep from "../overview/report/NextStep.svelte";
+  import Numbers from "../overview/report/Numbers.svelte";
   import { isOwn } from "../overview/picture/open.ts";
-  import OtherLines from "../overview/report/OtherLines.svelte";
   import { pictureOf } from "../overview/picture/picture.ts";
   import PictureTable from "../overview/picture/PictureTable.svelte";
-  import Question from "../overview/report/Question.svelte";
   import Selected from "../overview/picture/Selected.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -37,7 +33,6 @@
     pictureOf(whole, report, pool.isLive ? dashboard.roundTrips : undefined, suspicions),
   );
   const result = $derived(pool.isLive && dashboard.result?.of === "health" ? dashboard.result : undefined);
-  const findings = $derived(otherFindings(report));
   const nowMs = $derived(
     pool.isLive ? Math.max(dashboard.nowMs - pool.clockAheadMs, whole.view.atMs) : view.atMs,
   );
@@ -56,11 +51,8 @@
 </script>
 
 <div class="overview-page">
-  <Headline {report} {nowMs} />
-  {#if report.step.length > 0}<NextStep {report} {whole} />{/if}
-  <OtherLines {report} />
-  <Checks {report} {whole} />
-  <Question {view} />
+  <Banner {report} {whole} {nowMs} />
+  <Numbers {report} {whole} />
   {#if whole.view.count > 0}
     <div class="picture-and-details">
       <section class="picture" aria-label={t`Members and links`}>
@@ -95,12 +87,7 @@
     </div>
   {/if}
   <Background {report} />
+  <Answered {whole} />
   <Later><LastMinutes view={whole.view} {nowMs} /></Later>
   {#if result !== undefined}<Result {result} />{/if}
-  {#if findings.length > 0}
-    <section aria-label={t`Other findings`}>
-      <h2>{t`Other findings`}</h2>
-      <Later><Findings {findings} {whole} /></Later>
-    </section>
-  {/if}
 </div>

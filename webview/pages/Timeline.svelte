@@ -7,6 +7,7 @@
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
+  import FilterBox from "../frame/FilterBox.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Suspicions from "../suspicion/Suspicions.svelte";
@@ -123,6 +124,7 @@
           </span>{/if}
       </p>
       <div class="tools">
+        <FilterBox {view} />
         {#if !isTable}
           <button
             type="button"

@@ -13,6 +13,8 @@ import { keepState, keptState } from "../vscodeApi.ts";
 export class FilterState {
   text = $state(keptState().filter ?? "");
   readonly filter = $derived(parseFilter(this.text));
+  /** Asks the filter's field to take the focus, even if its page has yet to appear. */
+  wantsFocus = $state(false);
 
   set(text: string): void {
     this.text = text;

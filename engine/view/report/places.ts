@@ -136,15 +136,6 @@ export function liveAmong(problems: readonly Problem[]): LiveProblem[] {
 }
 
 /**
- * The live findings that the overview lists in addition to the one in the headline. Findings that another problem
- * explains, or that are recovering, are left out: they appear only under their rows.
- */
-export function otherFindings({ problems: [, ...rest], notes }: Report): LiveProblem[] {
-  const others = rest.filter(({ explainedBy, tone }) => explainedBy === undefined && tone !== "recovering");
-  return liveAmong([...others, ...notes]);
-}
-
-/**
  * Whether the finding comes from comparing two observed pools, and so isn't in the view of either. Such a finding has
  * no sides, and no command can look it up by its id.
  */

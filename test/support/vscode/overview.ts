@@ -1,10 +1,36 @@
-/** Looks at the Overview while a runbook separates two pools. */
-import type { Frame } from "playwright-core";
+/** Looks at the Overview: its banner, its numbers, and what they open. */
+import type { Frame, Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 import { PATIENCE_MS, type Workbench } from "./workbench.ts";
 
 /** What blames the network for our own cure, or would undo it. */
 const WRONG_ADVICE = /Network down|Check the zone|Check routes|split in two|Don't force-leave the failed/;
+
+/** The number of members, such as `5 alive · 1 failed`, once it has this text. */
+export function members(page: Frame | Page, hasText: string | RegExp = ""): Locator {
+  return page.locator(".tile:first-child > :last-child", { hasText });
+}
+
+/** Opens the banner's advice, and waits until it has this text. */
+export async function openStep(page: Frame, hasText: string | RegExp = ""): Promise<void> {
+  await page.getByRole("button", { name: "What to Do", expanded: false }).click();
+  await page.locator(".next-step", { hasText }).waitFor();
+}
+
+export async function openChecks(page: Frame | Page): Promise<void> {
+  await page.locator(".tile[aria-expanded=false]").first().click();
+}
+
+export async function closeDrawer(page: Frame): Promise<void> {
+  await page.locator(".drawer").press("Escape");
+}
+
+/** Waits for the outcome of a check, such as `Leader: passed`. */
+export async function expectCheck(page: Frame, name: string | RegExp): Promise<void> {
+  await openChecks(page);
+  await page.getByRole("heading", { name }).first().waitFor();
+  await closeDrawer(page);
+}
 
 export async function openTab(workbench: Workbench, name: "Overview" | "Separate"): Promise<Frame> {
   const page = await workbench.webview(".overview-page, .separate-page");

@@ -5,8 +5,7 @@
    *
    * The first action is the main button, and the others go into a menu. For a merge, the main button is usually "Start
    * Runbook…", the guided procedure that separates the pools. "Block Traffic…" gets a second button if firewall rules
-   * are the safe next step. Above the buttons of the pool's first merge, the config lines that joined the two pools are
-   * shown, if any were found.
+   * are the safe next step.
    */
   import { isIsolationNext } from "../../../engine/view/separation/safeRemedies.ts";
   import { edgeOfFinding } from "../../../engine/view/separation/mergedPool.ts";
@@ -18,7 +17,6 @@
   import MoreMenu from "../../controls/MoreMenu.svelte";
   import { t } from "../../l10n.ts";
   import type { PoolCommand } from "../../protocol.ts";
-  import JoinLines from "../../remediation/JoinLines.svelte";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { actionsOf, type FindingAction } from "./findingActions.ts";
 
@@ -29,10 +27,6 @@
 
   // `remedy` is the state of separating merged pools: the runbook, and the config lines that were found.
   const { pool, remedy, selection } = dashboard;
-  // The first finding of the dashboard's own pool that has an edge, which is the record of a contact with another pool.
-  const firstMerge = $derived(
-    view.findings.find((each) => own.findings.includes(each) && edgeOfFinding(own, each)),
-  );
   const situation = $derived({
     isObserved: pool.playback === undefined && pool.lack?.kind !== "detached",
     hasRunbook: remedy.runbook?.now !== undefined,
@@ -114,9 +108,6 @@
   }
 </script>
 
-{#if finding === firstMerge && remedy.current.joinLines !== undefined}
-  <JoinLines found={remedy.current.joinLines} />
-{/if}
 <div class="offers-row">
   {#each actions.slice(0, buttonCount) as { id, label, run }, at (id)}
     <Button {label} look={at === 0 ? "primary" : "secondary"} onclick={run} />

@@ -5,7 +5,7 @@
    * what to do first, buttons, and the evidence. While a runbook (the guided procedure that separates merged pools) is
    * under way, its current step replaces a merge's advice.
    *
-   * The list is used for "Other findings" on the Overview page, in the details of a check such as "Servers", and on the
+   * The list is used for the banner's further problems, in the details of a check such as "Servers", and on the
    * Separate page.
    *
    * A finding comes in two forms: `live.finding` has the member ids of the pool in which it was made, and `live.shown`
@@ -23,9 +23,11 @@
   import Sentence from "../../controls/Sentence.svelte";
   import StateBadge from "../../controls/StateBadge.svelte";
   import { t } from "../../l10n.ts";
+  import JoinLines from "../../remediation/JoinLines.svelte";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { CERTAINTY_LABELS, toBeCertainText } from "../../words.ts";
-  import { leadsWithButtons, runbookStepFor } from "./findingActions.ts";
+  import { hasJoinLines, leadsWithButtons, runbookStepFor } from "./findingActions.ts";
+  import AcceptButton from "./AcceptButton.svelte";
   import FindingButtons from "./FindingButtons.svelte";
   import OpenPortsButton from "./OpenPortsButton.svelte";
   import TestStep from "./TestStep.svelte";
@@ -35,7 +37,7 @@
     findings: readonly LiveProblem[];
     /**
      * The problem that the page's headline is about. Its card omits the advice, and for a merge also the buttons, because
-     * `NextStep.svelte` already shows those below the headline.
+     * the banner has those.
      */
     lead?: Problem | undefined;
   }
@@ -116,12 +118,18 @@
             <Sentence text={finding.firstStep} />
           {/if}
           <OpenPortsButton {problem} />
+          <AcceptButton {problem} />
         </p>
       {/if}
       {#if finding.toBeCertain !== ""}<p class="quiet">
           <Sentence text={toBeCertainText(source.view, source.finding)} />
         </p>{/if}
-      {#if problem !== lead || !leadsWithButtons(finding)}<FindingButtons {finding} {whole} />{/if}
+      {#if problem !== lead || !leadsWithButtons(finding)}
+        {#if remedy.current.joinLines && hasJoinLines(finding, whole)}<JoinLines
+            found={remedy.current.joinLines}
+          />{/if}
+        <FindingButtons {finding} {whole} />
+      {/if}
       {#if evidence.length > 0}
         <details class="quiet" open={isAboutHealth(finding)}>
           <summary>{t`Evidence`}</summary>

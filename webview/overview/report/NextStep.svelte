@@ -1,6 +1,6 @@
 <script lang="ts">
   /**
-   * The "What to do" section below the Overview page's headline: the advice ("step") that the cluster's health report gives
+   * What the banner's "What to Do" opens: the advice ("step") that the cluster's health report gives
    * for its worst problem. A step consists of sentences, each of which may have shell commands to copy. If a sentence has
    * one of these fields, a button replaces its commands:
    * - `revives`: restart the agents of a local test cluster.
@@ -8,8 +8,8 @@
    * - `needsSource`: show how to recover a lost quorum with peers.json.
    *
    * If the worst problem is a merge (two pools have joined by mistake), and a runbook (the guided procedure that separates
-   * them) is under way, the runbook's current step is shown instead. For clients that failed long ago (`leftovers`), the
-   * buttons are in `Background.svelte`.
+   * them) is under way, the runbook's current step is shown instead. The evidence follows. `main` is the
+   * banner's main button.
    */
   import { hasRaft } from "../../../engine/base/products.ts";
   import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
@@ -19,15 +19,16 @@
   import Button from "../../controls/Button.svelte";
   import Sentence from "../../controls/Sentence.svelte";
   import { t, textOf } from "../../l10n.ts";
+  import JoinLines from "../../remediation/JoinLines.svelte";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import AcceptButton from "./AcceptButton.svelte";
-  import { leadsWithButtons, runbookStepFor } from "./findingActions.ts";
-  import FindingButtons from "./FindingButtons.svelte";
-  import MergeButtons from "./MergeButtons.svelte";
+  import type { MainButton } from "./banner.ts";
+  import { hasJoinLines, runbookStepFor } from "./findingActions.ts";
   import OpenPortsButton from "./OpenPortsButton.svelte";
+  import Question from "./Question.svelte";
   import TestStep from "./TestStep.svelte";
 
-  let { report, whole }: { report: Report; whole: WholeCluster } = $props();
+  let { report, whole, main }: { report: Report; whole: WholeCluster; main: MainButton } = $props();
 
   const { step } = $derived(report);
   const worst = $derived(report.problems[0]);
@@ -35,13 +36,15 @@
    * The diagnosis ("finding") behind the worst problem; undefined unless it was made in a pool that is being observed.
    */
   const lead = $derived(worst?.live?.shown);
-  const merge = $derived(worst?.merge);
+  const { joinLines } = $derived(dashboard.remedy.current);
   /**
    * The title of the runbook's current step, to show here. Undefined if the headline already shows it, which it does
    * whenever the report has the runbook's progress (`merge.cure`).
    */
   const runbookStep = $derived(
-    merge?.cure === undefined ? lead && runbookStepFor(lead, whole, dashboard.remedy.runbook) : undefined,
+    worst?.merge?.cure === undefined
+      ? lead && runbookStepFor(lead, whole, dashboard.remedy.runbook)
+      : undefined,
   );
 
   function openRecovery(): void {
@@ -51,12 +54,13 @@
   }
 </script>
 
-<section class="next-step" aria-label={t`What to do`}>
+<div class="next-step">
+  {#if main === "question"}<Question {whole} shows="text" />{/if}
   {#if runbookStep !== undefined}
     <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
   {:else}
     {#each step as { text, commands = [], caution, needsSource, opens, revives }, at (at)}
-      {#if revives !== undefined && dashboard.cluster !== undefined && dashboard.pool.isLive}
+      {#if revives !== undefined && dashboard.cluster !== undefined && dashboard.pool.isLive && main !== "repair"}
         <p><TestStep cluster={dashboard.cluster} agents={revives} /></p>
       {:else if opens !== undefined && worst !== undefined}
         <p><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
@@ -94,19 +98,14 @@
       />
     </p>
   {/if}
-  {#if dashboard.pool.isLive && report.problems.some(({ cause }) => cause?.kind === "wrongKey")}
-    <p>
-      <Button
-        label={t`Set Gossip Key…`}
-        look="primary"
-        onclick={() => dashboard.send("poolCommand", { command: "setKey" })}
-      />
-    </p>
-  {/if}
-  {#if merge !== undefined && (merge.cure !== undefined || lead === undefined || worst?.kind === "pastMerge")}
-    <MergeButtons {merge} />
-  {:else if lead !== undefined && leadsWithButtons(lead)}<FindingButtons finding={lead} {whole} />{/if}
+  {#if lead && joinLines && hasJoinLines(lead, whole)}<JoinLines found={joinLines} />{/if}
   {#if worst?.toAccept !== undefined && !isLeftovers(worst)}<p>
       <AcceptButton problem={worst} />
     </p>{/if}
-</section>
+</div>
+{#if lead !== undefined}
+  <h3>{t`Evidence`}</h3>
+  <ul>
+    {#each [lead.sentence, ...lead.evidence] as text, at (at)}<li><Sentence {text} /></li>{/each}
+  </ul>
+{/if}

@@ -10,7 +10,7 @@
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
 
-  let { problem }: { problem: Problem } = $props();
+  let { problem, look = "tool" }: { problem: Problem; look?: "tool" | "primary" } = $props();
 
   const parts = $derived(dashboard.report.steps.get(problem) ?? []);
   // The traffic to let through, such as UDP gossip to web-2. The rules open only that.
@@ -20,7 +20,7 @@
 {#if only !== undefined}
   <Button
     label={only.to.includes(HERE) ? t`Admit This Machine…` : t`Open Ports…`}
-    look="tool"
+    {look}
     needsPool
     onclick={() => dashboard.showSheet({ kind: "allow", only })}
   />

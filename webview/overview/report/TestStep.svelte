@@ -2,12 +2,12 @@
   /**
    * Replaces the usual advice for a problem when the pool is a test cluster (one that runs on this machine, for
    * practice) that this page controls, since one click can then repair it. It offers to start the stopped agents
-   * ("Start srv-1"), or else to undo the faults that the user has injected. If there are neither, it says to wait.
+   * ("Start 2 Agents"), or else to undo the faults that the user has injected. If there are neither, it says to wait.
    */
   import { actionsOn } from "../../../engine/view/testCluster/testMembers.ts";
   import Button from "../../controls/Button.svelte";
   import { passFocus } from "../../controls/passFocus.ts";
-  import { listed, t } from "../../l10n.ts";
+  import { t } from "../../l10n.ts";
   import type { ShownCluster } from "../../protocol.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
 
@@ -21,7 +21,8 @@
 {#if stopped.length > 0}
   <span use:passFocus>
     <Button
-      label={t`Start ${listed(stopped)}`}
+      label={t`${stopped.length}{Start the Agent|Start # Agents}`}
+      title={stopped.join(", ")}
       look="tool"
       class={{ "is-primary": cluster.guide === undefined }}
       onclick={() => dashboard.send("actOnAgents", { action: "start", agents: stopped })}
@@ -29,10 +30,10 @@
   </span>
 {:else if faults.length > 0}
   <span use:passFocus>
-    {t`If a fault is the cause:`}
     <Button
       label={t`${faults.length}{Undo the Fault|Undo All # Faults}`}
       look="tool"
+      class={{ "is-primary": cluster.guide === undefined }}
       onclick={() => dashboard.send("steerCluster", { action: "clearFaults" })}
     />
   </span>

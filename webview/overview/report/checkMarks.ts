@@ -11,7 +11,7 @@ import {
   type CheckRow,
   type Report,
 } from "../../../engine/view/report/report.ts";
-import { ownServers } from "../../../engine/view/cluster/survey.ts";
+import { hasUntriedLeader, ownServers } from "../../../engine/view/cluster/survey.ts";
 import { isLeaderRead } from "../../../engine/view/pool/raft.ts";
 import { isTest } from "../../../engine/view/pool/poolView.ts";
 import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
@@ -21,7 +21,7 @@ import { TONE_KINDS, type SignKind } from "../signs.ts";
 
 export type CheckAction = "checkHealth" | "addGossip" | "addApi" | "setKey";
 
-interface CheckMark extends Pick<CheckRow, "check" | "status"> {
+interface CheckMark extends CheckRow {
   readonly title: string;
   readonly kind: SignKind;
   readonly action: CheckAction | undefined;
@@ -33,10 +33,9 @@ export function kindOf(judged: Report | CheckRow): SignKind {
 }
 
 export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {
-  const actions = report.rows.map((row) => actionOf(row, whole));
+  const actions = report.rows.map((row) => actionOf(row, whole, report));
   return report.rows.map((row, at) => ({
-    check: row.check,
-    status: row.status,
+    ...row,
     title: titleOf(row, report),
     kind: kindOf(row),
     // If several checks need the same action, only the last of them gets the button.
@@ -69,9 +68,14 @@ function titleOf({ check, status }: CheckRow, { survey }: Report): string {
  * The action that would let a check run: a health check for the network, a token if an API refuses access, or a
  * further source (a gossip address or an agent's URL). Undefined if none would help.
  */
-function actionOf({ check, status }: CheckRow, { own, pools }: WholeCluster): CheckAction | undefined {
+function actionOf(
+  { check, status }: CheckRow,
+  { own, pools }: WholeCluster,
+  { survey }: Report,
+): CheckAction | undefined {
   if (check === "network" && canPing(own)) return "checkHealth";
-  if (status !== "unchecked" || isTest(own)) return undefined;
+  const isUnchecked = status === "unchecked" || (check === "leader" && hasUntriedLeader(survey));
+  if (!isUnchecked || isTest(own)) return undefined;
   if (check === "network") return "addGossip";
 
   const apis = pools.filter(({ view }) => view.info.attach === "api");

@@ -57,11 +57,16 @@ export function actionsOf(view: PoolView, finding: FindingRow, situation: Action
 }
 
 /**
- * For the finding in the page's headline: whether its buttons go below the advice at the top, rather than on its card.
+ * For the finding in the page's headline: whether its buttons go into the banner, rather than on its card.
  * `mayAccept` marks a change that the user can confirm as intended, such as a new cluster ID.
  */
 export function leadsWithButtons(finding: FindingRow): boolean {
   return isMerge(finding) || finding.mayAccept === true;
+}
+
+/** Whether the config lines that join two pools belong to this finding: the first merge of the dashboard's own pool. */
+export function hasJoinLines(finding: FindingRow, { view, own }: WholeCluster): boolean {
+  return finding === view.findings.find((each) => own.findings.includes(each) && edgeOfFinding(own, each));
 }
 
 type Offered = readonly (FindingAction | false)[];

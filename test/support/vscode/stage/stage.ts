@@ -12,7 +12,7 @@ export async function openStage(workbench: Workbench, script: string): Promise<F
   await workbench.run("Lanekeeper: Start Test Cluster…");
   await workbench.choice("Custom…").click();
   await workbench.row("Three members, loopback").click();
-  const frame = await workbench.webview(".foot");
+  const frame = await workbench.webview(".age");
   await frame.getByText("3 alive").first().waitFor();
   await workbench.run("Lanekeeper: Delete Test Cluster");
   await frame.getByText("Stopped observing:").waitFor();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { ORIGINS } from "../../../../engine/view/pool/columns.ts";
-import { otherFindings } from "../../../../engine/view/report/places.ts";
+import { furtherProblems } from "../../../../webview/overview/report/banner.ts";
 import type { Subject } from "../../../../engine/view/kinds/subject.ts";
 import type { Coordinate, PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { kindOf } from "../../../../webview/overview/report/checkMarks.ts";
@@ -133,7 +133,7 @@ describe("a federation", () => {
     const { picture, links, report } = read(withFinding(EAST, "flapping", /c2/), lost);
     expect(links).toEqual(["east west well"]);
     expect(picture.cards.map(({ tone }) => tone)).toEqual(["trouble", "outage"]);
-    expect(otherFindings(report).map(({ finding }) => finding?.kind)).toEqual(["flapping"]);
+    expect(furtherProblems(report).flatMap(({ finding }) => finding?.kind ?? [])).toEqual(["flapping"]);
   });
 
   it("shows an accepted datacenter as neither well nor in trouble", () => {

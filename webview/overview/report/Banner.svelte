@@ -1,0 +1,103 @@
+<script lang="ts">
+  /**
+   * The top of the Overview page: what is wrong, since when, why, and what to click. Its height never changes. The whole
+   * advice and the further problems open in a drawer. `banner.ts` chooses the parts.
+   */
+  import { durationText, escapeControlChars, momentText } from "../../../engine/view/text/formatting.ts";
+  import { liveAmong } from "../../../engine/view/report/places.ts";
+  import { toneOf, type Report } from "../../../engine/view/report/report.ts";
+  import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
+  import Button from "../../controls/Button.svelte";
+  import Drawer from "../../controls/Drawer.svelte";
+  import Sentence from "../../controls/Sentence.svelte";
+  import { t, textOf } from "../../l10n.ts";
+  import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { KIND_SIGNS, TONE_KINDS } from "../signs.ts";
+  import { furtherProblems, mainButtonOf, secondLine } from "./banner.ts";
+  import { kindOf } from "./checkMarks.ts";
+  import MainButtons from "./MainButtons.svelte";
+  import NextStep from "./NextStep.svelte";
+  import Problems from "./Problems.svelte";
+
+  let { report, whole, nowMs }: { report: Report; whole: WholeCluster; nowMs: number } = $props();
+
+  const kind = $derived(kindOf(report));
+  const headline = $derived(escapeControlChars(textOf(report.headline)));
+  // A step's sentence may end in a colon, before a command for which there is no room here.
+  const why = $derived(
+    secondLine(report).map((part) => ({ ...part, text: textOf(part.text).replace(/:$/, ".") })),
+  );
+  const main = $derived(mainButtonOf(report, dashboard.pool.isLive ? dashboard.cluster : undefined));
+  const further = $derived(furtherProblems(report));
+  /** Findings that are harmless or out of date, such as a member that only this machine can't reach. */
+  const notes = $derived(liveAmong(report.notes));
+
+  const time = $derived.by(() => {
+    // `lead` is the trouble that the headline is about. Its `goodSinceMs` is set once it has begun to recover.
+    const { lead, leadSinceMs: sinceMs, pool } = dashboard;
+    if (sinceMs === undefined || !pool.isLive) return "";
+
+    const goodSinceMs = lead?.goodSinceMs;
+    const start = momentText(Math.min(sinceMs, goodSinceMs ?? sinceMs), nowMs);
+    return goodSinceMs === undefined
+      ? t`Seen since ${start} (${durationText(nowMs - sinceMs)}).`
+      : t`Began at ${start}, and lasted ${durationText(goodSinceMs - sinceMs)}.`;
+  });
+
+  type Opened = "step" | "further" | undefined;
+  let opened = $state<Opened>();
+  const hasStep = $derived(report.step.length > 0 || main === "question");
+  const hasFurther = $derived(further.length + notes.length > 0);
+  // A drawer whose news is over must not spring open with the next news.
+  $effect(() => {
+    if (opened === "step" ? !hasStep : !hasFurther) opened = undefined;
+  });
+
+  function toggles(part: Opened) {
+    return { "aria-expanded": opened === part, onclick: () => (opened = opened === part ? undefined : part) };
+  }
+</script>
+
+<div class="with-drawer">
+  <section class="banner kind-{kind}" aria-label={t`State of the cluster`}>
+    <div class="headline kind-{kind}">
+      <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[kind]}</span>
+      <h2 title={headline}><Sentence text={headline} /></h2>
+    </div>
+    <p class="banner-why" title={why.map(({ text }) => text).join(" ")}>
+      {time}
+      {#each why as { text, caution }, at (at)}
+        <span class:is-caution={caution !== undefined}><Sentence text={`${text} `} /></span>
+      {/each}
+    </p>
+    <p class="banner-links">
+      {#if hasStep && main !== "step"}<Button label={t`What to Do`} look="link" {...toggles("step")} />{/if}
+      {#if hasFurther}
+        <Button
+          label={further.length > 0
+            ? t`${further.length}{1 more problem|# more problems}`
+            : t`${notes.length}{1 note|# notes}`}
+          look="link"
+          class="count kind-{TONE_KINDS[toneOf(further)]}"
+          {...toggles("further")}
+        />
+      {/if}
+    </p>
+    <div class="banner-buttons">
+      {#if main === "step"}
+        <Button label={t`What to Do`} look="tool" class="is-primary" {...toggles("step")} />
+      {:else}
+        <MainButtons {main} {report} {whole} />
+      {/if}
+    </div>
+  </section>
+  {#if opened === "step"}
+    <Drawer label={t`What to do`} onclose={() => (opened = undefined)}>
+      <NextStep {report} {whole} {main} />
+    </Drawer>
+  {:else if opened === "further"}
+    <Drawer label={t`Further problems`} onclose={() => (opened = undefined)}>
+      <Problems problems={[...further, ...notes]} />
+    </Drawer>
+  {/if}
+</div>

@@ -1,0 +1,104 @@
+/** Chooses what the banner shows of a report besides its headline: the second line, the main button, and the count. Pure. */
+import {
+  isKind,
+  isLeftovers,
+  isListedDown,
+  isListedFailed,
+} from "../../../engine/view/kinds/problemKinds.ts";
+import { isUrgent, type Step } from "../../../engine/view/kinds/reportParts.ts";
+import { hasUntriedLeader } from "../../../engine/view/cluster/survey.ts";
+import { rowsNamedBy } from "../../../engine/view/report/places.ts";
+import { checkTitle, type Problem, type Report } from "../../../engine/view/report/report.ts";
+import { actionsOn } from "../../../engine/view/testCluster/testMembers.ts";
+import { listed, t, textOf } from "../../l10n.ts";
+import type { ShownCluster } from "../../protocol.ts";
+import { leadsWithButtons } from "./findingActions.ts";
+
+/**
+ * The sentences below the headline. They are the first of these that there is:
+ * - The cautions that protect data. Unless one is urgent, they follow the step's beginning, to which they may refer.
+ * - The reason for a diagnosis.
+ * - The step's beginning.
+ * - What wasn't checked.
+ */
+export function secondLine(report: Report): Step {
+  const { step, problems, headline } = report;
+  const hasUrgent = step.some(isUrgent);
+  if (step.some(({ caution }) => caution !== undefined))
+    return step.filter(({ caution }, at) => caution !== undefined || (at === 0 && !hasUrgent));
+
+  const [lead] = problems;
+  const finding = lead?.tone === "recovering" ? undefined : lead?.live?.finding;
+  const texts = [finding?.sentence, finding?.evidence[0], step[0]?.text].map((text) => textOf(text ?? ""));
+  return [{ text: texts.find((text) => text !== "" && text !== textOf(headline)) ?? uncheckedText(report) }];
+}
+
+/** "Not checked: Leader and blocked ports." */
+function uncheckedText({ rows, survey }: Report): string {
+  const parts = rows.flatMap(({ check, status }) => {
+    if (status === "unchecked")
+      return check === "network" ? t`blocked ports` : textOf(checkTitle(check, survey));
+    return check === "leader" && hasUntriedLeader(survey) ? t`requests to the leader` : [];
+  });
+  return parts.length === 0 ? "" : t`Not checked: ${listed(parts, Infinity)}.`;
+}
+
+/**
+ * - `question`: the two answers to "one pool or two?".
+ * - `merge`, `finding`: the way to separate pools, or to accept a change.
+ * - `repair`: undoes what was done to a test cluster.
+ * - `checks`: checks what wasn't checked.
+ * - `step`: no button can do it, so the main button opens the advice.
+ */
+export type MainButton =
+  | "question"
+  | "merge"
+  | "finding"
+  | "setKey"
+  | "repair"
+  | "openPorts"
+  | "checks"
+  | "step";
+
+/** `cluster` is the test cluster that the page can steer. */
+export function mainButtonOf({ problems, step }: Report, cluster: ShownCluster | undefined): MainButton {
+  const [lead] = problems;
+  if (lead === undefined) return "checks";
+
+  const finding = lead.live?.shown;
+  const { kind, merge } = lead;
+  if (kind === "question") return "question";
+  if (merge !== undefined && (merge.cure !== undefined || finding === undefined || kind === "pastMerge"))
+    return "merge";
+  if (finding !== undefined && leadsWithButtons(finding)) return "finding";
+  // Nothing may tempt the user to act before Raft's data is copied.
+  if (step.some(isUrgent)) return "step";
+
+  if (problems.some(({ cause }) => cause?.kind === "wrongKey")) return "setKey";
+  if (cluster !== undefined && step.some(({ revives }) => revives && canRepair(cluster, revives)))
+    return "repair";
+  // For a member that has simply failed, a firewall is only a guess.
+  if (step.some(({ opens }) => opens !== undefined) && !isListedFailed(lead)) return "openPorts";
+  return lead.status === "unchecked" || step.length === 0 ? "checks" : "step";
+}
+
+function canRepair(cluster: ShownCluster, agents: readonly string[]): boolean {
+  return cluster.faults.length > 0 || agents.some((agent) => actionsOn(cluster, agent).includes("start"));
+}
+
+/**
+ * The problems that the headline doesn't tell: every error, and each other problem that is news. No news are leftovers,
+ * what a repair leaves behind, the effect of another problem, and the state of members that the headline is about.
+ */
+export function furtherProblems({ problems: [lead, ...rest], whole }: Report): Problem[] {
+  const rowsOf = (problem: Problem | undefined) => (problem && whole ? rowsNamedBy(problem, whole) : []);
+  // A merge names a whole side, whose failure would be news.
+  const told = new Set(lead?.check === "merges" ? [] : rowsOf(lead));
+  const isNews = (problem: Problem): boolean => {
+    if (isLeftovers(problem) || problem.tone === "recovering" || problem.explainedBy !== undefined)
+      return false;
+    const rows = isListedDown(problem) || isKind(problem, "offWan", "unsteady") ? rowsOf(problem) : [];
+    return rows.length === 0 || rows.some((row) => !told.has(row));
+  };
+  return rest.filter((problem) => problem.status === "error" || isNews(problem));
+}
