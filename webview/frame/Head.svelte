@@ -5,6 +5,7 @@
   import { PRODUCTS } from "../../engine/base/products.ts";
   import { isRingView, productIn } from "../../engine/view/members/ringRoles.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
+  import { isPolled } from "../../engine/view/members/poolFacts.ts";
   import { hasProblem } from "../../engine/view/report/report.ts";
   import { clockText, dateText, durationText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
@@ -41,16 +42,23 @@
     return (attach === "shadow" || attach === "api") && !PRODUCTS[kind].onlyServersGossip;
   });
   const playback = $derived(pool.playback);
-  const isSilent = $derived(status !== undefined && hasProblem(status, "silent"));
-
-  function watchedText({ info, atMs }: PoolView): string {
+  /** After this time without an answer, the page no longer calls itself live. The report waits longer before it warns. */
+  const LIVE_MS = 10_000;
+  const contact = $derived.by((): { text: string; look?: "warning" | "is-fresh" } => {
+    if (view === undefined || status === undefined) return { text: "" };
     const shownMs = playback?.atMs ?? pool.pastMs;
-    if (shownMs !== undefined) return t`as of ${dateText(shownMs)} ${clockText(shownMs)}`;
-    if (isSilent)
-      return t`⚠ last answer ${durationText(Math.max(0, dashboard.nowMs - (status?.answeredAtMs ?? 0)))} ago`;
-    if (info.attach === "simulation") return t`simulated time ${clockText(atMs)}`;
-    return t`live, ${WATCHED[isJoined ? "member" : info.attach]}`;
-  }
+    if (shownMs !== undefined) return { text: t`as of ${dateText(shownMs)} ${clockText(shownMs)}` };
+
+    const ageMs = Math.max(0, dashboard.nowMs - pool.clockAheadMs - status.answeredAtMs);
+    const age = t`last answer ${durationText(ageMs)} ago`;
+    if (hasProblem(status, "silent")) return { text: `⚠ ${age}`, look: "warning" };
+    if (hasProblem(status, "unheard")) return { text: t`⚠ partly out of date`, look: "warning" };
+    if (isPolled(view) && ageMs >= LIVE_MS) return { text: age };
+
+    const { attach } = view.info;
+    if (attach === "simulation") return { text: t`simulated time ${clockText(view.atMs)}` };
+    return { text: t`live, ${WATCHED[isJoined ? "member" : attach]}`, look: "is-fresh" };
+  });
 </script>
 
 <header class="head">
@@ -69,9 +77,7 @@
   <div class="bar">{@render children()}</div>
   {#if view !== undefined}
     <div class="head-end">
-      <span class="age" class:warning={isSilent} class:is-fresh={pool.isLive && !isSilent}>
-        {watchedText(view)}
-      </span>
+      <span class={["age", contact.look]}>{contact.text}</span>
       {#if isJoined}
         <Button
           label={t`Leave`}

@@ -146,8 +146,8 @@ export function isByGossip({ info }: PoolView): boolean {
 }
 
 /** Whether we poll the pool, on its gossip port or through an API. Other sources push their changes. */
-function isPolled({ info }: PoolView): boolean {
-  return info.attach === "shadow" || info.attach === "api";
+export function isPolled(view: PoolView): boolean {
+  return isByGossip(view) || view.info.attach === "api";
 }
 
 /**
