@@ -18,7 +18,7 @@ export type Block =
       readonly text: Text;
       readonly details: readonly Text[];
     }
-  | { readonly kind: "marked"; readonly mark: Mark; readonly text: Text; readonly name: Message }
+  | { readonly kind: "marked"; readonly mark: Mark; readonly texts: readonly Text[]; readonly name: Message }
   | { readonly kind: "command"; readonly line: string }
   | { readonly kind: "script"; readonly lines: readonly string[]; readonly language: "sh" | "text" }
   | { readonly kind: "table"; readonly head: readonly Text[]; readonly rows: readonly (readonly Cell[])[] };
@@ -116,9 +116,9 @@ export function worstMark(marks: readonly Mark[]): Mark {
   return MARKS.find((mark) => marks.includes(mark)) ?? "ok";
 }
 
-/** The result of the check `name`. Without a name, it is the headline of those below. */
-export function marked(mark: Mark, text: Text, name: Message = ""): Block {
-  return { kind: "marked", mark, text, name };
+/** The result of the check `name`, with a line for each text. Without a name, it is the headline of those below. */
+export function marked(mark: Mark, texts: Text | readonly Text[], name: Message = ""): Block {
+  return { kind: "marked", mark, texts: [texts].flat(), name };
 }
 
 export const SIGNS: Readonly<Record<Mark, string>> = { error: "✖", warning: "!", unchecked: "?", ok: "✔" };

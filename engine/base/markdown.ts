@@ -37,9 +37,10 @@ function linesOf(block: Block): string[] {
       return [`- [${block.isDone ? "x" : " "}] ${inline(block.text)}`, ...prefixed("  - ", block.details)];
     case "marked": {
       const sign = SIGNS[block.mark];
-      return prefixed(block.name === "" ? `## ${sign} ` : `- ${sign} **${markdownSentence(block.name)}:** `, [
-        block.text,
-      ]);
+      return prefixed(
+        block.name === "" ? `## ${sign} ` : `- ${sign} **${markdownSentence(block.name)}:** `,
+        block.texts,
+      );
     }
     case "command":
       return [`    ${escapeControlChars(block.line)}`];

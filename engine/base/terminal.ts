@@ -45,7 +45,7 @@ function linesOf(block: Block, terminal: Terminal): string[] {
         ...prefixed("  - ", block.details, terminal),
       ];
     case "marked":
-      return [markedLine(block, terminal)];
+      return markedLines(block, terminal);
     case "command":
       return [`    ${escapeControlChars(block.line)}`];
     case "script":
@@ -58,7 +58,11 @@ function linesOf(block: Block, terminal: Terminal): string[] {
 }
 
 function rowLines([name, ...texts]: Row, nameWidth: number, terminal: Terminal): string[] {
-  const label = `  ${`${plain(name)} `.padEnd(nameWidth)}`;
+  return labeled(`  ${`${plain(name)} `.padEnd(nameWidth)}`, texts, terminal);
+}
+
+/** The label stands before the first text, and the others are indented as far. */
+function labeled(label: string, texts: readonly Text[], terminal: Terminal): string[] {
   const shown = texts.filter((text) => plain(text) !== "");
   return [
     ...prefixed(label, shown.slice(0, 1), terminal),
@@ -76,11 +80,16 @@ const PLAIN_SIGNS: Readonly<Record<Mark, string>> = {
 /** Red, yellow, faint, and green. */
 const COLOURS: Readonly<Record<Mark, number>> = { error: 31, warning: 33, unchecked: 2, ok: 32 };
 
-function markedLine({ mark, name, text }: Extract<Block, { kind: "marked" }>, terminal: Terminal): string {
+function markedLines(
+  { mark, name, texts }: Extract<Block, { kind: "marked" }>,
+  terminal: Terminal,
+): string[] {
   const sign = (terminal.colours && terminal.hasUnicode === true ? SIGNS : PLAIN_SIGNS)[mark];
   const shown = terminal.colours ? `\u001b[${COLOURS[mark]}m${sign}\u001b[0m` : sign;
-  if (name === "") return `${shown} ${bold(plain(text), terminal)}`;
-  return wrapped(`  ${sign} ${plain(name).padEnd(8)} `, plain(text), terminal).replace(sign, shown);
+  if (name === "") return texts.map((text) => `${shown} ${bold(plain(text), terminal)}`);
+
+  const label = `  ${sign} ${plain(name).padEnd(8)} `;
+  return labeled(label, texts, terminal).map((line, at) => (at === 0 ? line.replace(sign, shown) : line));
 }
 
 function tableLines(head: readonly Text[], body: readonly (readonly Cell[])[]): string[] {

@@ -44,6 +44,7 @@ import { withKnownCauses } from "./word/knownCauses.ts";
 import { withLeftovers } from "./explain/leftovers.ts";
 import { joinStates } from "./gather/memberStates.ts";
 import { nextStep } from "./word/nextStep.ts";
+import { withProblemLines } from "./word/problemLines.ts";
 import { withoutBlame } from "./gather/offWan.ts";
 import { withPastedHeadline } from "./word/pastedHeadline.ts";
 import { peeringProblems } from "./gather/peerings.ts";
@@ -75,8 +76,11 @@ export interface Readings extends LiveReadings {
 /** `hints` adapt the advice to the caller, for example with the command that removes all failed members. */
 export function makeReport(readings: Readings, hints: Hints = {}): Report {
   const testCluster = readings.cluster?.own.info.testCluster ?? readings.examined?.testCluster;
-  if (testCluster === undefined) return reportOn(readings, hints);
-  return forTestCluster(reportOn(readings, { ...hints, ...hintsFor(testCluster) }), testCluster);
+  const report =
+    testCluster === undefined
+      ? reportOn(readings, hints)
+      : forTestCluster(reportOn(readings, { ...hints, ...hintsFor(testCluster) }), testCluster);
+  return withProblemLines(report, hints.sides ?? [], readings.examined?.pasted !== undefined);
 }
 
 function reportOn(readings: Readings, given: Hints): Report {
@@ -191,6 +195,8 @@ function compose(
 
   return {
     ...headlineOf(problems, rows, survey, hints.sides),
+    detail: "",
+    further: [],
     rows,
     problems,
     notes,

@@ -339,7 +339,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.page.locator(".tab", { hasText: "incident.md" }).waitFor();
     const [saved = ""] = readdirSync(folder).filter((name) => name.startsWith("incident-"));
     const text = readFileSync(path.join(folder, saved, "incident.md"), "utf8");
-    expect(text).toMatch(/not checked: run “Check Pool Health”.*‹dc \d› unreachable \(ongoing\)/s);
+    expect(text).toMatch(/Not checked: [^\n]*; run “Check Pool Health”.*‹dc \d› unreachable \(ongoing\)/s);
     expect(text).not.toMatch(/\b(east|north|west|quorum)\b/);
   });
 

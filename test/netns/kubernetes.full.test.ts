@@ -204,7 +204,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
   it("get no all-clear from a user who can't see the other namespace", async () => {
     const { stdout, stderr } = await run("lanekeeper observe --kube prod/alertmanager --once", "tenant");
     expect(stderr).toContain("may not list the pods of all namespaces");
-    expect(stdout).toMatch(/WARN\] Merges.*no pod seen/);
+    expect(stdout).toMatch(/no pod seen[^]*WARN\] Merges/);
   });
 
   it("can be read by their page without Kubernetes", async () => {

@@ -163,7 +163,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
     pool: consulPool,
     begin: stop("a2", "b1"),
     finds: "quorumLost:a2,b1",
-    checked: /no leader in dc1, because the quorum is lost/,
+    checked: /dc1 has lost its quorum/,
     isTrouble: true,
   },
   zone: {
@@ -209,7 +209,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
     finds: "quorumLost:a2,b1",
     // The survivor misses its leader a minute before gossip has both others as failed.
     onTheWay: /^(serversDown|noLeader):/,
-    checked: /no leader in eu, because the quorum is lost/,
+    checked: /eu has lost its quorum/,
     isTrouble: true,
   },
   amLoop: {
@@ -257,7 +257,7 @@ describe.skipIf(isSkipped).concurrent("an outage", { timeout: 600_000 }, () => {
     const once = await run("observe", "--once", "--alarm-on=trouble");
     note(`-- ${name}: ${found().join(" ")}`, checked.stdout, once.stdout, `exit ${once.code}`);
     expect(checked.stdout).toMatch(scene.isTrouble ? /^\[FAIL\]/ : /^\[(FAIL|WARN)\]/);
-    expect(checked.stdout.match(/^ *\[(FAIL|WARN).*/gm)?.join("\n")).toMatch(scene.checked);
+    expect(checked.stdout.match(/^(\[(FAIL|WARN).*(\n  \S.*)?|Also.*)/gm)?.join("\n")).toMatch(scene.checked);
     expect(checked.code).not.toBe(0);
     if (scene.isTrouble) expect(once.code, once.stdout).toBe(4);
   });

@@ -105,7 +105,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
     await kube.lab.stop("a3");
     await kube.startAlertmanager("a3", ["a1"]);
     // Blocked UDP wouldn't show.
-    expect((await until(check, /3 alive[^]*Network +not checked/)).code).toBe(0);
+    expect((await until(check, /3 alive[^]*Not checked: .*gossip ports/)).code).toBe(0);
   });
 
   it("the warning before a merge reaches a webhook and the metrics", async () => {

@@ -66,11 +66,11 @@ it.skipIf(isSkipped)(
     const cutAtMs = Date.now();
     await printed("nyc may be cut off from ams");
     note(`named after ${Date.now() - cutAtMs} ms`);
-    await expectChecks(/\[WARN\] WAN [^[]*nyc may be cut off from ams/);
+    await expectChecks(/nyc may be cut off from ams.*\[WARN\] WAN /);
 
     await lab.exec("b1", "nft", ["delete", "table", "inet", "trouble"]);
     await lab.drop("b1", "udp sport 8302 udp dport 8302 iifname eth0");
-    await expectChecks(/\[WARN\] WAN [^[]*nyc may be cut off from the other datacenters/);
+    await expectChecks(/nyc may be cut off from the other datacenters.*\[WARN\] WAN /);
     await pause(15_000);
     lab.signal("observe", "SIGINT");
     await lab.ended("observe");

@@ -81,7 +81,7 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     const [servers = [], clients = []] = [SERVERS, CLIENTS].map((each) => Object.values(each).flat());
     await lab.build([...servers, ...clients, STRANGER]);
     await startCluster(security, servers.map(optionsOf), clients.map(optionsOf));
-    await untilCheck(/^\[ OK \]/, /ams \(3 of 3 servers, 1 to spare, led by b\d\)/);
+    await untilCheck(/^\[ OK \]/, /ams +3 of 3 servers, 1 to spare, led by b\d/);
   }, 600_000);
   afterAll(() => lab.remove());
 
@@ -133,7 +133,7 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     // With our token, it would answer.
     const rights = ["-policy-name", "global-management"];
     await stranger?.command("acl", "token", "create", "-secret", security.readingToken, ...rights);
-    await untilCheck(/lab wasn't checked, because it needs a token, and its service mesh is another one/);
+    await untilCheck(/Not checked: .*lab \(it needs a token, and its service mesh is another one\)/);
 
     expect((await check("--accept", "leftovers=2", "--fail-on", "error")).code).toBe(0);
 

@@ -6,6 +6,8 @@ export function allClear(clusters: readonly string[]): Report {
   return {
     status: "ok",
     headline: "All is well",
+    detail: "",
+    further: [],
     rows: [],
     problems: [],
     notes: [],

@@ -14,7 +14,7 @@ import {
 import { streamProblem } from "../../engine/observe/client/connection/problems.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { readMembersPage } from "../../engine/observe/client/rings/membersPage.ts";
-import { reportDocument } from "../../engine/view/report/report.ts";
+import { reportDocument } from "../../engine/view/report/reportDocument.ts";
 import { reportOn } from "../engine/view/judged.ts";
 import { memberlistPage } from "../support/pods.ts";
 import { alertmanagerPages, peerIp } from "../support/standInPeers.ts";

@@ -109,8 +109,11 @@ export class PoolWords {
     );
   }
 
-  /** What a report needs to print commands with the user's own arguments. `view` is absent after pings. */
-  hints(view?: PoolView): Hints {
+  /**
+   * What a report needs to print commands with the user's own arguments. `view` is absent after pings. `isCheck`: the
+   * command is `check-pool`, so that arguments are enough.
+   */
+  hints(view?: PoolView, isCheck = false): Hints {
     const { place, access } = this;
     const isInKubernetes = access.kube !== undefined;
     const ranges = access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "";
@@ -126,7 +129,7 @@ export class PoolWords {
       wan: t`add the URL of a server`,
       network: isInKubernetes
         ? t`in a pod, run \`lanekeeper check-pool POD-IP:PORT --cidr POD-RANGE\``
-        : view && this.howToPing(view),
+        : view && this.howToPing(view, isCheck),
       source,
       leaveAll: isInKubernetes ? undefined : `lanekeeper force-leave --failed ${this.wholeCluster()}`,
       openPorts: isInKubernetes ? undefined : `lanekeeper firewall --allow ${this.wholeCluster()}`,
@@ -154,7 +157,7 @@ export class PoolWords {
     );
   }
 
-  private howToPing(view: PoolView): string {
+  private howToPing(view: PoolView, isCheck: boolean): string {
     const { place, access } = this;
     const hasKey = (access.keyFile ?? view.info.testCluster?.real?.keyFile) !== undefined;
     const needsKey = place === undefined && !hasKey && view.info.encrypted !== false && !isRingView(view);
@@ -164,7 +167,8 @@ export class PoolWords {
       needsKey ? "--key-file FILE" : "",
     );
     const command = `\`lanekeeper check-pool ${words}\``;
-    return access.via === undefined ? command : t`on a host that reaches the members, run ${command}`;
+    if (access.via !== undefined) return t`on a host that reaches the members, run ${command}`;
+    return isCheck && place === undefined ? t`add \`${words}\`` : t`run ${command}`;
   }
 
   /** For commands that need a gossip address. */

@@ -2,11 +2,10 @@
  * Writes a `Diagnosis` (from `diagnosis.ts`) as text for a terminal, or as Markdown for an editor. From top to bottom:
  *
  *     the headline
- *     the report's rows, such as members, servers and leader    only if a member list was given
  *     the log lines behind the headline
- *     the first step
+ *     the first step, and the command to run next
+ *     the report's rows, such as members, servers and leader    only if a member list was given
  *     all findings, groups of members, warnings and gaps        only with --verbose, and in Markdown
- *     the command to run next
  *
  * A "gap" is something that the pasted text doesn't show, and that prevents an all-clear. If the members fall into
  * groups that could be two clusters (a `census`), the diagnosis has a `question`. The user answers it by naming each
@@ -35,7 +34,8 @@ import { makeReport } from "../../judge/makeReport.ts";
 import type { CensusView } from "../../view/pool/census.ts";
 import { findingTitle } from "../../view/text/formatting.ts";
 import { hasNature } from "../../view/kinds/problemKinds.ts";
-import { explainedBlocks, reportDocument, type Problem, type Report } from "../../view/report/report.ts";
+import type { Problem, Report } from "../../view/report/report.ts";
+import { explainedBlocks, factParts, problemBlocks, stepBlocks } from "../../view/report/reportDocument.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "../model/checks.ts";
 import type { Diagnosis } from "./diagnosis.ts";
@@ -72,7 +72,6 @@ export function firstAnswer(diagnosis: Diagnosis): Document {
   return diagnosis.question === undefined ? [] : [marked(status, headline)];
 }
 
-/** Builds the whole output. The commands to run next come last, where they stay visible in a terminal. */
 function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVerbose: boolean): Document {
   const { examined, hints, read } = diagnosis;
   const hasList = read.lists > 0;
@@ -81,24 +80,21 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVer
     { ...hints, source: hasList ? files.map(quoteIfNeeded).join(" ") : "" },
   );
   const why = hasList ? evidenceBesideLists(diagnosis) : evidenceInLogs(diagnosis);
-  const [headline = [], checks = [], ...step] = reportDocument(withExplanation(report, diagnosis));
 
   const mistakes = diagnosis.gaps.filter(isMistake).map(({ what }) => what);
-  const inReport = [
-    report.headline,
-    ...(hasList ? report.rows.flatMap((row) => [row.facts, ...row.moreErrors]) : []),
-  ];
+  const inReport = [report.headline, ...(hasList ? [report.detail, ...report.further] : [])];
   const isInReport = (what: Message): boolean => inReport.some((line) => textOf(line).includes(textOf(what)));
 
   return [
-    headline,
-    hasList ? checks : [],
+    hasList ? problemBlocks(report) : marked(report.status, report.headline),
     detail(...why, pastTrouble(diagnosis)),
     detail(...mistakes.filter((what) => !isInReport(what))),
-    ...step,
-    ...(isVerbose ? details(diagnosis, files) : [paragraph(mayBeHidden(diagnosis))]),
+    stepBlocks(withExplanation(report, diagnosis).step),
     nextCommands(diagnosis, files),
     lintCommand(diagnosis),
+    paragraph(isVerbose ? "" : mayBeHidden(diagnosis)),
+    ...(hasList ? factParts(report) : []),
+    ...(isVerbose ? details(diagnosis, files) : []),
   ];
 }
 
@@ -345,7 +341,7 @@ function isAnswer(problem: Problem): boolean {
 }
 
 /**
- * The commands that end the output. The first of these that applies is shown:
+ * The commands that follow the step. The first of these that applies is shown:
  * - for an unanswered question, one `diagnose --lane` command for each answer;
  * - for merged pools, the `unmix plan` command that writes the runbook;
  * - for gaps, a command whose output would close them.

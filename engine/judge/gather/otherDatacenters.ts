@@ -16,6 +16,7 @@ import {
   UNREAD_WORDS,
   type FederatedDatacenter,
 } from "../../view/pool/otherDatacenters.ts";
+import type { Omission } from "../../view/report/report.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { findMember, type PoolView } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
@@ -128,21 +129,18 @@ export function federatedNews({ federated, remote }: Survey): Message {
   ]);
 }
 
-/**
- * The clauses for the WAN row about what couldn't be read, such as "ams wasn't checked, because it refuses the token".
- */
-export function federatedFacts({ federated, remote, poolTypes }: Survey): Message[] {
+/** What couldn't be read of the other datacenters, such as "ams (it refuses the token)". */
+export function federatedOmissions({ federated, remote, poolTypes }: Survey): Omission[] {
   const all = (federated?.datacenters ?? []).filter(({ name }) => remote.includes(name));
   const hidden = all.filter(({ unread, areClientsRead }) => unread === undefined && !areClientsRead);
 
   const unread = all.flatMap(({ name, unread: why }) => {
     if (why === undefined) return [];
     return poolTypes.includes("wan")
-      ? msg`the votes and clients of ${name} weren't checked, because ${UNREAD_WORDS[why]}`
-      : msg`${name} wasn't checked, because ${UNREAD_WORDS[why]}`;
+      ? msg`the votes and clients of ${name} (${UNREAD_WORDS[why]})`
+      : msg`${name} (${UNREAD_WORDS[why]})`;
   });
-  return [
-    hidden.length === 0 ? "" : msg`failed clients of ${listed(hidden.map(({ name }) => name))} may be hidden`,
-    ...unread,
-  ];
+  const clients =
+    hidden.length === 0 ? [] : [msg`failed clients of ${listed(hidden.map(({ name }) => name))}`];
+  return [...unread, ...clients].map((what) => ({ what }));
 }

@@ -1,9 +1,10 @@
 /**
  * A cluster's health report has one status line, or "row", for each of Members, Servers, Leader, WAN, Rings, Merges and
- * Network. This file computes each row's status and its plain text (`facts`); `rows.ts` then adds the problems. For example,
- * the Servers row may get `ok` and "3 of 3 run; none is behind; one may fail".
+ * Network. This file computes each row's status and its few words (`facts`); `rows.ts` then adds the problems. For example,
+ * the Servers row may get `ok` and "3 of 3 run; one may fail".
  *
- * A row is `ok` only if what it claims was really read. Otherwise it is `unchecked`, and usually says how to check it.
+ * A row is `ok` only if what it claims was really read. Otherwise it is `unchecked`. What wasn't read is among its
+ * `omissions`.
  *
  * The input is the `Survey`, a summary of what was read (`view/cluster/survey.ts` describes each field):
  * - `clusters` are the datacenters whose members are listed, and `remote` those of which only the servers are known.
@@ -12,14 +13,17 @@
  *   couldn't find out.
  * - "Accepted" members and datacenters are absent, but the user has said with `--accept` that this is known.
  */
+import { groupBy } from "../../base/collections.ts";
 import { worstMark, type Mark } from "../../base/document.ts";
-import { distinct, joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
+import { distinct, joinMessages, listed, msg, series, textOf, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import type { Hints } from "../../view/report/inputs.ts";
+import type { Omission, RowLine } from "../../view/report/report.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
 import {
   areAllNamed,
+  hasUntriedLeader,
   isLeaderOwnWitness,
   leadershipOf,
   namesIn,
@@ -27,31 +31,65 @@ import {
   type Survey,
 } from "../../view/cluster/survey.ts";
 import { isLeaderRead, type Leadership } from "../../view/pool/raft.ts";
-import { federatedFacts, isFederationRead } from "../gather/otherDatacenters.ts";
+import { federatedOmissions, isFederationRead } from "../gather/otherDatacenters.ts";
 import { arePeeringsRead, peeringFacts } from "../gather/peerings.ts";
 import { leaderStatus } from "../gather/servers.ts";
 
 export interface RowFacts {
   readonly status: Mark;
-  readonly facts: Message;
+  readonly lines: readonly Fact[];
+  readonly omissions?: readonly Omission[];
+  /** Why the status is worse than the lines show. The terminal leaves it out, because another row has that trouble. */
+  readonly remark?: Message;
 }
 
-/** The function for each row. `how` has the caller's own words for how to check a row, if any. */
-export const FACTS: Readonly<Record<Check, (survey: Survey, how: Hints) => RowFacts>> = {
+export interface Fact extends RowLine {
+  /** What is still true beside a problem, if not all of `facts`: "3 of 3 run", but not "one may fail". */
+  readonly beside?: Message;
+}
+
+/** The caller's own words for how to check a row, and the failed members that the headline names. */
+type Given = Hints & { readonly inHeadline: readonly string[] };
+
+export const FACTS: Readonly<Record<Check, (survey: Survey, given: Given) => RowFacts>> = {
   members,
-  servers: (survey) => ofEach(ownServers(survey), (each) => servers(each, survey)),
-  leader: (survey, how) => ofEach(ownServers(survey), (each) => leader(each, survey, how)),
+  servers: (survey) => inOneLine(ofEach(ownServers(survey), (each) => servers(each, survey))),
+  leader: (survey, given) => ofEach(ownServers(survey), (each) => leader(each, survey, given)),
   wan,
   rings,
   merges,
   network: ({ pinged }, { network = CLI.checkNetwork }) =>
     pinged === undefined
-      ? notChecked(network)
-      : { status: "ok", facts: clauses(pinged, msg`only gossip was tested`) },
+      ? notChecked("network", network)
+      : claim("ok", msg`${pinged}; only gossip was tested`),
 };
 
-export function notChecked(how: Message): RowFacts {
-  return { status: "unchecked", facts: msg`not checked: ${how}` };
+const SUBJECTS: Readonly<Record<Check, Message>> = {
+  members: msg`the members`,
+  servers: msg`the servers`,
+  leader: msg`the leader`,
+  wan: msg`the WAN`,
+  rings: msg`the rings`,
+  merges: msg`merges`,
+  network: msg`gossip ports`,
+};
+
+export function notChecked(check: Check, how?: Message): RowFacts {
+  return omitted({ what: SUBJECTS[check], how });
+}
+
+function omitted(...omissions: readonly Omission[]): RowFacts {
+  return { status: "unchecked", lines: [], omissions };
+}
+
+/** A row of one line. Each of `unread` is something that wasn't checked, or false. */
+function row(line: Fact, ...unread: readonly (Omission | false)[]): RowFacts {
+  return { status: line.status, lines: [line], omissions: unread.filter((each) => each !== false) };
+}
+
+/** A row whose words, such as "none seen", a problem refutes. */
+function claim(status: Mark, facts: Message, ...unread: readonly (Omission | false)[]): RowFacts {
+  return row({ status, facts, beside: "" }, ...unread);
 }
 
 function clauses(...parts: readonly Message[]): Message {
@@ -65,7 +103,7 @@ function clauses(...parts: readonly Message[]): Message {
 const LEFTOVERS_NAMED_MAX = 10;
 
 /** The Members row: `40 alive; web-7 and web-9 failed`. */
-function members(survey: Survey): RowFacts {
+function members(survey: Survey, { inHeadline }: Given): RowFacts {
   const { kind, alive, remote, rings, acceptedLeftovers = [] } = survey;
   const down = survey.down.filter(({ cluster }) => !remote.includes(cluster));
   // If there is a new failure, the leftovers are counted, but not named.
@@ -74,20 +112,21 @@ function members(survey: Survey): RowFacts {
   const failed = namesIn(named, "failed");
   const suspect = namesIn(down, "suspect");
   const facts = clauses(
-    msg`${alive} alive`,
-    failed.length === 0 ? "" : msg`${listed(failed)} failed`,
+    aliveAndFailed(alive, failed, inHeadline),
     suspect.length === 0 ? "" : msg`${listed(suspect)} suspected`,
     named.length === down.length ? "" : msg`${down.length - named.length} failed earlier`,
     acceptedLeftovers.length === 0
       ? ""
       : msg`${listed(acceptedLeftovers, LEFTOVERS_NAMED_MAX)} accepted as failed`,
-    PRODUCTS[kind].onlyServersGossip ? msg`for the clients, run \`nomad node status\`` : "",
-    survey.isOnePartition === true ? msg`other admin partitions weren't read` : "",
   );
+  const unread = [
+    PRODUCTS[kind].onlyServersGossip && { what: msg`the clients (\`nomad node status\`)` },
+    survey.isOnePartition === true && { what: msg`other admin partitions` },
+  ];
 
-  if (down.length > 0) return { status: "warning", facts };
+  if (down.length > 0) return row({ status: "warning", facts }, ...unread);
   if (hasWanPool(kind) && !survey.poolTypes.includes("lan"))
-    return { status: "unchecked", facts: clauses(facts, msg`for the clients, check the LAN pool`) };
+    return row({ status: "unchecked", facts }, ...unread, { what: msg`the clients (in the LAN pool)` });
   // A list without failed members proves health only if a missing member would show. That takes one of these:
   // - The product keeps listing failed members, as those with force-leave do.
   // - The user gave the address of every peer.
@@ -97,59 +136,91 @@ function members(survey: Survey): RowFacts {
     areAllNamed(survey) ||
     (rings === "read" && (alive > 1 || survey.peers === undefined))
   )
-    return { status: "ok", facts };
-  return {
+    return row({ status: "ok", facts }, ...unread);
+  return row({
     status: "unchecked",
-    facts: clauses(facts, msg`this pool forgets failed members, so check that number`),
-  };
+    facts: msg`${facts}; this pool forgets failed members, so check that number`,
+  });
+}
+
+function aliveAndFailed(alive: number, failed: readonly string[], inHeadline: readonly string[]): Message {
+  if (failed.length === 0) return msg`${alive} alive`;
+  return failed.every((name) => inHeadline.includes(name))
+    ? msg`${alive} alive, ${failed.length} failed`
+    : msg`${alive} alive; ${listed(failed)} failed`;
 }
 
 /**
- * Combines the facts of several datacenters into one row: "fra (srv-1), ams (srv-4)". The row has room for two, so those
- * with the worst status come first.
- *
- * Facts that are the same everywhere are given once, without names. With `isRemote`, each datacenter is always named.
+ * Combines the facts of several datacenters into one row, with a line for each. A single one goes without its name,
+ * unless it `isRemote`. What wasn't checked in only some of them gets their names: "the votes (ams)".
  */
 function ofEach(
   all: readonly Leadership[],
   factsOf: (each: Leadership) => RowFacts,
   isRemote = false,
 ): RowFacts {
-  const rows = all.map((each) => ({ cluster: each.cluster, ...factsOf(each) }));
-  const status = worstMark(rows.map((row) => row.status));
-  const [same, ...others] = distinct(rows.map(({ facts }) => facts));
-  if (same !== undefined && others.length === 0 && rows.length > 1 && !isRemote)
-    return { status, facts: same };
-
+  const rows = all.map((each) => ({ place: each.cluster, ...factsOf(each) }));
   const isNamed = isRemote || rows.length > 1;
-  const texts = rows
-    .sort((a, b) => Number(b.status === status) - Number(a.status === status))
-    .map(({ cluster, facts }) => (isNamed ? msg`${cluster} (${facts})` : facts));
-  return { status, facts: series(texts, 2) };
+
+  const unread = rows.flatMap(({ place, omissions = [] }) => omissions.map((each) => ({ ...each, place })));
+  const omissions = [...groupBy(unread, ({ what }) => textOf(what)).values()].map((alike) => {
+    const { what = "", how, why } = alike[0] ?? {};
+    const isEverywhere = alike.length === rows.length;
+    return {
+      what: isEverywhere ? what : msg`${what} (${listed(alike.map(({ place }) => place))})`,
+      how,
+      why,
+    };
+  });
+  return {
+    status: worstMark(rows.map(({ status }) => status)),
+    lines: rows.flatMap(({ place, lines }) => lines.map((line) => (isNamed ? { ...line, place } : line))),
+    omissions,
+  };
 }
 
-const VOTES_UNREAD = msg`which of them vote wasn't checked`;
+/**
+ * Scripts search one line for the Servers row's mark and for "may fail", so all datacenters share it: "fra (3 of 3 run),
+ * ams (2 of 3 run)". It has room for two, the worst first. Facts that are the same everywhere go without names.
+ */
+function inOneLine(each: RowFacts): RowFacts {
+  const { status } = each;
+  const lines = [...each.lines].sort((a, b) => Number(b.status === status) - Number(a.status === status));
+  const joined = (wordsOf: (line: Fact) => Message): Message => {
+    const [same = "", other] = distinct(lines.map(wordsOf));
+    if (other === undefined) return same;
+    return series(
+      lines.map((line) => msg`${line.place ?? ""} (${wordsOf(line)})`),
+      2,
+    );
+  };
 
-/** The Servers row for one datacenter: `3 of 3 run; none is behind; one may fail`. */
+  if (lines.length === 0) return each;
+  return {
+    ...each,
+    lines: [{ status, facts: joined(({ facts }) => facts), beside: joined(({ beside = "" }) => beside) }],
+  };
+}
+
+const REQUESTS = { what: msg`requests to the leader` };
+const WITHOUT_AUTOPILOT = msg`this needs Autopilot's API`;
+const VOTES = { what: msg`the votes` };
+
+/** The Servers row for one datacenter: `3 of 3 run; one may fail`. */
 function servers(each: Leadership, survey: Survey): RowFacts {
   const { size = 0, running = 0, leader, mayFail, areFollowersRead, isNoneBehind } = each;
-  if (size === 0) return notChecked(msg`this needs a list that shows the servers`);
+  if (size === 0) return omitted({ what: SUBJECTS.servers, why: msg`this needs a list that shows them` });
 
-  const count = msg`${running} of ${size} ${running}{runs|run}`;
-  const spare = mayFail === undefined ? "" : mayFailText(mayFail);
-  if (isAnyDown(each, survey) || leader === "") return { status: "warning", facts: clauses(count, spare) };
-  if (leader === undefined) return { status: "unchecked", facts: clauses(count, VOTES_UNREAD) };
+  const beside = msg`${running} of ${size} ${running}{runs|run}`;
+  const facts = clauses(beside, mayFail === undefined ? "" : mayFailText(mayFail));
+  if (isAnyDown(each, survey) || leader === "") return row({ status: "warning", facts, beside });
+  if (leader === undefined) return row({ status: "unchecked", facts: beside, beside }, VOTES);
 
   // All servers run, and there is a leader. With several servers, `ok` also takes a sign that the others follow it: we
   // know that of each one (`areFollowersRead`), or Autopilot says that none is behind.
-  const votes = mayFail === undefined ? VOTES_UNREAD : spare;
-  if (size === 1) return { status: "ok", facts: clauses(count, spare) };
-  if (areFollowersRead) return { status: "ok", facts: clauses(count, votes) };
-  if (isNoneBehind === true) return { status: "ok", facts: clauses(count, msg`none is behind`, votes) };
-  return {
-    status: "unchecked",
-    facts: clauses(count, spare, msg`Autopilot's API hasn't confirmed that all follow`),
-  };
+  if (size === 1 || areFollowersRead || isNoneBehind === true)
+    return row({ status: "ok", facts, beside }, size > 1 && mayFail === undefined && VOTES);
+  return row({ status: "unchecked", facts, beside }, { what: msg`the followers`, why: WITHOUT_AUTOPILOT });
 }
 
 function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, survey: Survey): boolean {
@@ -176,26 +247,24 @@ function mayFailText(count: number): Message {
 function leader(each: Leadership, survey: Survey, how: Hints): RowFacts {
   const { leader, mayHaveLeader, proof, isAutopilotRead } = each;
   if (leader === undefined)
-    return notChecked(how.leader ?? msg`run \`${raftProductOf(survey.kind).raft.listPeers}\``);
-  if (leader !== "" && isOnlyNamed(each))
-    return { status: "unchecked", facts: msg`${leader} is named; not checked: whether requests reach it` };
-  if (leader !== "")
-    return {
-      status: "ok",
-      facts: clauses(
-        leader,
-        proof === "reached" && !isAutopilotRead
-          ? msg`without Autopilot's API, its commits weren't checked`
-          : "",
-        each.isProofOwn && isLeaderOwnWitness(survey)
-          ? msg`to test whether others reach it, ask another agent`
-          : "",
-      ),
-    };
-  return {
-    status: leaderStatus(each),
-    facts: mayHaveLeader ? msg`none known to the servers that answered` : msg`none`,
-  };
+    return notChecked("leader", how.leader ?? msg`run \`${raftProductOf(survey.kind).raft.listPeers}\``);
+  if (leader === "")
+    return row({
+      status: leaderStatus(each),
+      facts: mayHaveLeader ? msg`none known to the servers that answered` : msg`none`,
+    });
+  if (isOnlyNamed(each)) return row({ status: "unchecked", facts: msg`${leader}, unconfirmed` }, REQUESTS);
+
+  return row(
+    { status: "ok", facts: leader },
+    proof === undefined && hasUntriedLeader(survey) && REQUESTS,
+    proof === "reached" && !isAutopilotRead && { what: msg`the leader's commits`, why: WITHOUT_AUTOPILOT },
+    each.isProofOwn === true &&
+      isLeaderOwnWitness(survey) && {
+        what: msg`others' requests to the leader`,
+        how: msg`ask another agent`,
+      },
+  );
 }
 
 /** Whether we know the leader only by name, because our test request to it (`proof`) failed or was refused. */
@@ -208,35 +277,40 @@ function isOnlyNamed({ proof }: Leadership): boolean {
  * "link" is a pair of datacenters.
  */
 function wan(survey: Survey, how: Hints): RowFacts {
-  const { status, facts: ofServers } = wanServers(survey, how);
-  const facts = clauses(ofServers, ...federatedFacts(survey), peeringFacts(survey));
+  const ofServers = wanServers(survey, how);
   const { all = 0, passing = 0, failing = 0 } = survey.links ?? {};
+  const isPinged = passing + failing > 0;
+  const status = isPinged && passing < all ? worstMark([ofServers.status, "unchecked"]) : ofServers.status;
 
-  if (passing + failing === 0) {
-    // No link was pinged. What we read in one datacenter says nothing about the link between two others, so the row
-    // admits that.
-    const others = survey.clusters.length + survey.remote.length - 1;
-    const isGossipUnread = others > 0 && hasWanPool(survey.kind) && !survey.poolTypes.includes("wan");
-    if (status === "ok" && isGossipUnread)
-      return { status, facts: clauses(facts, msg`WAN gossip wasn't checked`) };
-
-    const hasOtherLinks = status === "ok" && others > 1 && hasWanPool(survey.kind);
-    return {
-      status,
-      facts: hasOtherLinks ? clauses(facts, msg`the links between them weren't pinged`) : facts,
-    };
-  }
+  const more = clauses(
+    peeringFacts(survey),
+    isPinged ? msg`UDP pings pass on ${passing} of ${all}{1 link|# links} between datacenters` : "",
+  );
+  const line = { status: passing < all && isPinged ? "unchecked" : "ok", facts: more } as const;
   return {
-    status: passing === all ? status : worstMark([status, "unchecked"]),
-    facts: clauses(
-      facts,
-      msg`UDP pings pass on ${passing} of ${all}{1 link|# links} between datacenters`,
-      all > 1 ? msg`requests weren't tried on every link` : "",
-    ),
+    ...ofServers,
+    status,
+    lines: more === "" ? ofServers.lines : [...ofServers.lines, line],
+    omissions: [
+      ...federatedOmissions(survey),
+      ...(ofServers.omissions ?? []),
+      ...untriedLinks(survey, status),
+    ],
   };
 }
 
-/** The part of the WAN row about the other datacenters' servers: `ams (3 of 3 servers, led by ams-server-1)`. */
+/** What we read in one datacenter says nothing about the link between two others. */
+function untriedLinks({ kind, clusters, remote, poolTypes, links }: Survey, status: Mark): Omission[] {
+  if (links !== undefined && links.passing + links.failing > 0)
+    return links.all > 1 ? [{ what: msg`requests on every link` }] : [];
+
+  const others = clusters.length + remote.length - 1;
+  if (status !== "ok" || !hasWanPool(kind)) return [];
+  if (others > 0 && !poolTypes.includes("wan")) return [{ what: msg`WAN gossip` }];
+  return others > 1 ? [{ what: msg`WAN links` }] : [];
+}
+
+/** The part of the WAN row about the other datacenters' servers: `ams  3 of 3 servers, led by ams-server-1`. */
 function wanServers(
   survey: Survey,
   { wan: how = msg`run \`consul members -wan\` on a server` }: Hints,
@@ -250,86 +324,79 @@ function wanServers(
 
   // This is Consul, and neither the WAN pool nor an API has shown all other datacenters.
   if (hasWanPool(kind) && !poolTypes.includes("wan") && !isFederationRead(survey)) {
-    const advice = survey.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts;
+    const status = worstMark([others.status, "unchecked"]);
+    if (survey.federated !== undefined) return { ...others, status };
     return {
-      status: worstMark([others.status, "unchecked"]),
-      facts: clauses(others.facts, survey.federated === undefined ? advice : ""),
+      ...others,
+      status,
+      omissions: [{ what: survey.links?.passing ? msg`the WAN's servers` : SUBJECTS.wan, how }],
     };
   }
   if (remote.length === 0 && clusters.length <= 1 && acceptedDatacenters.length > 0)
-    return {
-      status: "unchecked",
-      facts: msg`${listed(acceptedDatacenters)} can't be reached, which you have accepted`,
-    };
+    return claim("unchecked", msg`${listed(acceptedDatacenters)} can't be reached, which you have accepted`);
   if (remote.length === 0 && clusters.length <= 1)
-    return {
-      status: "ok",
-      facts: clauses(msg`no other datacenter`, arePeeringsRead(survey) ? "" : msg`peerings aren't checked`),
-    };
+    return claim("ok", msg`no other datacenter`, !arePeeringsRead(survey) && { what: msg`peerings` });
 
-  const facts = remote.length > 0 ? others.facts : msg`${listed(clusters)} are federated`;
+  const shown = remote.length > 0 ? others : claim("ok", msg`${listed(clusters)} are federated`);
   // A server that is down here is missing from the WAN pool too.
   const short = ownServers(survey)
     .filter((each) => isAnyDown(each, survey))
     .map(({ cluster }) => cluster);
-  if (short.length === 0) return { status: others.status, facts };
+  if (short.length === 0) return shown;
   return {
+    ...shown,
     status: worstMark([others.status, "warning"]),
-    facts: clauses(facts, msg`not all servers of ${listed(short)} are alive`),
+    remark: msg`not all servers of ${listed(short)} are alive`,
   };
 }
 
 function remoteServers(each: Leadership, survey: Survey): RowFacts {
   const { size = 0, running = 0, leader, mayFail } = each;
+  const count = size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`;
   // Scripts search the output for "may fail" before they stop a local server, so another datacenter's count says "to
   // spare".
   const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(survey.kind);
   const spare = mayFail === 0 ? msg`none to spare` : msg`${mayFail ?? 0} to spare`;
-  const count = series([
-    size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`,
-    isSpareShown ? spare : "",
-  ]);
-  const withCount = (status: Mark, text: Message): RowFacts => ({
+  const line = (status: Mark, leadership: Message): Fact => ({
     status: worstMark([status, running + acceptedIn(each.cluster, survey) < size ? "warning" : "ok"]),
-    facts: series([count, text]),
+    facts: series([count, isSpareShown ? spare : "", leadership]) || msg`not read`,
+    beside: series([count, leadership]),
   });
 
-  if (leader === undefined) return withCount("unchecked", msg`for its leader, check it there`);
-  if (leader !== "" && isOnlyNamed(each)) return withCount("unchecked", msg`led by ${leader}, unconfirmed`);
-  return withCount(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`);
+  if (leader === undefined) return row(line("unchecked", ""), { what: msg`remote leaders` });
+  if (leader !== "" && isOnlyNamed(each)) return row(line("unchecked", msg`led by ${leader}, unconfirmed`));
+  return row(line(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`));
 }
 
 /**
  * The Rings row, for the hash rings of Loki, Mimir and Tempo. It stays `unchecked` if a ring wasn't read, if a single
  * ingester may be too few, or if the data may be in Kafka partitions, whose owners we don't check.
  */
-function rings({ rings, unreadRings = [], mayHavePartitions, hasLoneIngester }: Survey): RowFacts {
-  const partitions = mayHavePartitions
-    ? msg`with Kafka, see on the partition ring's page whether each partition has an owner`
-    : "";
-  if (rings !== "read") return notChecked(clauses(msg`open the ring page of the ingesters`, partitions));
+function rings({ rings, unreadRings = [], mayHavePartitions = false, hasLoneIngester }: Survey): RowFacts {
+  const partitions = mayHavePartitions && {
+    what: msg`the owners of Kafka partitions`,
+    how: msg`with Kafka, open the partition ring's page`,
+  };
+  if (rings !== "read")
+    return omitted(
+      { what: SUBJECTS.rings, how: msg`open the ring page of the ingesters` },
+      ...(partitions ? [partitions] : []),
+    );
+
   const unread = [...new Set(unreadRings.map(({ role }) => role))];
   if (unread.length > 0)
-    return {
-      status: "unchecked",
-      facts: clauses(
-        msg`the ${listed(unread)} ring wasn't read, so open its page`,
-        msg`no unhealthy instance in the others`,
-      ),
-    };
+    return claim("unchecked", msg`no unhealthy instance in those that were read`, {
+      what: msg`the ${listed(unread)} ring`,
+      how: msg`open its page`,
+    });
   if (hasLoneIngester === true)
-    return {
-      status: "unchecked",
-      facts: clauses(
-        msg`one ingester, which is enough only with replication factor 1`,
-        msg`a distributor's URL shows the factor`,
-        partitions,
-      ),
-    };
-  return {
-    status: mayHavePartitions ? "unchecked" : "ok",
-    facts: clauses(msg`no unhealthy instance`, partitions),
-  };
+    return claim(
+      "unchecked",
+      msg`one ingester, which is enough only with replication factor 1`,
+      { what: msg`the replication factor`, how: msg`add a distributor's URL` },
+      partitions,
+    );
+  return claim(mayHavePartitions ? "unchecked" : "ok", msg`no unhealthy instance`, partitions);
 }
 
 /**
@@ -342,16 +409,16 @@ function rings({ rings, unreadRings = [], mayHavePartitions, hasLoneIngester }: 
 function merges(survey: Survey): RowFacts {
   const { kind, isAnonymous, lacksTags, servers, leftOfTwoSets: left } = survey;
   if (isAnonymous && !areAllNamed(survey))
-    return notChecked(msg`peers have random names, so compare their addresses with yours`);
+    return notChecked("merges", msg`peers have random names, so compare their addresses with yours`);
   if (lacksTags === true && hasRaft(kind) && !servers.some(isLeaderRead))
-    return {
-      status: "unchecked",
-      facts: msg`none seen without tags: add \`${raftProductOf(kind).commands.membersWithTags}\``,
-    };
+    return claim(
+      "unchecked",
+      msg`none seen without tags: add \`${raftProductOf(kind).commands.membersWithTags}\``,
+    );
   if (left !== undefined)
-    return {
-      status: "unchecked",
-      facts: msg`can't tell: with ${listed(left)}, which left, the servers are enough for two clusters; a replacement looks the same`,
-    };
-  return { status: "ok", facts: msg`none seen` };
+    return claim(
+      "unchecked",
+      msg`can't tell: with ${listed(left)}, which left, the servers are enough for two clusters; a replacement looks the same`,
+    );
+  return claim("ok", msg`none seen`);
 }

@@ -1,26 +1,22 @@
 /**
  * Builds the status lines ("rows") of a health report, one for each check that applies to the product: Members, Servers,
- * Leader, and so on. A row combines the plain text from `rowFacts.ts` (its `facts`) with the problems that belong to its
- * check, and takes the worst status among them. For example, the Members row may be a warning that says "41 alive; web-7
- * failed". `makeReport` calls this.
+ * Leader, and so on. A row has a few words of fact from `rowFacts.ts`, such as "41 alive; web-7 failed", and the worst status
+ * among those and the problems of its check. It never has a problem's sentence. `makeReport` calls this.
  *
  * The `Survey` summarizes what was read of the cluster. The problem `silent` means that no member answers us any more. A
  * "merge" is two gossip pools, its "sides", that have become one by accident.
  */
-import { worstMark } from "../../base/document.ts";
-import { listed, msg, type Message } from "../../base/message.ts";
+import { MARKS, worstMark } from "../../base/document.ts";
+import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
-import { CLI } from "../../view/text/commandWords.ts";
-import { hasNature, isListedDown } from "../../view/kinds/problemKinds.ts";
+import { hasNature, isKind, isListedDown } from "../../view/kinds/problemKinds.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { CHECKS, type Check, type Effect } from "../../view/kinds/reportParts.ts";
-import { hasMerge, hasProblem, type CheckRow, type Problem } from "../../view/report/report.ts";
+import { hasMerge, hasProblem, type CheckRow, type Problem, type RowLine } from "../../view/report/report.ts";
 import { ownServers, type Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
-import { FACTS, notChecked, type RowFacts } from "./rowFacts.ts";
-
-/** At most this many errors get a line of their own. Together with the rows and the next step, they fill a terminal. */
-const ERROR_LINES_MAX = 8;
+import { isMergeInDoubt } from "../reason.ts";
+import { FACTS, notChecked, type Fact, type RowFacts } from "./rowFacts.ts";
 
 /**
  * `problems` has the most urgent first. `without` are checks that don't apply to this cluster: they get a row only for
@@ -33,24 +29,40 @@ export function rowsOf(
   without: readonly Check[],
 ): CheckRow[] {
   const isSilent = hasProblem({ problems }, "silent");
-  const withLine = problems.filter(({ status }) => status === "error").slice(0, ERROR_LINES_MAX);
+  const given = { ...hints, inHeadline: namesInHeadline(problems) };
 
   return CHECKS.flatMap((check) => {
     const own = problems.filter((problem) => problem.check === check);
     if (own.length === 0 && (!appliesTo(check, survey) || without.includes(check))) return [];
 
     const isKnown = !isSilent && (survey.alive > 0 || check === "leader");
-    const facts = isKnown ? FACTS[check](survey, hints) : notChecked(msg`this needs a member list`);
+    const facts = isKnown ? FACTS[check](survey, given) : notChecked(check);
     if (check === "leader" && facts.status === "warning" && cannotElect(problems, survey))
-      return rowOf(check, { ...facts, status: "error" }, own, withLine);
+      return rowOf(
+        check,
+        {
+          ...facts,
+          status: "error",
+          lines: facts.lines.map((line) => (line.status === "warning" ? { ...line, status: "error" } : line)),
+        },
+        own,
+        hints,
+      );
 
     return rowOf(
       check,
       facts.status === "ok" ? (doubtAbout(check, facts, problems) ?? facts) : facts,
       own,
-      withLine,
+      hints,
     );
   });
+}
+
+/** The failed members that the headline names, so that the Members row need only count them. */
+function namesInHeadline([first]: readonly Problem[]): readonly string[] {
+  if (first === undefined) return [];
+  const max = isKind(first, "quorumLost", "serversDown") ? 2 : Number(isKind(first, "failed"));
+  return first.names.length <= max ? first.names : [];
 }
 
 function appliesTo(check: Check, { kind, remote, rings }: Survey): boolean {
@@ -79,62 +91,98 @@ export function hidesMembers({ check, status }: Effect): boolean {
  * Replaces the facts of a row that looks `ok`, if a merge of two pools or an incomplete member list makes them
  * unreliable.
  */
-function doubtAbout(check: Check, { facts }: RowFacts, problems: readonly Problem[]): RowFacts | undefined {
+function doubtAbout(check: Check, plain: RowFacts, problems: readonly Problem[]): RowFacts | undefined {
   const isOfRaft = check === "servers" || check === "leader";
   const isMerged = hasMerge({ problems });
 
   if (isOfRaft && (isMerged || hasProblem({ problems }, "splitRaft")))
-    return { status: "warning", facts: msg`${facts}; each side may see this differently` };
-  if ((check === "merges" || check === "servers") && problems.some(hidesMembers))
-    return notChecked(msg`this needs the whole member list`);
-  if (check === "rings" && isMerged) return notChecked(msg`open the ring pages of both sides`);
+    return {
+      ...plain,
+      status: "warning",
+      lines: plain.lines.map((line) => ({
+        ...line,
+        status: "warning",
+        facts: msg`${line.beside ?? line.facts}; each side may see this differently`,
+      })),
+    };
+  if ((check === "merges" || check === "servers") && problems.some(hidesMembers)) return notChecked(check);
+  if (check === "rings" && isMerged) return notChecked(check, msg`open the ring pages of both sides`);
   return undefined;
 }
 
-/**
- * The row shows its worst problem. Further errors get a line each if they are in `withLine`, and the rest are summed up as
- * "(2 more)". `plain` is what the row would say without any problem.
- */
-function rowOf(
-  check: Check,
-  plain: RowFacts,
-  problems: readonly Problem[],
-  withLine: readonly Problem[],
-): CheckRow {
+/** `plain` is what the row would say without any problem. */
+function rowOf(check: Check, plain: RowFacts, problems: readonly Problem[], hints: Hints): CheckRow {
   const status = worstMark([plain, ...problems].map((each) => each.status));
-  // The facts of the Members row already name the members that are down, so problems that say only that aren't
-  // repeated.
-  const down = new Set(problems.flatMap((each) => (isListedDown(each) ? each.names : [])));
-  const isInFacts = (problem: Problem): boolean =>
-    check === "members" &&
-    (isListedDown(problem) || problem.kind === "unsteady") &&
-    problem.names.length > 0 &&
-    problem.names.every((name) => down.has(name));
-  const [first, ...others] = problems.filter((problem) => !isInFacts(problem));
-  if (first === undefined)
-    return { check, status, facts: plain.facts, ownFacts: plain.facts, moreErrors: [], problems };
+  const lines = linesOf(plain, problems, hints).sort(
+    (a, b) => MARKS.indexOf(a.status) - MARKS.indexOf(b.status),
+  );
+  // The Network row is either checked or not, and a problem shows that it was.
+  const omissions = check === "network" && lines.length > 0 ? [] : (plain.omissions ?? []);
 
-  const moreErrors = others.filter((problem) => withLine.includes(problem)).map(sentenceOf);
-  const unsaid = others.length - moreErrors.length;
-  const text = unsaid === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${unsaid} more${CLI.verbose})`;
-  // Show the plain facts before the problem in the Members row, and in any row where they are worse than the problem. Facts
-  // that are `unchecked` are never shown beside a problem.
-  const keepsPlain = plain.status !== "unchecked" && (check === "members" || first.status !== status);
+  const facts = joinMessages(
+    [
+      series(lines.map(({ place, facts }) => (place === undefined ? facts : msg`${place} (${facts})`))),
+      plain.remark ?? "",
+      ...omissions.map(({ what, why, how = why }) =>
+        how === undefined ? msg`not checked: ${what}` : msg`not checked: ${what}; ${how}`,
+      ),
+    ],
+    "; ",
+  );
+  const mark =
+    plain.remark === undefined ? status : worstMark([...lines, ...problems].map((each) => each.status));
+  return { check, status, mark, lines, omissions, facts, problems };
+}
+
+/** Each problem goes to the line of its datacenter. Those that fit no line share one more. */
+function linesOf({ lines }: RowFacts, problems: readonly Problem[], hints: Hints): RowLine[] {
+  const lineFor = ({ subject }: Problem): Fact | undefined => {
+    const places = subject.kind === "link" ? subject.between.slice(1) : datacentersIn(subject);
+    return lines.find(({ place }) => place === undefined || places.includes(place));
+  };
+  const at = (line?: Fact): Problem[] => problems.filter((problem) => lineFor(problem) === line);
+
+  const extra = at().some(isTrouble) ? [withProblems({ status: "ok", facts: "" }, at(), hints)] : [];
+  return [...lines.map((line) => withProblems(line, at(line), hints)), ...extra];
+}
+
+/** A line that shows trouble by itself, such as "1 of 3 runs", needs no words for its problem. */
+function withProblems(line: Fact, problems: readonly Problem[], hints: Hints): RowLine {
+  const { beside = line.facts, ...plain } = line;
+  const status = worstMark([line, ...problems].map((each) => each.status));
+  const first = problems.find((problem) => isTrouble(problem) && !isInMembersRow(problem, problems));
+  if (first === undefined)
+    return { ...plain, status, facts: problems.length > 0 && beside !== "" ? beside : line.facts };
+
   return {
-    check,
+    ...plain,
     status,
-    facts: keepsPlain ? msg`${plain.facts}. ${text}` : text,
-    ownFacts: keepsPlain ? plain.facts : "",
-    moreErrors,
-    problems,
+    facts: joinMessages([beside, isTrouble(line) ? "" : wordsFor(first, line, hints)], "; "),
   };
 }
 
-function sentenceOf({ kind, sentence, finding }: Problem): Message {
-  // The sentence of a merge gives only the number of members from the other pool, so their names are added.
-  const names = hasNature({ kind }, "merge") ? (finding?.brief?.names ?? []) : [];
-  const text = names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
+function isTrouble({ status }: Pick<Effect, "status">): boolean {
+  return status === "error" || status === "warning";
+}
 
-  if (finding === undefined || finding.certainty === "certain") return text;
-  return finding.certainty === "likely" ? msg`Likely: ${text}` : msg`Possible: ${text}`;
+function wordsFor(problem: Problem, { place }: Fact, { sides = [] }: Hints): Message {
+  const { kind, names, label, finding } = problem;
+  if (kind === "notFollowing" && names.length > 0)
+    return msg`${listed(names)} ${names.length}{doesn't|don't} follow`;
+  if (kind === "datacenterCut" && place !== undefined)
+    return finding?.certainty === "possible" ? msg`unreachable?` : msg`unreachable`;
+  if (isMergeInDoubt(problem)) return msg`one pool or two?`;
+  if (!hasNature(problem, "merge") || names.length === 0) return label;
+  return sides.length < 2 ? msg`see ${listed(names)}` : msg`${listed(sides)}; see ${listed(names)}`;
+}
+
+/** Whether the problem says no more than that members are down, which the Members row says too. */
+export function isInMembersRow(problem: Problem, problems: readonly Problem[]): boolean {
+  const isDown = (name: string): boolean =>
+    problems.some((each) => isListedDown(each) && each.names.includes(name));
+  return (
+    problem.check === "members" &&
+    problem.names.length > 0 &&
+    (isListedDown(problem) || (problem.kind === "unsteady" && problem.names.every(isDown)))
+  );
 }

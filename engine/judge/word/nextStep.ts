@@ -17,7 +17,7 @@ import { holdsUpRepairs, isMerge } from "../../view/kinds/findingKinds.ts";
 import { isKind, isListedDown, isListedFailed } from "../../view/kinds/problemKinds.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../../view/kinds/reportParts.ts";
-import { checkTitle, type Problem } from "../../view/report/report.ts";
+import type { Problem } from "../../view/report/report.ts";
 import { placeOf, type Survey } from "../../view/cluster/survey.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { toOpenPorts } from "./closedPaths.ts";
@@ -68,7 +68,7 @@ export function nextStep(
     ...step,
     ...(isListedFailed(first)
       ? aboutFailed(first, survey, isCleanUp, commands)
-      : withoutFinding(first, survey, commands)),
+      : withoutFinding(first, commands)),
     ...remedies,
   ];
 }
@@ -124,10 +124,9 @@ function run(text: Message, line: string | undefined): Step {
  * General advice for a problem that has neither a finding nor a step. The caller may supply its own words: `toSettle` for
  * something that couldn't be checked, and `toWait` for trouble that may pass by itself.
  */
-function withoutFinding({ check, status, step }: Problem, survey: Survey, { toSettle, toWait }: Hints): Step {
+function withoutFinding({ status, step }: Problem, { toSettle, toWait }: Hints): Step {
   if (step !== undefined) return [];
-  if (status === "unchecked")
-    return toSettle ?? [{ text: msg`Fix what the ${checkTitle(check, survey)} row names, and check again.` }];
+  if (status === "unchecked") return toSettle ?? [{ text: msg`Fix that, and check again.` }];
   return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those members.` }];
 }
 

@@ -1,14 +1,5 @@
 /** The report of a pool's health check as a document, for the terminal and the dashboard. */
-import {
-  list,
-  paragraph,
-  section,
-  table,
-  title,
-  unbroken,
-  type Block,
-  type Document,
-} from "../../base/document.ts";
+import { paragraph, table, unbroken, type Block, type Document } from "../../base/document.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
 import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
@@ -16,10 +7,9 @@ import { findingParts } from "../../diagnose/steps/findingText.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import type { Background } from "../../view/report/background.ts";
 import { toPage, type PingResult } from "../../view/requests/checkResult.ts";
-import { federatedLine } from "../../view/pool/otherDatacenters.ts";
 import type { Hints } from "../../view/report/inputs.ts";
-import { gapsIn } from "../../view/report/released.ts";
-import { explainedBlocks, findingsIn, reportDocument, type Report } from "../../view/report/report.ts";
+import { findingsIn, type Report } from "../../view/report/report.ts";
+import { reportDocument, verboseParts } from "../../view/report/reportDocument.ts";
 import type { CheckRun, PingCount, PingRun } from "./checkRun.ts";
 import type { CheckedPair } from "./results.ts";
 
@@ -60,7 +50,9 @@ export function pingResult(run: PingRun, atMs: number, background?: Background):
       ? { ...report, status: network.status, headline: network.facts, rows: [] }
       : {
           ...report,
-          rows: report.rows.filter(({ status, problems }) => status !== "unchecked" || problems.length > 0),
+          rows: report.rows
+            .filter(({ status, problems }) => status !== "unchecked" || problems.length > 0)
+            .map((row) => ({ ...row, omissions: [] })),
         };
   const backgroundLines = { retired: "", federated: "", thisMachine: "", leftovers: "", accepted: "" };
   return {
@@ -91,12 +83,7 @@ function documentOf(run: CheckRun, report: Report, isVerbose: boolean): Document
   return [
     ...summary,
     ...findingParts(findingsIn(report)),
-    list(gapsIn(report).map(({ sentence }) => sentence)),
-    ...explainedBlocks(report),
-    ...section(
-      title(t`Other datacenters`),
-      (report.survey.federated?.datacenters ?? []).map((each) => federatedLine(each)),
-    ),
+    ...verboseParts(report),
     matrix,
     paragraph(...run.scope, cost),
   ];

@@ -6,7 +6,8 @@ import { utcText } from "../../base/time.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import { eventSentence } from "../../view/text/eventWords.ts";
 import { entryText, withStory, type StoryEntry } from "../../incidents/story.ts";
-import { reportDocument, type Report } from "../../view/report/report.ts";
+import type { Report } from "../../view/report/report.ts";
+import { reportDocument } from "../../view/report/reportDocument.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
 import { withReadableNames } from "./readableNames.ts";
 import type { Redactor } from "./redact.ts";
@@ -64,10 +65,15 @@ function redacted({ atMs, views, report, story, events }: ClusterState, redactor
     report: {
       ...report,
       headline: hide(report.headline),
+      detail: hide(report.detail),
+      further: report.further.map(hide),
       rows: report.rows.map((row) => ({
         ...row,
-        facts: hide(row.facts),
-        moreErrors: row.moreErrors.map(hide),
+        lines: row.lines.map(({ status, place, facts }) => ({
+          status,
+          facts: hide(place === undefined ? facts : msg`${place}: ${facts}`),
+        })),
+        omissions: row.omissions.map(({ what, how }) => ({ what: hide(what), how: how && hide(how) })),
       })),
       // The user may have accepted a name that no list has, and that therefore has no pseudonym.
       backgroundLines: {

@@ -6,7 +6,7 @@
  * `check-pool` exit with 1. A problem with the status `error` is never reported as "can't tell", with one exception: in
  * `diagnose`, a merge that only the members' names or networks suggest.
  */
-import { t, type Message } from "../../base/message.ts";
+import { joinMessages, t, type Message } from "../../base/message.ts";
 import { isOnlyInformation } from "../kinds/findingKinds.ts";
 import { isListedDown } from "../kinds/problemKinds.ts";
 import { releasedKind, releasedName } from "../kinds/publicNames.ts";
@@ -74,7 +74,10 @@ export function toAssessment(report: Report): Assessment {
     checks: rows.map((row) => ({
       check: row.check,
       status: row.status,
-      facts: row.facts,
+      facts: joinMessages(
+        [row.facts, row.problems.find((each) => !isListedDown(each))?.sentence ?? ""],
+        ". ",
+      ),
       reasons: kindsOf(row.problems),
     })),
   };

@@ -2,27 +2,15 @@
  * The type of the report, which says what is wrong with a cluster and where, and the functions that query it.
  * `judge/makeReport.ts` makes the report. The terminal, the dashboard, the side bar and JSON only show it.
  *
- * A report has a headline, a fixed set of rows (one per "check", such as Members or Leader), and one next step:
- *
- *     ! Client web-7 of fra has failed; all else is healthy
- *       ! Members   41 alive; web-7 failed
- *       ✔ Leader    fra-server-2
+ * A report has a headline, one next step, and a fixed set of rows (one per "check", such as Members or Leader).
+ * `reportDocument.ts` prints them.
  *
  * A "problem" is anything that stands in the way of "healthy": a detector's finding, a member that is down, or
  * something that couldn't be read. A "merge" is two pools that have become one by accident, and a "split" is one pool
  * whose parts don't reach each other. A "leftover" is a client that failed long ago and is still listed.
  */
-import {
-  command,
-  marked,
-  paragraph,
-  section,
-  title,
-  type Block,
-  type Document,
-  type Mark,
-} from "../../base/document.ts";
-import { msg, t, textOf, type Message } from "../../base/message.ts";
+import type { Mark } from "../../base/document.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Condition } from "./background.ts";
 import type { ClosedPath } from "../kinds/closedPath.ts";
@@ -37,12 +25,16 @@ import type { Check, Effect, Step } from "../kinds/reportParts.ts";
 import { isPoolOf, type KnownMerge, type Separation } from "../separation/knownMerge.ts";
 
 /** The lines below the rows, in their order. */
-const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
+export const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
 
 export interface Report {
   /** The overall status. It can be `ok` even if the WAN and Network rows weren't checked. */
   readonly status: Mark;
   readonly headline: Message;
+  /** What the headline leaves out of the first problem, such as why we can't tell; "" if it says it all. */
+  readonly detail: Message;
+  /** A line for each further problem that no row shows, such as "Also: ams is cut off from fra." */
+  readonly further: readonly Message[];
   readonly rows: readonly CheckRow[];
   /** The worst first. The headline and `step` are about the first problem. */
   readonly problems: readonly Problem[];
@@ -139,14 +131,30 @@ export interface Accepted {
 }
 
 export interface CheckRow extends Effect {
-  /** The row's text, such as `41 alive; web-7 failed`. */
+  /** A few words of fact, such as `41 alive, 1 failed`. Empty if nothing was checked. */
+  readonly lines: readonly RowLine[];
+  /** The status to print. It is better than `status` if that is due to another row, as when a dead server at home is missing from the WAN pool too. */
+  readonly mark: Mark;
+  readonly omissions: readonly Omission[];
+  /** The whole row as one text, for JSON and pages: `3 of 3 run; not checked: the votes`. */
   readonly facts: Message;
-  /** The part of `facts` that is not from a problem; "" if there is none. */
-  readonly ownFacts: Message;
-  /** A line for each error besides the one in `facts`. */
-  readonly moreErrors: readonly Message[];
   /** The worst first. */
   readonly problems: readonly Problem[];
+}
+
+export interface RowLine {
+  readonly status: Mark;
+  /** The datacenter, in a row that has a line for each. */
+  readonly place?: string;
+  readonly facts: Message;
+}
+
+/** Something that wasn't checked, such as "the leader", and how to get it checked: "add the URL of an agent". */
+export interface Omission {
+  readonly what: Message;
+  readonly how?: Message | undefined;
+  /** In place of `how`, if there is nothing to add or run. Only `--verbose` prints it. */
+  readonly why?: Message | undefined;
 }
 
 export const CHECK_TITLES: Readonly<Record<Check, Message>> = {
@@ -266,31 +274,6 @@ export function findingsIn({ problems, notes }: Report): PlainFinding[] {
 /** The part of the report that concerns one pool; the whole report if the cluster has only that pool. */
 export function shareOf(report: Report, { info }: PoolView): Report {
   return report.shares.get(info.id) ?? report;
-}
-
-/** The report for a terminal, a pipe, an assistant or a page. */
-export function reportDocument({ status, headline, rows, backgroundLines, step, survey }: Report): Document {
-  return [
-    marked(status, headline),
-    rows.flatMap(({ check, status, facts, moreErrors }) =>
-      [facts, ...moreErrors].map((line) => marked(status, line, checkTitle(check, survey))),
-    ),
-    BACKGROUND_LINES.map((name) => backgroundLines[name])
-      .filter((line) => line !== "")
-      .map((line) => paragraph(line)),
-    step.flatMap(({ text, commands = [] }) => [
-      paragraph(text),
-      ...commands.map((line) => command(textOf(line))),
-    ]),
-  ];
-}
-
-/** For `--verbose`: each problem that another one explains, with that cause. */
-export function explainedBlocks({ problems, explained }: Report): Block[] {
-  const lines = [...problems, ...explained].flatMap(({ sentence, explainedBy }) =>
-    explainedBy === undefined ? [] : msg`${sentence} Explained by: ${explainedBy.label}.`,
-  );
-  return section(title(t`Effects of other problems`), lines);
 }
 
 /** The remembered merges, whether their sides still gossip or not. */

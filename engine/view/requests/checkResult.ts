@@ -57,8 +57,11 @@ export function toPage(document: Document, hide = (text: string): string => text
         return { kind: "list", texts: filled([block.text, ...block.details]) };
       case "marked":
         return block.name === ""
-          ? { kind: "title", texts: [`${SIGNS[block.mark]} ${plain(block.text)}`] }
-          : { kind: "rows", rows: [[`${SIGNS[block.mark]} ${plain(block.name)}`, plain(block.text)]] };
+          ? { kind: "title", texts: block.texts.map((text) => `${SIGNS[block.mark]} ${plain(text)}`) }
+          : {
+              kind: "rows",
+              rows: [[`${SIGNS[block.mark]} ${plain(block.name)}`, ...block.texts.map(plain)]],
+            };
       case "command":
         return { kind: "paragraph", texts: filled([unbroken(block.line)]) };
       case "script":

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { eventText, membersPart, poolJson } from "../../../engine/cli/poolOutput.ts";
 import { findingParts } from "../../../engine/diagnose/steps/findingText.ts";
-import { reportDocument } from "../../../engine/view/report/report.ts";
+import { reportDocument } from "../../../engine/view/report/reportDocument.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { reportOn } from "../view/judged.ts";
@@ -71,7 +71,7 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
 it("rules out a merge only with a whole list", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
   const textOf = (view: PoolView): string => toTerminal(reportDocument(reportOn(view)));
-  expect(textOf(pool)).toMatch(/3 alive; srv-2 suspected\n.*Leader +not checked.*OK \] Merges/s);
+  expect(textOf(pool)).toMatch(/3 alive; srv-2 suspected\n.*OK \] Merges.*Not checked: .*the leader/s);
 
   const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
   const problems = [{ kind: "tooLarge", message: "", advice: "" }] as const;
@@ -79,7 +79,7 @@ it("rules out a merge only with a whole list", () => {
     { ...pool, reporters },
     { ...pool, problems },
   ])
-    expect(textOf(view)).toMatch(/srv-2 suspected\. Can't tell.*Merges +not checked/s);
+    expect(textOf(view)).toMatch(/Also: Can't tell.*srv-2 suspected\n\nNot checked: .*merges/s);
 });
 
 it("prints the finding's own first step, also where two sides may be meant as one pool", () => {

@@ -5,7 +5,8 @@ import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { rangesToType } from "../../../engine/observe/client/connection/ranges.ts";
 import type { Gap, Hints, PlainFinding } from "../../../engine/view/report/inputs.ts";
 import { outcomeOf, toDiagnoseVerdict } from "../../../engine/view/report/released.ts";
-import { reportDocument, type Report } from "../../../engine/view/report/report.ts";
+import type { Report } from "../../../engine/view/report/report.ts";
+import { reportDocument } from "../../../engine/view/report/reportDocument.ts";
 import { EMPTY_SURVEY, type DownMember, type Survey } from "../../../engine/view/cluster/survey.ts";
 
 const FRA = { cluster: "fra", size: 3, running: 3, leader: "srv-2", mayFail: 1, areFollowersRead: true };
@@ -50,7 +51,7 @@ function failed(length: number, more: Partial<DownMember> = {}): DownMember[] {
 
 it("says that votes weren't checked, instead of how many servers may fail", () => {
   expect(printed(report({ servers: [{ ...PROVED, mayFail: undefined }] }))).toMatch(
-    /Servers +3 of 3 run; which of them vote wasn't checked$/m,
+    /Servers +3 of 3 run$[^]*Not checked: the votes/m,
   );
 });
 
@@ -58,18 +59,19 @@ it("takes a few failed clients for a warning", () => {
   expect(printed(report({ down: failed(2) }))).toMatchInlineSnapshot(`
     "[WARN] 2 clients of fra had already failed when Lanekeeper started; all else is healthy
 
-      [WARN] Members  40 alive; web-0 and web-1 failed
-      [ OK ] Servers  3 of 3 run; one may fail
-      [ OK ] Leader   srv-2
-      [ OK ] WAN      no other datacenter; peerings aren't checked
-      [ OK ] Merges   none seen
-      [ ?? ] Network  not checked: give \`lanekeeper check-pool\` a gossip address and --cidr
-
-    Leftovers: 2 clients failed at an unknown time, or over ten minutes ago. To accept that, add \`--accept leftovers=2\`.
-
     Start their agents again, or read their logs. For each that is gone for good, run this in fra:
         consul force-leave web-0
         consul force-leave web-1
+
+      [WARN] Members  40 alive; web-0 and web-1 failed
+      [ OK ] Servers  3 of 3 run; one may fail
+      [ OK ] Leader   srv-2
+      [ OK ] WAN      no other datacenter
+      [ OK ] Merges   none seen
+
+    Leftovers: 2 clients failed at an unknown time, or over ten minutes ago. To accept that, add \`--accept leftovers=2\`.
+
+    Not checked: peerings and gossip ports; give \`lanekeeper check-pool\` a gossip address and --cidr
     "
   `);
 });

@@ -36,11 +36,11 @@ it.each([
   expect(answer(...server("quay", "10.5.0.10", ...more)).verdict).toBe("unknown");
 });
 
-it("beside a healthy list, the headline is the config's error, and no line repeats the rows", () => {
+it("beside a healthy list, the headline is the config's error, and no line repeats it", () => {
   const list = ["$ serf members", "a  10.5.0.1:7946  alive", "b  10.5.0.2:7946  alive"];
   const { text } = answer(...list, "", ...server("quay", "10.5.0.10", 'retry_join = ["10.5.0.11:8500"]'));
   expect(text).toMatch(/^\[FAIL\] ticket\.txt, line 11: /);
-  expect(text.match(/HTTP port/g)).toHaveLength(2);
+  expect(text.match(/HTTP port/g)).toHaveLength(1);
 });
 
 it("without an error, the linter's warnings are shown", () => {

@@ -45,10 +45,10 @@
 {/snippet}
 
 <div class="checks">
-  {#each marks as { check, title, kind, status, ownFacts, problems } (check)}
+  {#each marks as { check, title, kind, status, facts, problems } (check)}
     {@render heading(title, kind, STATUS_WORDS[status])}
     <div class="check-facts">
-      {#if ownFacts !== ""}<p><Sentence text={ownFacts} /></p>{/if}
+      {#if facts !== ""}<p><Sentence text={facts} /></p>{/if}
       <Problems problems={[...problems, ...liveAmong(report.notes).filter((note) => note.check === check)]} />
     </div>
   {/each}

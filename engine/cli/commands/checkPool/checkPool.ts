@@ -91,7 +91,7 @@ async function hintsOf(
   const words = new PoolWords(address, options, others);
   const apiView = readings.examined === undefined ? readings.cluster?.own : undefined;
   const hints = {
-    ...words.hints(apiView),
+    ...words.hints(apiView, true),
     ...((await hasOpenRunbook()) && { openPorts: undefined }),
     onePool: `lanekeeper check-pool ${words.observing()} --one-pool`,
   };

@@ -1,6 +1,6 @@
 /** What `observe` prints about one pool: its members, then a line for each change, and a summary at the end. */
 import { escapeControlChars } from "../../../base/controlChars.ts";
-import { list, paragraph, type Document } from "../../../base/document.ts";
+import { paragraph, type Document } from "../../../base/document.ts";
 import { jsonText } from "../../../base/json.ts";
 import { t, textOf } from "../../../base/message.ts";
 import { toTerminal } from "../../../base/terminal.ts";
@@ -20,15 +20,14 @@ import { publicKindOf } from "../../../view/kinds/publicNames.ts";
 import { isCompared, liveAmong } from "../../../view/report/places.ts";
 import { outcomeOf, verdictLine } from "../../../view/report/released.ts";
 import {
-  explainedBlocks,
   findingsIn,
   hasMerge,
   hasProblem,
   knownMergesIn,
-  reportDocument,
   shareOf,
   type Report,
 } from "../../../view/report/report.ts";
+import { reportDocument, verboseParts } from "../../../view/report/reportDocument.ts";
 import { hasLostMembers } from "../../../view/separation/knownMerge.ts";
 import { isRingView } from "../../../view/members/ringRoles.ts";
 import { isLastElected } from "../../../view/members/role.ts";
@@ -321,12 +320,9 @@ function printReport({ title, words, isCompared, cluster }: PrintedPool, options
     ...(options.hasOpenRunbook === true && { openPorts: undefined }),
     onePool,
   });
-  const others =
-    options.verbose === true ? report.problems.filter(({ finding }) => finding === undefined) : [];
   printBelow([
     paragraph(isCompared ? title : ""),
-    list(others.map(({ sentence }) => sentence)),
-    ...(options.verbose === true ? explainedBlocks(report) : []),
+    ...(options.verbose === true ? verboseParts(report) : []),
     ...reportDocument(report),
   ]);
 }

@@ -24,7 +24,7 @@ describe("a secured Consul 1.21", () => {
   it("shows its whole list and its leader to a token that reads agent, node and operator", async () => {
     const { stdout, stderr } = await run("reading", "observe", "--once");
     expect(stdout).toMatch(
-      /^cli .* client +1\.21\.4 .*\nsrv .* server +1\.21\.4 [^]*Leader +srv; to test whether others reach it/m,
+      /^cli .* client +1\.21\.4 .*\nsrv .* server +1\.21\.4 [^]*Leader +srv$[^]*Not checked: others' requests/m,
     );
     expect(stderr).toBe("");
   });
@@ -105,7 +105,7 @@ describe("a secured Consul 1.21", () => {
   );
 
   it.each([
-    [200, '"10.9.0.1:8300"', 0, "dc3 (led by 10.9.0.1:8300, unconfirmed)"],
+    [200, '"10.9.0.1:8300"', 0, "dc3  led by 10.9.0.1:8300, unconfirmed"],
     [200, '""', 1, "no leader in dc3"],
     [500, "No path to datacenter", 2, "No path to datacenter"],
   ])("asks through a client who leads another datacenter (%i %s)", async (status, body, code, words) => {

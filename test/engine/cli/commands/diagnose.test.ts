@@ -77,9 +77,12 @@ describe("exit codes", () => {
   });
 });
 
-it("ends with commands that work as they are printed", async () => {
+it("has commands that work as they are printed", async () => {
   const { stdout: out } = await runInProcess("diagnose", "--verbose", fileWith("both sides.txt", MIXED));
-  const printed = [/^ {2}Confirm +(lanekeeper .+)$/m.exec(out)?.[1], out.trimEnd().split("\n").at(-1)];
+  const printed = [
+    /^ {2}Confirm +(lanekeeper .+)$/m.exec(out)?.[1],
+    /^ {4}lanekeeper unmix .+$/m.exec(out)?.[0],
+  ];
   const results = printed.map((command = "") =>
     spawnSync(
       "sh",

@@ -106,7 +106,7 @@ it.each([
   ["observe", "--once"],
 ])("%s %s passes twice the voters, and prints a command that answers the question", async (command, flag) => {
   const asked = await runBuilt([command, await serve({ size: 6 }), flag]);
-  expect(asked.out).toMatch(/WARN\] Merges .*enough for two clusters/);
+  expect(asked.out).toMatch(/enough for two clusters[^]*WARN\] Merges/);
   expect(asked.code).toBe(0);
 
   const [, answer = ""] = /lanekeeper (.* --one-pool)/.exec(asked.out) ?? expect.unreachable();

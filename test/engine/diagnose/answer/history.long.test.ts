@@ -178,9 +178,9 @@ it("doesn't quote a warning that comes with each start", () => {
   expect(text).not.toContain("BootstrapExpect");
 });
 
-it("prints the rows of a list above the words of a log, and no rows for a log alone", () => {
+it("prints the rows of a list below the words of a log, and no rows for a log alone", () => {
   const log = captured("consul-port-reopened/prod-server-1.log", 96);
   const both = diagnosisText(diagnosisOf(captured("consul-port-reopened/members.txt"), log));
-  expect(both).toMatch(/^\[FAIL\] 1\.log: .*OK \] Members.*FAIL\] Network.*\n {2}1\.log, line \d+/s);
+  expect(both).toMatch(/^\[FAIL\] 1\.log: .*\n {2}1\.log, line \d+.*OK \] Members.*FAIL\] Network/s);
   expect(diagnosisText(diagnosisOf(log))).not.toContain("] Members");
 });

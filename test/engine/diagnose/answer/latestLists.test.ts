@@ -101,7 +101,7 @@ describe("a healthy list doesn't hide", () => {
 
   it("a server that is leaving, until a later list has it alive", () => {
     const leaving = members("kiln-1", "alive", "alive", "leaving");
-    expect(answer([leaving]).text).toMatch(/2 alive[^]*kiln-3 as leaving/);
+    expect(answer([leaving]).text).toMatch(/kiln-3 as leaving[^]*2 alive/);
     expect(answer([good, leaving]).verdict).toBe("unknown");
     expect(answer([`${leaving}\n${good}`]).verdict).toBe("apart");
   });

@@ -9,7 +9,7 @@ const SCENES = "test/fixtures/scenes";
 it("doesn't take the leader of one region for that of all", async () => {
   const folder = `${SCENES}/nomad-new-leader`;
   const { stdout } = await runInProcess("diagnose", `${folder}/detailed.txt`, `${folder}/peers.txt`);
-  expect(stdout).toContain("Leader   west (not checked");
+  expect(stdout).toMatch(/\?\? \] Leader +global [^]*Not checked: .*the leader \(west\)/);
 });
 
 it("doesn't count the leader as checked if the pasted peers name one that has failed", async () => {

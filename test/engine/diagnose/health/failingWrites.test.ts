@@ -1,6 +1,6 @@
 /** From a mock agent's answers to the report, at times that the test sets. */
 import { expect, it } from "vitest";
-import { textOf } from "../../../../engine/base/message.ts";
+import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { ok } from "../../../../engine/base/result.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
 import { readPods } from "../../../../engine/diagnose/input/lists/podJson.ts";
@@ -12,6 +12,7 @@ import { OtherServers } from "../../../../engine/io/network/api/consulNomad/othe
 import { apiFailure } from "../../../../engine/observe/client/connection/apiProblems.ts";
 import { findPools } from "../../../../engine/observe/client/kubernetes/kubeTarget.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { reportDocument } from "../../../../engine/view/report/reportDocument.ts";
 import { toCheckVerdict } from "../../../../engine/view/report/released.ts";
 import { pod } from "../../../support/pods.ts";
 import { reportOn } from "../../view/judged.ts";
@@ -76,7 +77,7 @@ class Watch {
       kinds: report.problems.map(({ kind, finding }) => finding?.kind ?? kind),
       subject: report.problems[0]?.subject,
       verdict: toCheckVerdict(report, "error"),
-      text: report.rows.map(({ facts }) => textOf(facts)).join("\n"),
+      text: toTerminal(reportDocument(report)),
     };
   }
 
@@ -183,9 +184,9 @@ it.each([
 });
 
 it.each([
-  [/consistent|autopilot/, 404, "not checked: whether requests reach it"],
-  [/autopilot/, 403, "commits weren't checked"],
-  [/coordinate/, 500, "none is behind"],
+  [/consistent|autopilot/, 404, "Not checked: the followers, requests to the leader"],
+  [/autopilot/, 403, "the leader's commits"],
+  [/coordinate/, 500, "[ OK ] Servers"],
 ])("sees no problem if %s gets a %i", async (route, status, words) => {
   const watch = new Watch();
   watch.fault = [route, status, ""];

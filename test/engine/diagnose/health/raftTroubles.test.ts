@@ -305,7 +305,7 @@ it.each([
 
 it("doesn't count a quorum from the list beside an error that says there is no leader", async () => {
   const { stdout } = await runInProcess("diagnose", "test/fixtures/quorum/error-beside-list.txt");
-  expect(stdout).toMatch(/^[^:]*: There is no leader/);
+  expect(stdout).toMatch(/couldn't find a cluster leader[^]*FAIL\] Leader +No leader/);
   expect(stdout).not.toContain("one more failure");
 });
 

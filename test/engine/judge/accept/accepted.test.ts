@@ -4,7 +4,8 @@ import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { conditionText, parseCondition } from "../../../../engine/view/report/background.ts";
 import { outcomeOf } from "../../../../engine/view/report/released.ts";
-import { reportDocument, toneOf, type Report } from "../../../../engine/view/report/report.ts";
+import { toneOf, type Report } from "../../../../engine/view/report/report.ts";
+import { reportDocument } from "../../../../engine/view/report/reportDocument.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 import { wholeOf } from "../../view/judged.ts";
@@ -58,9 +59,9 @@ it("a retired datacenter leaves the headline to a server at home, and every erro
   const report = lookAt(new LivedIn(10, "ams", "old").set("failed", ...RETIRED, "srv-3", "srv-2.ams"));
   const failures = toTerminal(reportDocument(report))
     .split("\n")
-    .filter((line) => line.includes("[FAIL]"));
+    .filter((line) => /^(\[FAIL\]|Also:)/.test(line));
   expect(failures).toEqual(
-    [/srv-3 of fra/, /Servers .*srv-3/, /WAN .*srv-2\.ams/, /WAN .*old is down/].map((line): unknown =>
+    [/srv-3 of fra/, /Also: .*srv-2/, /Also: old is down/].map((line): unknown =>
       expect.stringMatching(line),
     ),
   );

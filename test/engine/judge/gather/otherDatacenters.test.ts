@@ -4,7 +4,7 @@ import { datacentersOf } from "../../../../engine/view/cluster/clusterDatacenter
 import { datacenterLine } from "../../../../engine/view/members/datacenters.ts";
 import type { FederatedDatacenter, FederatedServer } from "../../../../engine/view/pool/otherDatacenters.ts";
 import { toCheckVerdict } from "../../../../engine/view/report/released.ts";
-import { reportDocument } from "../../../../engine/view/report/report.ts";
+import { reportDocument } from "../../../../engine/view/report/reportDocument.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { pictureOf } from "../../../../webview/overview/picture/picture.ts";
 import { askedAt, poolOf } from "../../../webview/overview/scenes.ts";
@@ -53,8 +53,8 @@ function textOn(...views: [PoolView, ...PoolView[]]): string {
 
 it("says 'may fail' only of the asked agent's own Raft", () => {
   const text = textOn(told({}));
-  expect(text).toContain(
-    "[ OK ] WAN ams (3 of 3 servers, 1 to spare, led by ams-s1); WAN gossip wasn't checked",
+  expect(text).toMatch(
+    /\[ OK \] WAN ams 3 of 3 servers, 1 to spare, led by ams-s1 .*Not checked: WAN gossip/,
   );
   expect(text.match(/may fail/g)).toHaveLength(1);
 });
@@ -100,9 +100,9 @@ it("leaves the servers to the WAN pool where that is read", () => {
 
 it("says what wasn't read, without a problem", () => {
   const view = told({ unread: "refused", servers: [] });
-  expect(textOn(view)).toContain(
-    "[ ?? ] WAN ams (led by 10.2.0.1:8300); ams wasn't checked, because it refuses the token",
+  expect(textOn(view)).toMatch(
+    /\[ \?\? \] WAN ams led by 10.2.0.1:8300 .*Not checked: ams \(it refuses the token\)/,
   );
   expect(toCheckVerdict(reportOn(view))).toBe("healthy");
-  expect(textOn(told({ areClientsRead: false }))).toContain("failed clients of ams may be hidden");
+  expect(textOn(told({ areClientsRead: false }))).toContain("Not checked: failed clients of ams");
 });

@@ -185,12 +185,13 @@ it("prints the answer first, and then who reaches whom", () => {
   const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
   expect(printedCheck(report)).toMatchInlineSnapshot(`
     "[FAIL] Broken link in dc1: dc1-client-3 and dc1-client-4
+      The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
+
+    Check routes and firewall rules between dc1-client-3 and dc1-client-4, in both directions, for TCP and UDP on port 7946.
 
       [ OK ] Members  4 alive
       [ OK ] Merges   none seen
-      [FAIL] Network  Likely: The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
-
-    Check routes and firewall rules between dc1-client-3 and dc1-client-4, in both directions, for TCP and UDP on port 7946.
+      [FAIL] Network  Broken link: dc1-client-3, dc1-client-4
 
        MEMBER        ADDRESS          STATE  TCP  UDP  LARGE  1 2 3 4
     1  dc1-client-1  127.90.1.1:7946  alive  5/5  8/8  4/4    . + + +
@@ -209,8 +210,9 @@ it("gives the dashboard the same answer, in the same words", () => {
   expect(makeReport({ examined }).problems[0]).toMatchObject({ check: "network", status: "error" });
   expect(blocks.map(({ kind }) => kind)).toEqual([
     "title",
-    "rows",
     "paragraph",
+    "paragraph",
+    "rows",
     "title",
     "rows",
     "table",

@@ -77,7 +77,7 @@ it("offers the action that makes a grey check, and names no flag", () => {
   expect(strip(read(askedAt(EAST, "east-s1", "api"))).at(-1)).toBe("network question addGossip");
   expect(
     read(GOSSIP)
-      .rows.map(({ ownFacts }) => textOf(ownFacts))
+      .rows.map(({ facts }) => textOf(facts))
       .join(),
   ).not.toContain("--");
 });
