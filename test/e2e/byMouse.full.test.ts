@@ -28,7 +28,7 @@ afterAll(async () => {
 });
 
 const button = (name: string | RegExp) => page.getByRole("button", { name, exact: true });
-const dot = (name: string) => page.locator(`button.dot[title^="${name}"]`);
+const dot = (name: string) => page.locator("button.dot", { hasText: new RegExp(`^\\s*${name}`) });
 /** Not the row of a fault or a suspicion, whose label goes on after the name. */
 const row = (name: string) => workbench.row(new RegExp(`^${name}(?![ -])`));
 const headline = (hasText: RegExp) => page.locator(".headline", { hasText }).waitFor();
@@ -135,7 +135,7 @@ describe.skipIf(isSkipped)("real Consul", () => {
     const leaders = page
       .getByRole("group", { name: "dc1", exact: true })
       .locator("button.dot", { hasText: "leader" });
-    const leader = await leaders.locator(".dot-name").innerText();
+    const leader = (await leaders.getAttribute("data-member")) ?? "";
 
     const items = await menuOf(dot(leader));
     await workbench.screenshot("mouse-dot-menu");
@@ -222,6 +222,7 @@ describe.skipIf(isSkipped)("built-in members", () => {
 
   it("have a step that undoes a fault which has stopped none of them", async () => {
     await dot("dc1-client-2").click();
+    await page.getByTitle("More actions for this member").click();
     await button("Disconnect").click();
     await headline(/dc1-client-2/);
     await workbench.screenshot("mouse-undo");

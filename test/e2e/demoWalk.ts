@@ -74,8 +74,7 @@ export async function walkDemo(
         .toContain("are healthy");
     await dashboard.getByText(shows).first().waitFor();
     if (row !== undefined && isFull && isWide) await workbench.row(row).first().waitFor();
-    if (name === "suspected" && isFull)
-      await dashboard.locator(".arrow").nth(2).waitFor({ state: "attached" });
+    if (name === "suspected" && isFull) await dashboard.locator(".halo-open").waitFor();
     if (name !== undefined) await photograph?.(`${index}-${name}`);
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
     while (says === "Watch the link" && (await guide.getByText(says).isVisible())) {

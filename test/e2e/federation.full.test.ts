@@ -198,13 +198,13 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await page.getByRole("button", { name: /^Links.*broken/ }).click();
     await page.locator(".finding", { hasText: "west" }).first().waitFor();
     await closeDrawer(page);
-    await page.locator(".last-minutes .lane-title", { hasText: "west-s1" }).waitFor();
+    await page.locator(".recent li", { hasText: "west-s1" }).first().waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await workbench.screenshot("federation-west-dead");
-    await page.getByRole("button", { name: /^west-s1: .*failed/ }).click();
+    await page.getByRole("button", { name: /^west-s1: .*unreachable/ }).click();
     await page.locator(".selected .details", { hasText: "west-s1" }).waitFor();
     await page.getByRole("tab", { name: "Members" }).click();
-    await page.getByRole("row", { name: /west-s1.*failed/, selected: true }).waitFor();
+    await page.getByRole("row", { name: /west-s1/, selected: true }).waitFor();
     await page.locator(".details", { hasText: "west-s1" }).waitFor();
     await workbench.screenshot("federation-members");
     await page.getByRole("tab", { name: "Overview" }).click();

@@ -51,7 +51,8 @@ it.skipIf(isSkipped)(
     await look("sick");
     await page.getByRole("tab", { name: "Timeline" }).click();
     await look("timeline");
-    await button("Undo Fault").click();
+    await page.getByRole("tab", { name: "Overview" }).click();
+    await page.getByRole("button", { name: /^Undo: / }).click();
 
     await button("Merge the Pools").click();
     await page.getByRole("tab", { name: "Separate" }).click();
@@ -68,7 +69,7 @@ it.skipIf(isSkipped)(
     await page.locator("#now-title", { hasText: "Isolate" }).waitFor();
     await look("runbook");
     await button("Apply to Test Cluster").click();
-    await page.getByText(/Active fault: .* are cut off from cache-1/).waitFor();
+    await page.getByText("1 fault is in effect").waitFor();
     expect(wrong).toEqual([]);
     expect(workbench.violations).toEqual([]);
   },

@@ -21,6 +21,7 @@ import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { openChecks } from "../support/vscode/overview.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 import { numbered, poolOf, withFinding } from "../webview/overview/scenes.ts";
+import { troublesIn } from "../webview/overview/troubles.ts";
 import { samplePush } from "../webview/sampleDay.ts";
 import { samplePool } from "../webview/samplePool.ts";
 import { reportOn, statusAt, wholeOf } from "../engine/view/judged.ts";
@@ -157,26 +158,66 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await look(page, "merged");
   });
 
-  it("moves no box when a link breaks, and explains the link beside the picture", async () => {
+  it.each([
+    ["a lone pool", ["fra"], 8],
+    ["three datacenters", ["fra", "ams", "nyc"], 3],
+    ["three large datacenters", ["fra", "ams", "nyc"], 40],
+    ["five datacenters", ["fra", "ams", "nyc", "sfo", "sin"], 97],
+  ])("moves no card or member of %s, whatever its state", async (name, datacenters, clients) => {
+    const page = await open("a", [], "dark");
+    const [calm = [], ...troubles] = troublesIn(datacenters, clients, Date.now());
+    const places = async (pushes: readonly Push[]) => {
+      for (const push of pushes) await post(page, push);
+      await page
+        .locator(".group")
+        .nth(datacenters.length - 1)
+        .waitFor();
+      return page.locator(".picture").evaluate(async (picture) => {
+        for (let frames = 0; frames < 2; frames += 1) await new Promise(requestAnimationFrame);
+        return [...picture.querySelectorAll(".group, .dot, .crowd")].map((part) => {
+          const { x, y, width, height } = part.getBoundingClientRect();
+          return [part.getAttribute("data-member"), x, y, width, height];
+        });
+      });
+    };
+
+    for (const size of [NARROW, { width: 1_090, height: 800 }]) {
+      await page.setViewportSize(size);
+      const before = await places(calm);
+      for (const [at, pushes] of troubles.entries())
+        expect(await places(pushes), `trouble ${at}`).toEqual(before);
+
+      await page.locator(".dot").first().click();
+      await page.getByRole("complementary").waitFor();
+      expect(await places([]), "with details").toEqual(before);
+      await page.keyboard.press("Escape");
+    }
+    await look(page, `still-${name.replaceAll(" ", "-")}`);
+  });
+
+  it("tells who suspects a member when it has the focus, and pulses unless motion is unwanted", async () => {
+    const [, suspected = []] = troublesIn(["fra"], 3, Date.now());
+    const page = await open("a", suspected, "light");
+    const dot = page.locator('[data-member="fra-web-2"]');
+    await dot.focus();
+    await page.locator(".tip", { hasText: /^fra-web-2: suspect.* by fra-s1/ }).waitFor();
+    await page.getByRole("region", { name: "Recent" }).getByText("fra-s1 suspects fra-web-2").waitFor();
+
+    const animations = () => page.evaluate(() => document.getAnimations().length);
+    expect(await animations()).toBe(1);
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    expect(await animations()).toBe(0);
+    await look(page, "suspected");
+  });
+
+  it("explains a broken link beside the picture", async () => {
     const names = ["ams", "fra", "nyc", "sfo", "sin"];
     const servers = Object.fromEntries(names.map((name) => [name, numbered(`${name}-s`, 3)]));
     const page = await open("a", [snapshot(poolOf("wan", servers, now))], "dark");
-    const places = () =>
-      page
-        .locator(".group")
-        .evaluateAll((boxes: HTMLElement[]) =>
-          boxes.map((box) => [box.ariaLabel, box.offsetLeft, box.offsetTop, box.offsetHeight]),
-        );
-    await page.getByRole("group", { name: "sin" }).waitFor();
-    const before = await places();
-
     const wan = poolOf("wan", { ...servers, ams: "ams-s1:failed ams-s2 ams-s3" }, now);
     const subject = { kind: "link", between: ["fra", "sfo"] } as const;
     await post(page, snapshot(withFinding(wan, "wanUnreachable", /sfo/, { subject })));
     const link = page.getByRole("button", { name: /^fra ↔ sfo: broken/ }).first();
-    await link.waitFor();
-    expect(await places()).toEqual(before);
-
     await link.click();
     const details = page.getByRole("complementary", { name: "Details of fra ↔ sfo" });
     await details.getByTitle("More actions for this link").click();

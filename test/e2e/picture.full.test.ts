@@ -150,7 +150,12 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await headline(page, /^Pools .* merged/);
     await page.locator(".banner", { hasText: "Copy Raft's folder" }).waitFor();
     await page.locator(".link-label", { hasText: "before observing began" }).waitFor();
-    const names = (side: number) => page.locator(".group").nth(side).locator(".dot-name").allInnerTexts();
+    const names = (side: number) =>
+      page
+        .locator(".group")
+        .nth(side)
+        .locator(".dot")
+        .evaluateAll((dots) => dots.map((dot) => dot.getAttribute("data-member")));
     expect(await names(0)).toEqual(["prod-s1", "prod-s2", "prod-s3", "prod-c1", "prod-c2"]);
     expect(await names(1)).toEqual(["stage-s1", "stage-s2", "stage-s3", "stage-c1"]);
     await look(page, "merged");

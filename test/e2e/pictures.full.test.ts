@@ -102,9 +102,9 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.row(/nyc is cut off from \w+ and/).click();
     const dashboard = await workbench.webview(".drawing");
     await dashboard.locator(".link-label.kind-broken").first().waitFor();
-    await dashboard.locator(".last-minutes", { hasText: "nyc unreachable (ongoing)" }).waitFor();
+    await dashboard.locator(".recent", { hasText: "nyc unreachable (ongoing)" }).waitFor();
     // At first, the two ends of a cut suspect each other.
-    await dashboard.getByText("still suspect").waitFor({ state: "hidden" });
+    await dashboard.locator(".halo-open, .open-halos").first().waitFor({ state: "detached" });
     await workbench.page.mouse.move(0, 0);
     await workbench.screenshot("readme-federation");
   });

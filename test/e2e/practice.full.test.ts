@@ -38,7 +38,7 @@ it.skipIf(isSkipped)("separates two merged pools of a test cluster, and reports 
   await button("Mark as Done").click();
   await step("Isolate");
   await apply(/Block dc1 from dc2/);
-  await page.getByText("Active fault").waitFor();
+  await page.getByText(/faults? (is|are) in effect/).waitFor();
   await workbench.screenshot("practice-rules");
   expect(await seriousFindings(page)).toEqual([]);
   await button("Mark as Done").click();

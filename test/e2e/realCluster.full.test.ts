@@ -87,7 +87,8 @@ describe.skipIf(isSkipped)("a test cluster of real Consul", () => {
   it("opens an agent's log", async () => {
     await (await dashboard()).getByRole("button", { name: /^dc2-client-1/ }).click();
     await workbench.screenshot("real-member");
-    await click("Log");
+    await (await dashboard()).getByTitle("More actions for this member").click();
+    await click("Open Log");
     await workbench.page.locator(".tab.active", { hasText: "dc2-client-1.log" }).waitFor();
     await workbench.run("View: Close All Editors");
   });

@@ -52,18 +52,18 @@ afterAll(async () => {
 });
 
 describe.skipIf(isSkipped)("a window that watches real Consul", { timeout: 300_000 }, () => {
-  it("still tells of a suspicion half a minute after its end, and forgets it later", async () => {
-    const told = page.locator(".dot", { hasText: "web-2:" }).locator(".dot-suspicion");
+  it("still tells of a suspicion half a minute after its end, and drops its ring later", async () => {
+    const told = page.locator(".recent li", { hasText: /suspect.* web-2|web-2 .*suspected/ });
     agents.at(-1)?.signal("SIGSTOP");
     await told.waitFor();
     agents.at(-1)?.signal("SIGCONT");
     await told.filter({ hasText: /refuted|came back/ }).waitFor();
 
     await sleep(30_000);
-    expect(await told.innerText()).toMatch(/^suspected .*(refuted|came back)/);
+    expect(await told.innerText()).toMatch(/suspected.*(refuted|came back)/s);
     expect(await workbench.row(/^web-2 (refuted a suspicion|failed and came back)/).count()).toBe(1);
     await workbench.screenshot("suspicion");
-    await told.waitFor({ state: "detached" });
+    await page.locator(".dot .halo-over").waitFor({ state: "detached" });
   });
 
   it("shows an outage on page, side bar and status bar within ten seconds of each other, at 20 kB/s", async () => {

@@ -82,19 +82,20 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
       .waitFor();
   });
 
-  it("pings the member that is open, disconnects it from its details, and undoes that in the bar", async () => {
+  it("pings the member that is open, disconnects it from its details, and undoes that in Recent", async () => {
     const dashboard = await workbench.webview(".age");
     await dashboard.getByRole("tab", { name: "Members" }).click();
     await dashboard.getByRole("gridcell", { name: "dc1-client-2", exact: true }).click();
     await workbench.run("Lanekeeper: Ping Member");
     await workbench.notice("dc1-client-2 answered").waitFor();
+    await dashboard.getByTitle("More actions for this member").click();
     await dashboard.getByRole("button", { name: "Disconnect" }).click();
-    const bar = dashboard.getByRole("group", { name: "Test cluster" });
-    await bar.getByText(/Active fault: .*dc1-client-2/).waitFor();
+    await dashboard.getByText("1 fault is in effect").waitFor();
     await workbench.screenshot("cluster-details");
     expect(await seriousFindings(dashboard)).toEqual([]);
-    await bar.getByRole("button", { name: "Undo Fault" }).click();
-    await bar.getByText("Active fault").waitFor({ state: "detached" });
+    await dashboard.getByRole("tab", { name: "Overview" }).click();
+    await dashboard.getByRole("button", { name: /^Undo: .*dc1-client-2/ }).click();
+    await dashboard.getByText("Active fault").waitFor({ state: "detached" });
   });
 
   it("merges its pools, and starts again as it was when a stopped pool is observed again", async () => {

@@ -5,7 +5,7 @@ import { readMembersPage } from "../../engine/observe/client/rings/membersPage.t
 import { memberName, type PoolView } from "../../engine/view/pool/poolView.ts";
 import { members } from "../../webview/overview/report/numbers.ts";
 import { kindOf } from "../../webview/overview/report/checkMarks.ts";
-import { lanesWithin } from "../../webview/overview/lanes.ts";
+import { recentLines } from "../../webview/overview/recentLines.ts";
 import { countsText, pictureOf } from "../../webview/overview/picture/picture.ts";
 import { withReporterNames } from "../../webview/timeline/reporterNames.ts";
 import { reportOn, wholeOf } from "../engine/view/judged.ts";
@@ -46,8 +46,8 @@ it("a forgotten peer is in the picture, the side bar and the numbers", () => {
 it("a peer that is dropped from the list is in the last minutes", () => {
   const event = happened(1_000, "memberReaped");
   const log = logOf([event], [[event.member, "alive"]]);
-  const lanes = lanesWithin({ fromMs: log.fromMs, toMs: event.atMs + 1_000 }, [], log);
-  expect(lanes).toMatchObject([{ bars: [{ word: "dropped from the list" }] }]);
+  const lines = recentLines({ view: viewAfter(3), log, story: [], suspicions: [] }, event.atMs + 1_000);
+  expect(lines).toMatchObject([{ text: `${event.member} was dropped from the list` }]);
 });
 
 it("an accuser goes by its address", () => {

@@ -22,7 +22,6 @@
       : t`This is a test cluster. Its built-in members have no Raft.`,
   );
   const home = $derived(dashboard.pool.view === undefined ? "" : memberDatacenter(dashboard.pool.view, 0));
-  const fault = $derived(faults.at(-1));
   const mergeObstacle = $derived.by(() => {
     if (isReal) return "";
     if (dashboard.pool.view?.info.poolType === "wan") return t`Open a LAN pool to merge it.`;
@@ -36,7 +35,7 @@
 </script>
 
 <div class="cluster-bar" role="group" aria-label={t`Test cluster`} use:passFocus>
-  <span role="status">
+  <span role="status" class:is-one-line={scenario === undefined}>
     {#if isPaused}<strong>{t`Simulated time is paused.`}</strong>{/if}
     {#if scenario?.verdict !== undefined}
       <strong>{scenario.verdict.isPassed ? t`✔ Ended as expected:` : t`✕ Didn't end as expected:`}</strong>
@@ -44,30 +43,14 @@
     {:else if scenario !== undefined}
       <strong>{t`Step ${scenario.step} of ${scenario.steps}`}:</strong> {scenario.words}.
     {/if}
-    {#if fault !== undefined}
-      {faults.length === 1
-        ? t`Active fault: ${fault.text}.`
-        : t`Last of ${faults.length} active faults: ${fault.text}.`}
-      {#if scenario === undefined}<span class="quiet">{fault.expected}</span>{/if}
-    {/if}
     {#if scenario === undefined}
+      {#if faults.length > 0}{t`${faults.length}{1 fault is|# faults are} in effect.`}{/if}
       <span id="merge-obstacle" class="quiet">
-        {mergeObstacle || (fault === undefined ? introduction : "")}
+        {mergeObstacle || (faults.length === 0 ? introduction : "")}
       </span>
     {/if}
   </span>
   <div class="cluster-buttons">
-    <!-- It comes first, so that no other button moves under the pointer when it goes. -->
-    {#if fault !== undefined}
-      <button
-        type="button"
-        class="tool"
-        onclick={() => dashboard.send("undoFault", { id: fault.id })}
-        use:passFocus
-      >
-        {t`Undo Fault`}
-      </button>
-    {/if}
     {#if isReal}
       <Button
         label={t`Open Terminal`}

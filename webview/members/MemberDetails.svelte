@@ -1,20 +1,21 @@
 <script lang="ts">
   /** All that is known of one member: who accuses it, what each asked member says, what happened, what differs. */
   import type { Snippet } from "svelte";
+  import { groupBy } from "../../engine/base/collections.ts";
+  import { listed } from "../../engine/base/message.ts";
   import { beliefsOf } from "../../engine/view/members/beliefs.ts";
   import { shownName, memberRow, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText, durationText, momentText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Details from "../controls/Details.svelte";
   import StateBadge from "../controls/StateBadge.svelte";
-  import { t } from "../l10n.ts";
+  import { t, textOf } from "../l10n.ts";
   import { isOwn } from "../overview/picture/open.ts";
-  import type { MemberCommand } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { eventWords, sourceText } from "../../engine/view/text/eventWords.ts";
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
   import { tagRows } from "./columns.ts";
-  import TestMemberButtons from "./TestMemberButtons.svelte";
+  import MemberButtons from "./MemberButtons.svelte";
 
   let { view, id, children }: { view: PoolView; id: MemberId; children?: Snippet } = $props();
 
@@ -23,7 +24,7 @@
   const member = $derived(memberRow(view, id));
   const mark = $derived(dashboard.marks?.members.get(dashboard.whole?.rowOf({ view, id }) ?? -1));
   const accusations = $derived(view.accusations.filter(({ accused }) => accused === id));
-  const beliefs = $derived(beliefsOf(view, id));
+  const beliefs = $derived(groupBy(beliefsOf(view, id), ({ state }) => state));
   const tags = $derived(tagRows(view, id));
   const versions = $derived.by(() => {
     const [wireMin = 0, wireMax = 0, wire = 0, serfMin = 0, serfMax = 0, serf = 0] = member.versions;
@@ -38,10 +39,6 @@
   );
   const events = $derived(allEvents.slice(-EVENTS_MAX).reverse());
   const refutes = $derived(allEvents.filter(({ kind }) => kind === "memberRefuted").length);
-
-  function run(command: MemberCommand): void {
-    dashboard.send("memberCommand", { command, pool: view.info.id, member: id });
-  }
 </script>
 
 <Details title={member.name}>
@@ -53,9 +50,7 @@
     {#if mark !== undefined && mark.look !== member.state}<StateBadge state={member.state} {mark} />{/if}
     {#if raftText(view, id) !== ""}<span class="chip">{raftText(view, id)}</span>{/if}
   </p>
-  {#if dashboard.cluster !== undefined}
-    <TestMemberButtons cluster={dashboard.cluster} member={member.name} />
-  {/if}
+  <MemberButtons {view} {id} />
   {#if accusations.length > 0}
     <h3>{t`Suspected by`}</h3>
     <ul>
@@ -66,32 +61,27 @@
   {/if}
   {#if view.info.isForwarded}
     <p class="quiet">{t`Read through your agent, from Autopilot and the catalog of ${member.datacenter}.`}</p>
-  {:else}
-    <p class="offers-row">
-      <Button
-        label={t`Ping`}
-        needsPool
-        look="tool"
-        title={t`Send one ping over TCP from this machine`}
-        onclick={() => run("ping")}
-      />
-      <Button
-        label={t`Ping from…`}
-        needsPool
-        look="tool"
-        title={t`Ask another member to ping it`}
-        onclick={() => run("pingFrom")}
-      />
-      {#if member.address !== ""}
-        <Button label={t`Copy Address`} look="tool" onclick={() => dashboard.copy(member.address)} />
-      {/if}
-    </p>
   {/if}
   {@render children?.()}
   {#if !view.info.isForwarded}
     <dl>
       <dt>{t`Address`}</dt>
       <dd>{member.address || t`unknown, because no asked member lists it now`}</dd>
+      {#if beliefs.size > 0}
+        <dt>{t`As seen by`}</dt>
+        <dd>
+          {#each beliefs as [state, agreeing] (state)}
+            {@const names = textOf(listed(agreeing.map(({ by }) => by)))}
+            <p>
+              {beliefs.size === 1 && agreeing.length > 1 ? t`all ${agreeing.length} asked` : names}:
+              {state === "unknown" ? t`not listed` : STATE_WORDS[state]}
+              <span class="quiet">
+                {t`as of ${clockText(Math.min(...agreeing.map(({ answeredAtMs }) => answeredAtMs)))}`}
+              </span>
+            </p>
+          {/each}
+        </dd>
+      {/if}
       <dt>{t`Datacenter`}</dt>
       <dd>{member.datacenter === "" ? t`unknown` : member.datacenter}</dd>
       <dt>{t`Incarnation`}</dt>
@@ -121,21 +111,6 @@
           <span class="latest-words">
             {eventWords(event)}
             {#if event.by !== ""}<span class="quiet">({sourceText(event)})</span>{/if}
-          </span>
-        </li>
-      {/each}
-    </ul>
-  {/if}
-  {#if beliefs.length > 0}
-    <h3>{t`As seen by`}</h3>
-    <ul>
-      {#each beliefs as { by, state, incarnation, answeredAtMs } (by)}
-        <li>
-          {by}: {state === "unknown" ? t`not listed` : STATE_WORDS[state]}
-          <span class="quiet">
-            {incarnation > 0
-              ? t`(incarnation ${incarnation}, as of ${clockText(answeredAtMs)})`
-              : t`as of ${clockText(answeredAtMs)}`}
           </span>
         </li>
       {/each}

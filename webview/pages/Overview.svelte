@@ -1,6 +1,5 @@
 <script lang="ts">
   /** The Overview page: the report, the picture, and the last minutes. */
-  import { areMany, manyTexts } from "../../engine/view/cluster/recentSuspicions.ts";
   import { offersRules } from "../../engine/view/separation/safeRemedies.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
@@ -12,7 +11,7 @@
   import Background from "../overview/report/Background.svelte";
   import Banner from "../overview/report/Banner.svelte";
   import Drawing from "../overview/picture/Drawing.svelte";
-  import LastMinutes from "../overview/LastMinutes.svelte";
+  import Recent from "../overview/Recent.svelte";
   import { BOXES_MAX } from "../overview/picture/layout.ts";
   import Legend from "../overview/picture/Legend.svelte";
   import { sidesOf, type GroupLink } from "../overview/picture/links.ts";
@@ -54,40 +53,34 @@
   <Banner {report} {whole} {nowMs} />
   <Numbers {report} {whole} />
   {#if whole.view.count > 0}
-    <div class="picture-and-details">
-      <section class="picture" aria-label={t`Members and links`}>
-        <Later>
-          {#if dashboard.picture.isTable}
-            <PictureTable {picture} {nowMs} {onrules} />
-          {:else if picture.cards.length > BOXES_MAX}
-            <Matrix {picture} {nowMs} />
-          {:else}
-            <Drawing {picture} {nowMs} {onrules} />
-          {/if}
-        </Later>
-        {#if areMany(suspicions)}
-          {@const { total, outcomes } = manyTexts(suspicions)}
-          <p class="many-suspicions">{t`${total} in the last minute: ${outcomes}`}</p>
+    <section class="picture" aria-label={t`Members and links`}>
+      <Later>
+        {#if dashboard.picture.isTable}
+          <PictureTable {picture} {nowMs} {onrules} />
+        {:else if picture.cards.length > BOXES_MAX}
+          <Matrix {picture} {nowMs} />
+        {:else}
+          <Drawing {picture} {nowMs} {onrules} />
         {/if}
-        <div class="picture-foot">
-          <Later>
-            {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
-          </Later>
-          {#if picture.hidden > 0}<span class="quiet">
-              {t`${picture.hidden} more groups aren't drawn. See Members.`}
-            </span>{/if}
-          <Button
-            label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
-            look="link"
-            onclick={() => dashboard.picture.toggle()}
-          />
-        </div>
-      </section>
-      <Later><Selected {picture} {onrules} /></Later>
-    </div>
+      </Later>
+      <div class="picture-foot">
+        <Later>
+          {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+        </Later>
+        {#if picture.hidden > 0}<span class="quiet">
+            {t`${picture.hidden} more groups aren't drawn. See Members.`}
+          </span>{/if}
+        <Button
+          label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
+          look="link"
+          onclick={() => dashboard.picture.toggle()}
+        />
+      </div>
+    </section>
+    <Later><Selected {picture} {onrules} /></Later>
   {/if}
+  <Later><Recent view={whole.view} {nowMs} /></Later>
   <Background {report} />
   <Answered {whole} />
-  <Later><LastMinutes view={whole.view} {nowMs} /></Later>
   {#if result !== undefined}<Result {result} />{/if}
 </div>

@@ -1,6 +1,6 @@
 /**
- * Lists the members that were suspected within the last minute, and what came of each suspicion. In SWIM a suspicion
- * lasts only seconds, which is too short for a person to read, so the side bar and the dashboard keep showing it:
+ * Lists the members that were suspected within the last ten minutes, and what came of each suspicion. In SWIM a suspicion
+ * lasts only seconds, which is too short for a person to read, so the dashboard keeps showing it:
  *
  *     db-2: suspected by web-1 at 09:12:03, failed 4 s later, came back after 5 s
  *
@@ -14,7 +14,7 @@ import { memberName, shownName, type MemberId, type PoolView } from "../pool/poo
 import { stateAt, type WholeCluster } from "./wholeCluster.ts";
 
 /** How long a suspicion stays on the screen after its outcome. */
-const SHOWN_MS = 60_000;
+export const RECENT_MS = 600_000;
 /** More suspicions than this are summed up in one line. */
 const TOLD_MAX = 3;
 
@@ -48,9 +48,9 @@ export function recentSuspicions(
 
   // `whole.pools` has the LAN pools first, so a suspicion there wins over one in the WAN pool.
   for (const { view, nowMs, isStale } of whole.pools) {
-    // Show an ongoing suspicion only while the pool's list is up to date, and a finished one for a minute.
+    // Show an ongoing suspicion only while the pool's list is up to date, and a finished one for a while.
     const courses = [...coursesIn(logOf(view.info.id)?.events ?? [], nowMs)].filter(
-      ([, { outcome, lastMs }]) => (outcome === "open" ? !isStale : nowMs - lastMs < SHOWN_MS),
+      ([, { outcome, lastMs }]) => (outcome === "open" ? !isStale : nowMs - lastMs < RECENT_MS),
     );
     if (courses.length === 0) continue;
 
@@ -137,18 +137,31 @@ export function beginningText({ accuser, isOverWan, fromMs, lastMs }: RecentSusp
 
 /** `suspected by web-1 at 09:12:03, failed 4 s later, came back after 5 s` */
 export function suspicionText(suspicion: RecentSuspicion): string {
-  const { fromMs, outcome, lastMs, failedMs = lastMs } = suspicion;
   const start = beginningText(suspicion);
-  if (fromMs === undefined) return t`${start}, and refuted it`;
+  if (suspicion.fromMs === undefined) return t`${start}, and refuted it`;
+  return suspicion.outcome === "open" ? start : t`${start}, ${endingText([suspicion])}`;
+}
 
-  const later = durationText(Math.max(1_000, failedMs - fromMs));
+/** What came of suspicions that have the same outcome, such as `failed 4 s to 9 s later`; "" while they are open. */
+export function endingText(suspicions: readonly RecentSuspicion[]): string {
+  const later = rangeText(
+    suspicions.map(({ lastMs, fromMs = lastMs, failedMs = lastMs }) => failedMs - fromMs),
+  );
+  const away = rangeText(suspicions.map(({ lastMs, failedMs = lastMs }) => lastMs - failedMs));
   return {
-    open: start,
-    refuted: t`${start}, refuted ${later} later`,
-    left: t`${start}, left ${later} later`,
-    failed: t`${start}, failed ${later} later`,
-    back: t`${start}, failed ${later} later, came back after ${durationText(lastMs - failedMs)}`,
-  }[outcome];
+    open: "",
+    refuted: t`refuted ${later} later`,
+    left: t`left ${later} later`,
+    failed: t`failed ${later} later`,
+    back: t`failed ${later} later, came back after ${away}`,
+  }[suspicions[0]?.outcome ?? "open"];
+}
+
+function rangeText(durationsMs: readonly number[]): string {
+  const [least = "", most = ""] = [Math.min(...durationsMs), Math.max(...durationsMs)].map((ms) =>
+    durationText(Math.max(1_000, ms)),
+  );
+  return least === most ? least : t`${least} to ${most}`;
 }
 
 /** `db-2 failed and came back`: the short form, for a line of the side bar that may be truncated. */

@@ -1,15 +1,15 @@
 <script lang="ts">
   /**
    * Draws the diagram of the cluster (the "picture" of `picture.ts`) if it has up to four groups of members, usually
-   * datacenters: a box ("card") for each group, a labelled line for each link between two groups, and an arrow from a
-   * member to one that it suspects. CSS places the boxes; they are then measured, and the lines are drawn in an SVG.
+   * datacenters: a box ("card") for each group, and a labelled line for each link between two groups. CSS places the
+   * boxes; they are then measured, and the lines are drawn in an SVG.
    * `Matrix.svelte` takes over for more groups.
    *
    * `onrules` is called when the user asks for firewall rules that block a link.
    */
   import GroupCard from "./GroupCard.svelte";
   import { layoutOf } from "./layout.ts";
-  import { arrowPath, linesOf, type Box, type Seat } from "./lines.ts";
+  import { linesOf, type Box } from "./lines.ts";
   import LinkLabel from "./LinkLabel.svelte";
   import type { GroupLink } from "./links.ts";
   import type { Picture } from "./picture.ts";
@@ -20,35 +20,24 @@
   let element: HTMLElement;
   let widthPx = $state(0);
   let boxes = $state.raw<readonly Box[]>([]);
-  let arrows = $state.raw<readonly string[]>([]);
-  const { cards, suspicions } = $derived(picture);
-  const { boxPx, gapPx, isTight, crowdSize } = $derived(layoutOf(cards, widthPx));
+  const { cards } = $derived(picture);
+  const { gapPx, isTight, grid } = $derived(layoutOf(cards, widthPx));
   const lines = $derived(linesOf(picture, boxes));
 
-  /** Measures the boxes and the members at the ends of arrows, relative to the picture's top left corner. */
+  /** Measures the boxes, relative to the picture's top left corner. */
   function measure(): void {
     const { x, y } = element.getBoundingClientRect();
-    const boxOf = (part: Element): Box => {
-      const { left, top, right, bottom } = part.getBoundingClientRect();
+    boxes = [...element.querySelectorAll(".group")].map((box) => {
+      const { left, top, right, bottom } = box.getBoundingClientRect();
       return { left: left - x, top: top - y, right: right - x, bottom: bottom - y };
-    };
-    const seatOf = (key: string): Seat | undefined => {
-      const dot = element.querySelector(`[data-dot="${CSS.escape(key)}"]`);
-      return dot?.firstElementChild ? { dot: boxOf(dot), glyph: boxOf(dot.firstElementChild) } : undefined;
-    };
-
-    boxes = [...element.querySelectorAll(".group")].map(boxOf);
-    arrows = suspicions.flatMap(({ from, to }) => {
-      const [start, end] = [from, to].map(seatOf);
-      return start && end ? arrowPath(start, end) : [];
     });
   }
 
   // No direct call of `measure` is needed: a ResizeObserver also fires once initially, after the browser's next
   // layout.
   $effect(() => {
-    // There is nothing to measure before the first layout, or for a single box without arrows.
-    if (widthPx === 0 || (cards.length === 1 && suspicions.length === 0)) return undefined;
+    // There is nothing to measure before the first layout, or for a single box.
+    if (widthPx === 0 || cards.length === 1) return undefined;
 
     const observer = new ResizeObserver(measure);
     observer.observe(element);
@@ -59,18 +48,16 @@
 <div
   class="drawing boxes boxes-{cards.length}"
   class:is-tight={isTight}
-  style:--box={`${boxPx}px`}
   style:--gap={`${gapPx}px`}
   bind:this={element}
   bind:clientWidth={widthPx}
 >
-  {#each widthPx > 0 ? cards : [] as card (card.key)}<GroupCard {card} {crowdSize} {nowMs} />{/each}
+  {#each widthPx > 0 ? cards : [] as card (card.key)}<GroupCard {card} {grid} {nowMs} />{/each}
   <svg class="lines" aria-hidden="true">
     {#each lines as { key, links, path } (key)}<path class="line kind-{links[0]?.kind}" d={path} />{/each}
-    {#each arrows.slice(0, suspicions.length) as d, at (at)}<path class="arrow" {d} />{/each}
   </svg>
-  {#each lines as { key, links, labelAt: [x, y] } (key)}
-    <div class="line-labels" style:left={`${x}px`} style:top={`${y}px`}>
+  {#each lines as { key, links, labelAt: [x, y], isUpright } (key)}
+    <div class={["line-labels", { "is-upright": isUpright }]} style:left={`${x}px`} style:top={`${y}px`}>
       {#each links as link (link.key)}<LinkLabel {link} {onrules} />{/each}
     </div>
   {/each}

@@ -7,15 +7,15 @@
    * selects the icon, and a `word` such as "cut off".
    */
   import { t } from "../../l10n.ts";
-  import { ALIVE_MARK, LEADERS, wanText } from "./dots.ts";
+  import { ALIVE_MARK, haloOf, LEADERS, wanText } from "./dots.ts";
   import Glyph from "./Glyph.svelte";
-  import { KIND_SIGNS } from "../signs.ts";
+  import { KIND_SIGNS, TONE_KINDS } from "../signs.ts";
   import { BOXES_MAX } from "./layout.ts";
   import type { Picture } from "./picture.ts";
 
   let { picture }: { picture: Picture } = $props();
 
-  const { cards, links, suspicions } = $derived(picture);
+  const { cards, links } = $derived(picture);
   const marks = $derived([
     // Members that are alive and well have no entry in a card's `marks`.
     ...(cards.some(({ ids, marks }) => marks.size < ids.length) ? [ALIVE_MARK] : []),
@@ -23,6 +23,9 @@
     ...cards.flatMap(({ marks, forgotten }) => [...marks.values(), ...forgotten]),
   ]);
   const servers = $derived(cards.flatMap(({ dots }) => dots.filter(({ isServer }) => isServer)));
+  const hasHalo = $derived(
+    cards.some((card) => [...card.recent.keys()].some((id) => haloOf(card, id) === "over")),
+  );
   const leaders = $derived(new Set(servers.flatMap(({ leader }) => leader ?? [])));
 </script>
 
@@ -30,8 +33,9 @@
   {#each new Map(marks.map(({ word, look }) => [word, look])) as [word, look] (word)}
     <li><Glyph {look} />{word}</li>
   {/each}
-  {#each new Map(servers.map(({ wan }) => [wanText(wan), wan])) as [text, wan] (text)}
-    <li><Glyph isServer {wan} />{text === "" ? t`server` : t`server, ${text}`}</li>
+  {#if hasHalo}<li><Glyph look="alive" halo="over" />{t`just suspected`}</li>{/if}
+  {#each new Map(servers.map(({ wan = "well" }) => [wanText(wan), wan])) as [text, wan] (text)}
+    {#if text !== ""}<li><span class="is-off-wan kind-{TONE_KINDS[wan]}"></span>{text}</li>{/if}
   {/each}
   {#each leaders as leader (leader)}
     <li><span class="star">{LEADERS[leader].star}</span>{LEADERS[leader].words}</li>
@@ -43,7 +47,5 @@
     {#if links.some(({ roundTripMs }) => roundTripMs !== undefined)}<li class="unit">
         {t`round trips in ms`}
       </li>{/if}
-  {:else if suspicions.length > 0}
-    <li><span class="state-suspect">⟶</span>{t`suspects`}</li>
   {/if}
 </ul>

@@ -27,7 +27,7 @@
   let widthPx = $state(0);
   const { selection } = dashboard;
   const { cards } = $derived(picture);
-  const { cellPx, isTight, crowdSize } = $derived(matrixLayoutOf(cards.length, widthPx));
+  const { cellPx, isTight, grid } = $derived(matrixLayoutOf(cards, widthPx));
   const pairs = $derived(linksByPair(picture.links));
   const [tabStop] = $derived([...pairs.values()]);
   const longest = $derived(Math.max(...cards.map(({ title }) => title.length)));
@@ -58,7 +58,7 @@
       {title}
     </span>{/each}
   {#each widthPx > 0 ? cards : [] as card (card.key)}
-    <GroupCard {card} {crowdSize} {nowMs} />
+    <GroupCard {card} {grid} {nowMs} />
     {#each cards as other (other.key)}
       {@const link = pairs.get(pairKey(card, other))?.[0]}
       {#if link === undefined}

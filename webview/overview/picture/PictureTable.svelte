@@ -3,15 +3,14 @@
    * The picture of the cluster (see `picture.ts`) as two tables, for screen readers and for copying: one of the groups
    * of members, usually datacenters, and one of the links between them. "Show as Table" switches to it.
    *
-   * A "card" is one group. Its `dots` are the members that the picture shows by name, each with its health status
-   * (`look`). Its `forgotten` are missing peers that no member list has any more. `onrules` is called when the user
+   * A "card" is one group. Its `forgotten` are missing peers that no member list has any more. `onrules` is called when the user
    * asks for firewall rules that block a link.
    */
   import Button from "../../controls/Button.svelte";
   import Table from "../../controls/Table.svelte";
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
-  import { dotText } from "./dots.ts";
+  import { dotText, notableDots } from "./dots.ts";
   import LinkLabel from "./LinkLabel.svelte";
   import { endsText, type GroupLink } from "./links.ts";
   import { selectMember } from "./open.ts";
@@ -29,7 +28,7 @@
       </th>
       <td>{countsText(card)}</td>
       <td>
-        {#each card.dots.filter((dot) => dot.isServer || dot.look !== "alive" || dot.suspicion !== "") as dot (dot.key)}
+        {#each notableDots(card) as dot (dot.id)}
           <p>
             <Button label={dot.name} look="link" onclick={() => selectMember(dot)} />:
             {dotText(dot, nowMs)}

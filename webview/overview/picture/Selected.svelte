@@ -1,6 +1,6 @@
 <script lang="ts">
   /**
-   * The details panel beside the picture of the cluster. It shows what the user has clicked: a member, a card (the box of a
+   * The details panel, which floats over a corner of the page. It shows what the user has clicked: a member, a card (the box of a
    * datacenter, or of a part of one), or a link between two cards. `selection.part` is the key of the selected card or
    * link, and `details.ts` computes its texts.
    *
@@ -51,7 +51,6 @@
       if (document.hasFocus()) opener?.focus();
       opener = null;
     } else if (!panel.contains(document.activeElement)) {
-      document.querySelector(".picture :focus")?.scrollIntoView({ block: "nearest" });
       opener = document.querySelector(".picture :focus-visible");
       if (opener !== null) panel.querySelector("button")?.focus();
     }

@@ -1,7 +1,7 @@
 /**
  * Chooses the members of a group (a datacenter, or a part of one) that the dashboard's picture of the cluster draws
- * with their names, and words their tooltips, such as "server, suspect 3 s, suspected by web-1". A named member is a
- * `Dot`; the others form the group's crowd of small, unnamed dots. `picture.ts` calls this for each group.
+ * with their names, and words their tooltips, such as "server, suspect 3 s, suspected by web-1". The others form the
+ * group's crowd of small, unnamed dots. That choice never depends on a state, so that no member moves when it fails.
  *
  * A member's "mark" is its status in the cluster's health report: a `look`, which selects its shape and colour, and a
  * `word` such as "cut off". A `Tone` is a level of severity, such as "well" or "trouble".
@@ -31,39 +31,35 @@ export interface MarkedGroup extends DrawnGroup {
   readonly marks: ReadonlyMap<MemberId, MemberMark>;
   /** The state of each server in the WAN pool, where that is known. */
   readonly wan: ReadonlyMap<MemberId, Tone>;
-  /** The suspicions of the last minute that are described beside their members' dots. */
+  /** The suspicions that last, or ended within the last minute. */
   readonly recent: ReadonlyMap<MemberId, RecentSuspicion>;
 }
 
 export const ALIVE_MARK: MemberMark = { look: "alive", word: t`alive` };
 
 export interface Dot extends MemberMark {
-  readonly key: string;
   readonly view: PoolView;
   readonly id: MemberId;
   readonly name: string;
   readonly isServer: boolean;
   /** `now`: Raft names it as the leader. `heardOf`: gossip last announced it as elected, but it may no longer lead. */
   readonly leader: "now" | "heardOf" | undefined;
-  /** A server's state in the WAN pool, if that is known. */
+  /** A running server's state in the WAN pool, if that is known. */
   readonly wan: Tone | undefined;
   /** The members that are known to suspect this one. */
   readonly accusers: readonly MemberId[];
   /** Such as "suspected by web-1 at 09:12:03, refuted 2 s later"; "" if it wasn't suspected in the last minute. */
   readonly suspicion: string;
+  readonly halo: Halo | undefined;
   /** When its state began, ms since 1970; 0 if unknown. */
   readonly sinceMs: number;
 }
 
-/** Groups up to this size show every member's name. */
-const ALL_NAMED_MAX = 16;
-const SERVERS_NAMED_MAX = 7;
-/** How many members a large group names for each troubled look: warned, suspect and failed. */
-const TROUBLED_NAMED_MAX = 3;
+/** The ring around a member that is suspected (`open`), or was within the last minute (`over`). */
+export type Halo = "open" | "over";
 
-export function dotKey(view: PoolView, id: MemberId): string {
-  return `${id} ${view.info.id}`;
-}
+const SERVERS_NAMED_MAX = 7;
+const NOTABLE_MAX = 16;
 
 /** The member's name without the suffix that it has in a WAN pool: `srv-1.fra` becomes `srv-1`. */
 function shortName(view: PoolView, id: MemberId): string {
@@ -72,35 +68,55 @@ function shortName(view: PoolView, id: MemberId): string {
   return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }
 
-/**
- * The members to draw with their names: servers first, then by name. That is all members of a small group, and those that
- * `notable` picks of a large one. `isRow`: there are so many groups that each is drawn as a row of a matrix, which also has
- * room only for the notable ones.
- */
-export function dotsOf(group: MarkedGroup, isRow: boolean): Dot[] {
-  const { view, ids, marks, wan, recent } = group;
-  const shown = ids.length <= ALL_NAMED_MAX && !isRow ? ids : notable(group);
-  return shown
-    .map((id): Dot => {
-      const mark = marks.get(id) ?? ALIVE_MARK;
-      const isRunning = isActive(stateOf(group.states[id])) && mark.look !== "unknown";
-      const suspicion = recent.get(id);
-      return {
-        ...mark,
-        key: dotKey(view, id),
-        view,
-        id,
-        name: shortName(view, id),
-        isServer: group.servers.includes(id),
-        wan: wan.get(id),
-        leader: isRunning ? leaderOf(view, id) : undefined,
-        accusers: isRunning ? accusersOf(view, id) : [],
-        suspicion: suspicion === undefined ? "" : suspicionText(suspicion),
-        // The start time is that of the gossip state, so it applies only if the mark shows that state.
-        sinceMs: mark.look === stateOf(view.columns.state[id]) ? (view.columns.stateSinceMs[id] ?? 0) : 0,
-      };
-    })
-    .sort((a, b) => Number(b.isServer) - Number(a.isServer) || compareNames(a.name, b.name));
+/** The members to draw with their names: the servers, and then the clients if there are at most `clientsMax`. */
+export function dotsOf(group: MarkedGroup, clientsMax: number): Dot[] {
+  const { view, ids, servers } = group;
+  // Of a forwarded datacenter's clients, only the failed ones are known, so their number is a state too.
+  const areClientsNamed = ids.length - servers.length <= clientsMax && !view.info.isForwarded;
+  const clients = areClientsNamed ? ids.filter((id) => !servers.includes(id)) : [];
+
+  return [servers.slice(0, SERVERS_NAMED_MAX), clients].flatMap((some) =>
+    some.map((id) => dotOf(group, id)).sort((a, b) => compareNames(a.name, b.name)),
+  );
+}
+
+export function dotOf(group: MarkedGroup, id: MemberId): Dot {
+  const { view, marks, wan, recent } = group;
+  const mark = marks.get(id) ?? ALIVE_MARK;
+  const isRunning = isActive(stateOf(group.states[id])) && mark.look !== "unknown";
+  const suspicion = recent.get(id);
+  return {
+    ...mark,
+    view,
+    id,
+    name: shortName(view, id),
+    isServer: group.servers.includes(id),
+    wan: isRunning ? wan.get(id) : undefined,
+    leader: isRunning ? leaderOf(view, id) : undefined,
+    accusers: isRunning ? accusersOf(view, id) : [],
+    suspicion: suspicion === undefined ? "" : suspicionText(suspicion),
+    halo: haloOf(group, id),
+    // The start time is that of the gossip state, so it applies only if the mark shows that state.
+    sinceMs: mark.look === stateOf(view.columns.state[id]) ? (view.columns.stateSinceMs[id] ?? 0) : 0,
+  };
+}
+
+export function haloOf(
+  { marks, recent }: Pick<MarkedGroup, "marks" | "recent">,
+  id: MemberId,
+): Halo | undefined {
+  const outcome = recent.get(id)?.outcome;
+  if (outcome === "open" || marks.get(id)?.look === "suspect") return "open";
+  // A member that has failed or left shows that by its shape.
+  return outcome === "refuted" || outcome === "back" ? "over" : undefined;
+}
+
+/** How many letters the card's title already says of each name: 4 for fra-web-1 in fra, but 0 for cache-1 in cache. */
+export function prefixLength(title: string, dots: readonly Dot[]): number {
+  const isShared = dots.every(
+    ({ name }) => name.startsWith(title) && /^[-_.]\D/.test(name.slice(title.length)),
+  );
+  return isShared ? title.length + 1 : 0;
 }
 
 /** The members that have no dot with a name, servers first. */
@@ -109,6 +125,16 @@ export function crowdOf({ view, ids, servers }: DrawnGroup, dots: readonly Dot[]
   const isPlaced = new Uint8Array(view.count);
   for (const id of [...named, ...servers]) isPlaced[id] = 1;
   return servers.filter((id) => !named.has(id)).concat(ids.filter((id) => isPlaced[id] !== 1));
+}
+
+/** For the picture as a table: the servers, and some of the clients that are marked or were suspected, the worst first. */
+export function notableDots(group: MarkedGroup): Dot[] {
+  const { servers, marks, recent } = group;
+  const urgencyOf = (id: MemberId): number => TROUBLED.indexOf(marks.get(id)?.look ?? "alive");
+  const clients = [...new Set([...recent.keys(), ...marks.keys()])]
+    .filter((id) => !servers.includes(id))
+    .sort((a, b) => urgencyOf(b) - urgencyOf(a));
+  return [...dotsOf(group, 0), ...clients.slice(0, NOTABLE_MAX).map((id) => dotOf(group, id))];
 }
 
 function leaderOf(view: PoolView, id: MemberId): Dot["leader"] {
@@ -120,20 +146,6 @@ export const LEADERS = {
   now: { star: "★", words: t`leader` },
   heardOf: { star: "☆", words: t`last elected` },
 } as const;
-
-/**
- * The members worth naming when there is no room for all: servers, members in trouble and the first accuser of each,
- * and members that were suspected in the last minute.
- */
-function notable(group: MarkedGroup): MemberId[] {
-  const { view, ids, marks } = group;
-  const shown = TROUBLED.flatMap((look) =>
-    [...marks.keys()].filter((id) => marks.get(id)?.look === look).slice(0, TROUBLED_NAMED_MAX),
-  );
-  const accusers = shown.flatMap((id) => accusersOf(view, id).slice(0, 1)).filter((id) => ids.includes(id));
-  const servers = group.servers.slice(0, SERVERS_NAMED_MAX);
-  return [...new Set([...servers, ...shown, ...group.recent.keys(), ...accusers])];
-}
 
 /**
  * The members that suspect `id`, according to the suspect messages that were heard in gossip. In a test cluster that
@@ -156,11 +168,10 @@ function stateText({ look, word, sinceMs }: Dot, nowMs: number): string {
   return sinceMs === 0 || look === "alive" ? word : `${word} ${durationText(nowMs - sinceMs)}`;
 }
 
-/** A server's state in the WAN pool, which the frame around its icon shows, in words; "" if there is nothing to say. */
+/** A server's trouble in the WAN pool, which its border shows, in words; "" if it has none. */
 export function wanText(tone: Tone | undefined): string {
   if (isOffWan(tone)) return t`out of reach over the WAN`;
-  if (tone === "recovering") return t`returning to the WAN`;
-  return tone === "well" ? t`alive in the WAN` : "";
+  return tone === "recovering" ? t`returning to the WAN` : "";
 }
 
 function roleWords({ leader, isServer }: Dot): string {
@@ -175,7 +186,7 @@ export function dotText(dot: Dot, nowMs: number): string {
     roleWords(dot),
     stateText(dot, nowMs),
     accusers.length === 0 ? dot.suspicion : t`suspected by ${accusers.join(", ")}`,
-    dot.wan === "well" ? "" : wanText(dot.wan),
+    wanText(dot.wan),
   ]
     .filter((part) => part !== "")
     .join(", ");

@@ -33,11 +33,6 @@ export interface DrawnGroup extends Pick<ShownSide, "isUnnamed"> {
   readonly view: PoolView;
   readonly ids: readonly MemberId[];
   readonly servers: readonly MemberId[];
-  /**
-   * The members with which Lanekeeper itself has joined the pool. They aren't in `ids`, and only the first group has
-   * them.
-   */
-  readonly observers: readonly MemberId[];
   /** The members' state codes, indexed by member id. A half of a split has the states as that half sees them. */
   readonly states: Uint8Array;
 }
@@ -56,8 +51,8 @@ export function groupsOf(
   { view, meant }: Pick<ClusterPool, "view" | "meant">,
   report?: Report,
 ): DrawnGroup[] {
-  const { datacenters, observers } = datacentersOf(view);
-  return datacenters.flatMap(([datacenter, ids], at) => {
+  const datacenters = datacentersOf(view);
+  return datacenters.flatMap(([datacenter, ids]) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
     // A merge that was found earlier keeps its remembered sides, even once a firewall hides it from the member lists.
     const [merge] = knownMergesOf(report, view);
@@ -70,7 +65,6 @@ export function groupsOf(
       datacenter,
       view,
       servers: side.ids.filter((id) => isServer(view, id)),
-      observers: at === 0 && index === 0 ? observers : [],
       states: view.columns.state,
       ...side,
     }));
@@ -90,15 +84,10 @@ export function splitsIn(report: Report, view: PoolView): Problem[] {
   );
 }
 
-function datacentersOf(view: PoolView): { datacenters: [string, MemberId[]][]; observers: MemberId[] } {
-  const observers: MemberId[] = [];
+function datacentersOf(view: PoolView): [string, MemberId[]][] {
   const byName = new Map<string, MemberId[]>();
   for (let id = 0; id < view.count; id += 1) {
-    if (view.columns.state[id] === REAPED) continue;
-    if (isObserver(view, id)) {
-      if (view.columns.state[id] !== LEFT) observers.push(id);
-      continue;
-    }
+    if (view.columns.state[id] === REAPED || isObserver(view, id)) continue;
 
     const name = shownDatacenter(view, id);
     const ids = byName.get(name);
@@ -107,10 +96,7 @@ function datacentersOf(view: PoolView): { datacenters: [string, MemberId[]][]; o
   }
 
   const own = ownDatacenter(view);
-  const datacenters = [...byName].sort(
-    ([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b),
-  );
-  return { datacenters, observers };
+  return [...byName].sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));
 }
 
 /** Restricts the sides to `ids` and adds a group for the rest. Undefined if fewer than two sides have members. */

@@ -1,6 +1,6 @@
 /**
  * Builds the model of the Overview page's picture (a diagram of the cluster) from the cluster's pools and its health
- * report: a card (a box) for each group of members, the links between the cards, and the arrows for suspicions. A group
+ * report: a card (a box) for each group of members, and the links between the cards. A group
  * is a datacenter, or one "side" of a datacenter in which two clusters have merged or a pool has split (`groups.ts`).
  *
  * A datacenter can appear in several pools, but is drawn once. With the LAN pool of fra and the WAN pool observed, the
@@ -12,7 +12,7 @@
 import { datacenterTexts } from "../../../engine/view/members/datacenters.ts";
 import { compareNames } from "../../../engine/view/text/nameOrder.ts";
 import { isByGossip } from "../../../engine/view/members/poolFacts.ts";
-import { areMany, type RecentSuspicion } from "../../../engine/view/cluster/recentSuspicions.ts";
+import type { RecentSuspicion } from "../../../engine/view/cluster/recentSuspicions.ts";
 import {
   forgottenPeers,
   markCounts,
@@ -25,9 +25,9 @@ import { toneOf, type Problem, type Report, type Tone } from "../../../engine/vi
 import type { MemberId, PoolView } from "../../../engine/view/pool/poolView.ts";
 import type { ClusterPool, WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../l10n.ts";
-import { crowdOf, dotKey, dotsOf, type Dot, type MarkedGroup } from "./dots.ts";
+import { crowdOf, dotsOf, type Dot, type MarkedGroup } from "./dots.ts";
 import { groupsOf, hasLeft, type DrawnGroup } from "./groups.ts";
-import { BOXES_MAX } from "./layout.ts";
+import { namedClientsMax } from "./layout.ts";
 import { forwardedLinks, linksOf, type GroupLink } from "./links.ts";
 import { LinkRoundTrips } from "./roundTrips.ts";
 
@@ -60,19 +60,14 @@ export interface Picture {
   /** How many groups aren't drawn, because there are more than `CARDS_MAX`. */
   readonly hidden: number;
   readonly links: readonly GroupLink[];
-  /** The arrows from an accuser to the member that it suspects. Both ends are given as a `Dot.key`. */
-  readonly suspicions: readonly { readonly from: string; readonly to: string }[];
 }
 
 /** Any member can claim any datacenter name, so nothing else limits the number of cards. */
 const CARDS_MAX = 40;
-/** More arrows would hide the members. The earliest accusers take priority. */
-const ARROWS_MAX = 5;
+/** A suspicion lasts only seconds, so its member keeps a ring for this long after it. */
+const HALO_MS = 60_000;
 
-/**
- * `roundTrips` keeps the links' times steady from one call to the next. `recent` has the suspicions of the last
- * minute; they are described beside their members unless there are many.
- */
+/** `roundTrips` keeps the links' times steady from one call to the next. */
 export function pictureOf(
   whole: WholeCluster,
   report: Report,
@@ -81,20 +76,24 @@ export function pictureOf(
 ): Picture {
   const pools = whole.pools.map((pool) => divide(pool, report));
   const all = withForwarded(chooseGroups(pools), whole, report);
-  const told = new Map(areMany(recent) ? [] : recent.map((each) => [each.row, each]));
+  const nowMs = whole.pools[0]?.nowMs ?? 0;
+  const fresh = recent.filter(({ outcome, lastMs }) => outcome === "open" || nowMs - lastMs < HALO_MS);
+  const told = new Map(fresh.map((each) => [each.row, each]));
   const cards = all
     .slice(0, CARDS_MAX)
-    .map((group) => cardOf(withMarks(group, whole, report, told), whole, report, all.length > BOXES_MAX));
+    .map((group) =>
+      cardOf(withMarks(group, whole, report, told), whole, report, namedClientsMax(all.length)),
+    );
 
   const links = chooseLinks(pools, cards, report).map((link) =>
     link.kind === "well" ? { ...link, roundTripMs: roundTrips.of(link) } : link,
   );
 
-  return { whole, pools, cards, hidden: all.length - cards.length, links, suspicions: suspicionsOf(cards) };
+  return { whole, pools, cards, hidden: all.length - cards.length, links };
 }
 
-function cardOf(group: MarkedGroup, whole: WholeCluster, report: Report, isRow: boolean): Card {
-  const dots = dotsOf(group, isRow);
+function cardOf(group: MarkedGroup, whole: WholeCluster, report: Report, clientsMax: number): Card {
+  const dots = dotsOf(group, clientsMax);
   const problems = problemsAt(report, group.datacenter, group.view);
   return {
     ...group,
@@ -233,21 +232,12 @@ function isLan({ view }: { readonly view: PoolView }): boolean {
 export function countsText(card: Card): string {
   if (card.isLastKnown) return t`last known: ${datacenterTexts(card).counts}`;
 
+  // "3 of 3 servers" would claim more than is known.
+  const unseen = [...card.marks.values()].filter(({ look }) => look === "unknown");
+  const words = [...new Set(unseen.map(({ word }) => word))];
+  if (unseen.length === card.ids.length) return t`${words.join(", ")} · ${unseen.length}{1 member|# members}`;
+
   const countMarks = (ids: readonly MemberId[]): string[] => markCounts(marksAt(card.marks, ids));
   const { counts } = datacenterTexts({ ...card, countMarks });
   return card.forgotten.length === 0 ? counts : t`${counts} · ${card.forgotten.length} more missing`;
-}
-
-/** The arrows between named members. An accuser that is drawn only as a small dot gets no arrow. */
-function suspicionsOf(cards: readonly Card[]): Picture["suspicions"] {
-  const dots = cards.flatMap((card) => card.dots);
-  const keys = new Set(dots.map(({ key }) => key));
-  const arrows = dots.flatMap(({ key, view, accusers }) =>
-    accusers.map((id, rank) => ({ from: dotKey(view, id), to: key, rank })),
-  );
-  return arrows
-    .filter(({ from }) => keys.has(from))
-    .sort((a, b) => a.rank - b.rank)
-    .slice(0, ARROWS_MAX)
-    .map(({ from, to }) => ({ from, to }));
 }

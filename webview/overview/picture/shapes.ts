@@ -5,6 +5,7 @@
  */
 import type { Look } from "../../../engine/view/report/memberMarks.ts";
 import type { MemberId } from "../../../engine/view/pool/poolView.ts";
+import { haloOf, type Halo } from "./dots.ts";
 import type { Card } from "./picture.ts";
 
 function circle(x: number, y: number, r: number): string {
@@ -17,9 +18,9 @@ function cross(x: number, y: number, r: number): string {
 
 /**
  * The shape for a look, centred on (x, y) with radius `r`. The style sheet decides which shapes are filled. A suspect
- * is a half-filled circle: the second subpath cuts a hole into the first.
+ * is a half-filled circle: the second subpath cuts a hole into the first. A server is a square where a client is a circle.
  */
-export function shapePath(look: Look, x: number, y: number, r: number): string {
+export function shapePath(look: Look, x: number, y: number, r: number, isServer = false): string {
   if (look === "failed") return cross(x, y, 0.9 * r);
   // A smaller cross for a failure that isn't news: it is old, or the user has accepted it.
   if (look === "known") return cross(x, y, 0.7 * r);
@@ -27,21 +28,20 @@ export function shapePath(look: Look, x: number, y: number, r: number): string {
   if (look === "recovering") return `M${x} ${y - r}l${r} ${r}l${-r} ${r}l${-r} ${-r}z`;
   if (look === "leaving") return `M${x - r} ${y - r}l${2 * r} ${r}l${-2 * r} ${r}z`;
   if (look === "suspect") return `${circle(x, y, r)}M${x} ${y - r}a${r} ${r} 0 0 1 0 ${2 * r}z`;
-  return circle(x, y, r);
+  if (look === "left") return `M${x - 0.7 * r} ${y}h${1.4 * r}`;
+  return isServer ? `M${x - r} ${y - r}h${2 * r}v${2 * r}h${-2 * r}z` : circle(x, y, r);
 }
 
 export interface Grid {
   /** The distance between the centres of two neighbouring members, px. */
   readonly pitch: number;
   readonly columns: number;
-  readonly heightPx: number;
 }
 
-/** The grid with the largest pitch, from 4 to 16 px, at which `count` members fit into about `heightPx`. */
+/** The grid with the largest pitch, from 4 to 18 px, at which `count` members fit into about `heightPx`. */
 export function gridFor(count: number, widthPx: number, heightPx: number): Grid {
-  const pitch = Math.max(4, Math.min(16, heightPx / 2, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
-  const columns = Math.max(1, Math.floor(widthPx / pitch));
-  return { pitch, columns, heightPx: pitch * Math.ceil(count / columns) };
+  const pitch = Math.max(4, Math.min(18, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
+  return { pitch, columns: Math.max(1, Math.floor(widthPx / pitch)) };
 }
 
 /**
@@ -53,12 +53,20 @@ export function indexAt({ pitch, columns }: Grid, x: number, y: number): number 
   return column < 0 || column >= columns ? -1 : Math.floor(y / pitch) * columns + column;
 }
 
-/** A ring around the member at `index`, to highlight it. */
-export function ringPath({ pitch, columns }: Grid, index: number): string {
-  return circle(
-    ((index % columns) + 0.5) * pitch,
-    (Math.floor(index / columns) + 0.5) * pitch,
-    pitch / 2 + 1,
+export function centerAt({ pitch, columns }: Grid, index: number): [x: number, y: number] {
+  return [((index % columns) + 0.5) * pitch, (Math.floor(index / columns) + 0.5) * pitch];
+}
+
+/** A ring around the member at `index`, to highlight it. It stays large enough to be found among thousands. */
+export function ringPath(grid: Grid, index: number): string {
+  return circle(...centerAt(grid, index), Math.max(6, grid.pitch / 2));
+}
+
+/** The rings around a crowd's members that have this halo. */
+export function haloPath(card: Pick<Card, "crowd" | "marks" | "recent">, grid: Grid, halo: Halo): string {
+  return card.crowd.reduce(
+    (path, id, at) => (haloOf(card, id) === halo ? path + ringPath(grid, at) : path),
+    "",
   );
 }
 
@@ -82,7 +90,7 @@ export function crowdPaths(
   const add = (layer: Parameters<typeof paths.get>[0], path: string) =>
     paths.set(layer, (paths.get(layer) ?? "") + path);
   const layers = ids.map((id) => (isShown(id) ? (marks.get(id)?.look ?? "alive") : "hidden"));
-  const r = Math.max(TROUBLED_RADIUS_MIN, Math.round(0.28 * pitch));
+  const r = Math.max(TROUBLED_RADIUS_MIN, Math.round(0.25 * pitch));
   const xOf = (index: number): number => ((index % columns) + 0.5) * pitch;
   const yOf = (index: number): number => (Math.floor(index / columns) + 0.5) * pitch;
 

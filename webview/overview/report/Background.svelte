@@ -3,40 +3,24 @@
    * The grey lines below the Overview page's picture, for what the cluster's health report lists as old or already
    * known:
    * - retired servers: the old names of servers that were rebuilt;
-   * - leftovers: clients that failed long ago and are still listed, with a button to clean them up;
    * - the conditions that the user has accepted as known, each with a button such as "Stop Accepting web-7".
    */
   import { conditionText } from "../../../engine/view/report/background.ts";
-  import { isLeftovers } from "../../../engine/view/kinds/problemKinds.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
   import Button from "../../controls/Button.svelte";
   import Sentence from "../../controls/Sentence.svelte";
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
-  import AcceptButton from "./AcceptButton.svelte";
 
   let { report }: { report: Report } = $props();
 
-  const { problems, accepted, backgroundLines } = $derived(report);
-  const leftovers = $derived(problems.find(isLeftovers));
+  const { accepted, backgroundLines } = $derived(report);
 </script>
 
-{#if backgroundLines.retired !== "" || leftovers !== undefined || accepted.length > 0}
+{#if backgroundLines.retired !== "" || accepted.length > 0}
   <div class="other-lines">
     {#if backgroundLines.retired !== ""}
       <p class="quiet"><Sentence text={backgroundLines.retired} /></p>
-    {/if}
-    {#if leftovers !== undefined}
-      <p class="quiet">
-        <Sentence text={backgroundLines.leftovers} />
-        {#if dashboard.pool.isLive}<Button
-            label={t`Force-Leave…`}
-            look="link"
-            needsPool
-            onclick={() => dashboard.showSheet({ kind: "cleanUp" })}
-          />{/if}
-        <AcceptButton problem={leftovers} />
-      </p>
     {/if}
     {#if accepted.length > 0}
       <p class="quiet">

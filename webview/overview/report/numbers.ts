@@ -8,6 +8,7 @@
  *     Serf and the rest        Members   Merges    Network   Suspicions
  */
 import { hasRaft } from "../../../engine/base/products.ts";
+import { RECENT_MS } from "../../../engine/view/cluster/recentSuspicions.ts";
 import { leadershipOf, ownServers } from "../../../engine/view/cluster/survey.ts";
 import { stateAt, type WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import type { Check } from "../../../engine/view/kinds/reportParts.ts";
@@ -50,7 +51,6 @@ const LOOK_TONES: Partial<Record<Look, Tone>> = {
   warned: "trouble",
   unknown: "doubt",
 };
-const SUSPICIONS_MS = 10 * 60_000;
 
 export function numbersOf(whole: WholeCluster, report: Report, log: EventLog): ShownNumber[] {
   const has = (check: Check): boolean => report.rows.some((row) => row.check === check);
@@ -194,7 +194,7 @@ function suspicions({ view, pools, isOld }: WholeCluster, { events }: EventLog):
   const nowMs = pools[0]?.nowMs ?? view.atMs;
   const suspected = events
     .filter(({ kind }) => kind === "memberSuspected" || kind === "memberRefuted")
-    .filter(({ atMs }) => atMs <= nowMs && nowMs - atMs < SUSPICIONS_MS);
+    .filter(({ atMs }) => atMs <= nowMs && nowMs - atMs < RECENT_MS);
   const { suspect } = countStates(view);
   const total = Math.max(suspect, new Set(suspected.map(({ member }) => member)).size);
   const open = suspect === 0 ? t`none now` : t`${wholeText(suspect)} now`;

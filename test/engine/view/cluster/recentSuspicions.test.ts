@@ -63,11 +63,11 @@ it("names an accuser that was heard only after a list had told of the suspicion"
   ]);
 });
 
-it("keeps a suspicion while it lasts and for a minute after its outcome, and knows nothing of later events", () => {
+it("keeps a suspicion while it lasts and for ten minutes after its outcome, and knows nothing of later events", () => {
   const events = eventsOf("5 a-c1 Suspected, 6 a-c3 Suspected, 10 a-c1 Refuted");
   const namesAt = (seconds: number): string[] =>
     suspicionsAt(seconds, [POOL, events]).map(({ name }) => name);
-  expect([0, 69, 70].map(namesAt)).toEqual([[], ["a-c1", "a-c3"], ["a-c3"]]);
+  expect([0, 609, 610].map(namesAt)).toEqual([[], ["a-c1", "a-c3"], ["a-c3"]]);
 });
 
 it("tells the WAN pool's suspicion of a server only while that is alive in its own pool", () => {

@@ -6,7 +6,7 @@ import type { Subject } from "../../../../engine/view/kinds/subject.ts";
 import type { Coordinate, PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { kindOf } from "../../../../webview/overview/report/checkMarks.ts";
 import { linkDetails } from "../../../../webview/overview/picture/details.ts";
-import { dotText } from "../../../../webview/overview/picture/dots.ts";
+import { dotOf, dotText, notableDots, prefixLength } from "../../../../webview/overview/picture/dots.ts";
 import { textOf } from "../../../../webview/l10n.ts";
 import { pageHints } from "../../../../webview/overview/hints.ts";
 import { sidesOf } from "../../../../webview/overview/picture/links.ts";
@@ -38,18 +38,29 @@ function read(...pools: Parameters<typeof wholeOf>) {
 const EAST = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
 const WAN = poolOf("wan", { east: "east-s1", west: "west-s1" });
 
-it("names a member of a crowd while its suspicion is told, unless there are many", () => {
-  const cluster = wholeOf(poolOf("lan", { east: `east-s1 ${numbered("east-c", 40)}` }));
-  const dotsAfter = (members: string): string[] =>
-    pictureOf(cluster, makeReport({ cluster }), undefined, refutedIn(cluster, members, "east-s1"))
-      .cards.flatMap(({ dots }) => dots)
-      .map((dot) => `${dot.name}: ${dotText(dot, SAMPLE_MS)}`);
+it("rings a member of a crowd for a minute after its suspicion, and leaves it in its place", () => {
+  const view = poolOf("lan", { east: `east-s1 ${numbered("east-c", 50)}` });
+  const cardsAfter = (ms: number) => {
+    const cluster = wholeOf({ view, nowMs: SAMPLE_MS + ms });
+    return pictureOf(cluster, makeReport({ cluster }), undefined, refutedIn(cluster, "east-c7", "east-s1"))
+      .cards;
+  };
 
-  expect(dotsAfter("east-c7")).toEqual([
-    "east-s1: server, alive",
-    expect.stringMatching(/^east-c7: alive, suspected by east-s1 at [\d:]+, refuted 2 s later$/),
+  expect(cardsAfter(0).map(({ crowd }) => crowd)).toEqual([read(view).picture.cards[0]?.crowd]);
+  expect(cardsAfter(0).map((card) => dotText(dotOf(card, 7), SAMPLE_MS))).toEqual([
+    expect.stringMatching(/^alive, suspected by east-s1 at [\d:]+, refuted 2 s later$/),
   ]);
-  expect(dotsAfter(numbered("east-c", 4))).toEqual(["east-s1: server, alive"]);
+  expect([0, 60_000].flatMap(cardsAfter).map((card) => dotOf(card, 7).halo)).toEqual(["over", undefined]);
+});
+
+it.each([
+  ["fra-s1 fra-web-1", 4],
+  ["fra-s1 web-1", 0],
+  ["fra-1 fra-2", 0],
+  ["frank-1 frank-2", 0],
+])("drops the datacenter from the names %s only if all have it, and a word remains", (names, length) => {
+  const { cards } = read(poolOf("lan", { fra: names })).picture;
+  expect(cards.map(({ title, dots }) => prefixLength(title, dots))).toEqual([length]);
 });
 
 it("draws pools that never joined as two boxes", () => {
@@ -290,7 +301,7 @@ describe("members", () => {
     expect(headline).toBe("degraded: Client prod/alertmanager-0 of east has failed");
   });
 
-  it("that are suspected have an arrow and a duration only where those are known", () => {
+  it("that are suspected have an accuser and a duration only where those are known", () => {
     const view = poolOf("lan", { east: "east-c1 east-c2:suspect east-c3:suspect" });
     view.columns.stateSinceMs[2] = 0;
     const { picture, dots } = read({
@@ -298,7 +309,7 @@ describe("members", () => {
       accusations: [{ accused: 1, accuser: 0, sinceMs: 0, incarnation: 1 }],
     });
     expect(dots.slice(1)).toEqual(["east-c2: suspect 6 s, suspected by east-c1", "east-c3: suspect"]);
-    expect(picture.suspicions).toEqual([{ from: "0 east LAN", to: "1 east LAN" }]);
+    expect(picture.cards[0]?.dots.map(({ halo }) => halo)).toEqual([undefined, "open", "open"]);
   });
 
   it("have a leader only if Raft was read", () => {
@@ -310,22 +321,21 @@ describe("members", () => {
   });
 
   it("are each drawn once, with a name or as a small dot", () => {
-    const [card] = read(poolOf("lan", { east: `${numbered("web-", 30)} east-s1 db-1:failed` })).picture.cards;
-    expect(card?.dots.map(({ id }) => id)).toEqual([30, 31]);
-    expect(card?.crowd).toEqual([...Array(30).keys()]);
+    const [card] = read(poolOf("lan", { east: `${numbered("web-", 50)} east-s1 db-1:failed` })).picture.cards;
+    expect(card?.dots.map(({ id }) => id)).toEqual([50]);
+    expect(card?.crowd).toEqual([...Array(50).keys(), 51]);
   });
 
-  it("don't include our observer, which is a mark on its pool's box", () => {
+  it("don't include an observer that an older recording lists", () => {
     const view = poolOf("lan", { "": "laptop", east: "east-s1 east-c1" });
     const tags = ["role", "observer", "by", "lanekeeper"];
     view.columns.tags[0] = view.tagSets.length;
-    const { cards, picture } = read({
+    const { cards } = read({
       ...view,
       strings: [...view.strings, ...tags],
       tagSets: [...view.tagSets, tags.map((_, at) => view.strings.length + at)],
     });
     expect(cards).toEqual(["east: 1 of 1 server · 1 client"]);
-    expect(picture.cards[0]?.observers).toEqual([0]);
   });
 
   it("of which only the name is known stay in the box of their LAN pool", () => {
@@ -334,9 +344,10 @@ describe("members", () => {
     expect(read(view)).toMatchObject({ cards: ["east: 1 of 1 server · 2 clients, 1 failed"], links: [] });
   });
 
-  it("of a large pool are named if they are servers or in trouble", () => {
+  it("of a large pool are named in the table if they are servers or in trouble", () => {
     const view = poolOf("lan", { east: `east-s1 ${numbered("web-", 500)} db-1:failed` });
-    expect(read(withFinding(view, "slowMember", /^web-77$/)).dots).toEqual([
+    const dots = read(withFinding(view, "slowMember", /^web-77$/)).picture.cards.flatMap(notableDots);
+    expect(dots.map((dot) => `${dot.name}: ${dotText(dot, SAMPLE_MS)}`)).toEqual([
       "east-s1: server, alive",
       "db-1: failed 6 s",
       "web-77: slow member",

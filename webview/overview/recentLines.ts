@@ -1,0 +1,235 @@
+/**
+ * Computes the lines of `Recent.svelte`: what has happened in the last ten minutes, the newest first.
+ *
+ *     12:53:28  ✕  nyc unreachable (ongoing)
+ *     12:52:43  ✕  fra-s1 suspected nyc-s1, nyc-s2 and nyc-s3 · failed 30 s to 45 s later
+ *     12:47:10  ✓  fra-s1 suspected web-12 · refuted 2 s later
+ *
+ * An incident of the cluster's story has a line. A member is in one line, with the last thing that happened to it, and
+ * shares it with the members to which the same happened at about that time. Pure.
+ */
+import { groupBy } from "../../engine/base/collections.ts";
+import { listed } from "../../engine/base/message.ts";
+import type { Lead } from "../../engine/incidents/lead.ts";
+import { entryText, type StoryEntry } from "../../engine/incidents/story.ts";
+import { endingText, RECENT_MS, type RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
+import type { EventLog } from "../../engine/view/pool/event.ts";
+import { memberName, shownName, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
+import { escapeControlChars } from "../../engine/view/text/formatting.ts";
+import { compareNames } from "../../engine/view/text/nameOrder.ts";
+import { t, textOf } from "../l10n.ts";
+import { endOf, memberIds, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
+import type { SignKind } from "./signs.ts";
+
+export interface Bar extends TimeWindow {
+  readonly kind: SignKind;
+}
+
+export interface RecentLine {
+  readonly atMs: number;
+  readonly kind: SignKind;
+  readonly text: string;
+  /** What came of it, such as "refuted 2 s later". */
+  readonly detail: string;
+  readonly bars: readonly Bar[];
+  /** Set if the line is about one member that is still listed. */
+  readonly member?: MemberId | undefined;
+}
+
+interface Happenings {
+  /** The cluster's combined member list. */
+  readonly view: PoolView;
+  readonly log: EventLog;
+  readonly story: readonly StoryEntry[];
+  readonly suspicions: readonly RecentSuspicion[];
+}
+
+/** The last thing that happened to a member. */
+interface Episode {
+  readonly name: string;
+  readonly id: MemberId | undefined;
+  readonly atMs: number;
+  readonly outcome: keyof typeof OUTCOME_KINDS;
+  readonly bars: readonly Bar[];
+  /** Undefined if none was seen, as through an API. */
+  readonly suspicion?: RecentSuspicion;
+}
+
+const OUTCOME_KINDS = {
+  open: "degraded",
+  failed: "broken",
+  refuted: "well",
+  back: "recovering",
+  left: "known",
+  dropped: "question",
+} as const;
+
+/** Like episodes share a line if each begins within this time of the one before. */
+const ALIKE_MS = 60_000;
+
+export function recentLines(happenings: Happenings, nowMs: number): RecentLine[] {
+  const incidents = happenings.story.flatMap((entry) => ofEntry(entry, nowMs));
+  const members = alike(episodesOf(happenings, nowMs)).flatMap(ofEpisodes);
+
+  return [...incidents, ...members]
+    .map((line) => ({ ...line, bars: line.bars.filter(({ toMs }) => toMs >= nowMs - RECENT_MS) }))
+    .filter(({ bars }) => bars.length > 0)
+    .sort((a, b) => b.atMs - a.atMs);
+}
+
+/** At most `count` of the lines, in their order. What is over gives way to what goes on. */
+export function mostUrgent(lines: readonly RecentLine[], count: number): RecentLine[] {
+  const lasts = ({ kind }: RecentLine): number => Number(kind === "broken" || kind === "degraded");
+  const kept = [...lines].sort((a, b) => lasts(b) - lasts(a)).slice(0, count);
+  return lines.filter((line) => kept.includes(line));
+}
+
+/**
+ * Changes an ended incident back to "recovering" while the headline still calls it that, so that the two agree. The
+ * headline does so until the member lists have caught up with the repair. `lead` is the trouble that the headline is
+ * about.
+ */
+export function asInHeadline(entry: StoryEntry, lead: Lead | undefined): StoryEntry {
+  const isOwn = entry.kind === "incident" && entry.state === "over" && entry.incident === lead?.incident?.id;
+  return isOwn && lead.state === "recovering" ? { ...entry, state: "recovering" } : entry;
+}
+
+function ofEntry(entry: StoryEntry, nowMs: number): RecentLine[] {
+  if (entry.kind === "leader") return [];
+
+  const line = { atMs: entry.fromMs, text: escapeControlChars(textOf(entryText(entry))), detail: "" };
+  const time = { fromMs: entry.fromMs, toMs: endOf(entry) ?? nowMs };
+  if (entry.kind === "unwatched")
+    return [{ ...line, kind: "question", bars: [{ ...time, kind: "question" }] }];
+
+  const trouble = entry.isOutage ? "broken" : "degraded";
+  const kinds = { lasting: trouble, unread: "question", recovering: "recovering", over: "well" } as const;
+  // An incident that ends by being accepted, or by its members being forgotten, hasn't recovered.
+  const isSetAside = endOf(entry) !== undefined && (entry.isAccepted === true || entry.isUnlisted === true);
+  return [{ ...line, kind: isSetAside ? "known" : kinds[entry.state], bars: [{ ...time, kind: trouble }] }];
+}
+
+function episodesOf({ view, log, suspicions }: Happenings, nowMs: number): Episode[] {
+  const lanes = new Map(swimlanesOf(log, nowMs).map((lane) => [lane.member, lane]));
+  const ids = memberIds(view, log);
+
+  const suspected = suspicions.map((suspicion): Episode => {
+    const { name, row, outcome, lastMs, fromMs = lastMs } = suspicion;
+    const bars = barsOf(lanes.get(memberName(view, row))?.spans ?? []);
+    const own: Bar = { kind: "degraded", fromMs, toMs: outcome === "open" ? nowMs : lastMs };
+    return { name, id: row, atMs: fromMs, outcome, suspicion, bars: [own, ...bars] };
+  });
+
+  const told = new Set(suspicions.map(({ row }) => row));
+  const others = [...lanes.values()].flatMap(({ member, spans }) => {
+    const id = ids.get(member);
+    const change = lastChangeIn(spans);
+    if (change === undefined || change.atMs < nowMs - RECENT_MS || told.has(id ?? -1)) return [];
+    return { ...change, id, name: id === undefined ? escapeControlChars(member) : shownName(view, id) };
+  });
+  return [...suspected, ...others];
+}
+
+/** Undefined if the member never went down, or had already failed or left when it was first listed. */
+function lastChangeIn(spans: Swimlane["spans"]): Pick<Episode, "atMs" | "outcome" | "bars"> | undefined {
+  const [before, last] = spans.slice(-2);
+  // Alertmanager drops a peer without ever listing it as failed.
+  if (before?.state === "alive" && last?.state === "reaped")
+    return {
+      atMs: last.fromMs,
+      outcome: "dropped",
+      bars: [{ ...last, kind: "question", toMs: last.fromMs }],
+    };
+
+  const bars = barsOf(spans);
+  const latest = bars.at(-1);
+  if (latest === undefined || latest.kind === "degraded") return undefined;
+
+  const gone = latest.kind === "broken" ? "failed" : "left";
+  return { atMs: latest.fromMs, outcome: last?.state === "alive" ? "back" : gone, bars };
+}
+
+/** A bar for each time in which the member was suspect or failed, and a point where it left. */
+function barsOf(spans: Swimlane["spans"]): Bar[] {
+  return spans.flatMap(({ state, fromMs, toMs }, at): Bar[] => {
+    if (state === "suspect") return [{ kind: "degraded", fromMs, toMs }];
+
+    // Only a member that was seen running can be seen to go down. So a leftover that is force-left gets no bar.
+    const before = spans[at - 1]?.state;
+    if (before !== "alive" && before !== "suspect") return [];
+    if (state === "failed") return [{ kind: "broken", fromMs, toMs }];
+    return state === "leaving" || state === "left" ? [{ kind: "known", fromMs, toMs: fromMs }] : [];
+  });
+}
+
+function alike(episodes: readonly Episode[]): Episode[][] {
+  const keyOf = ({ outcome, suspicion }: Episode): string =>
+    [outcome, suspicion?.isOverWan, suspicion?.fromMs === undefined].join();
+
+  const runs: Episode[][] = [];
+  for (const same of groupBy(episodes, keyOf).values()) {
+    let lastMs = -Infinity;
+    for (const episode of same.sort((a, b) => a.atMs - b.atMs)) {
+      if (episode.atMs - lastMs > ALIKE_MS) runs.push([]);
+      runs.at(-1)?.push(episode);
+      lastMs = episode.atMs;
+    }
+  }
+  return runs;
+}
+
+function ofEpisodes(episodes: readonly Episode[]): RecentLine[] {
+  const [first] = episodes;
+  if (first === undefined) return [];
+
+  const isAlone = episodes.length === 1;
+  const suspicions = episodes.flatMap(({ suspicion }) => suspicion ?? []);
+  return [
+    {
+      atMs: first.atMs,
+      kind: OUTCOME_KINDS[first.outcome],
+      text: sentenceOf(first, episodes),
+      detail: first.suspicion?.fromMs === undefined ? "" : endingText(suspicions),
+      bars: isAlone ? first.bars : joined(episodes.flatMap(({ bars }) => bars)),
+      member: isAlone ? first.id : undefined,
+    },
+  ];
+}
+
+/** One bar of each kind, from the first start to the last end. */
+function joined(bars: readonly Bar[]): Bar[] {
+  return [...groupBy(bars, ({ kind }) => kind)].map(([kind, same]) => ({
+    kind,
+    fromMs: Math.min(...same.map(({ fromMs }) => fromMs)),
+    toMs: Math.max(...same.map(({ toMs }) => toMs)),
+  }));
+}
+
+function sentenceOf({ outcome, suspicion }: Episode, episodes: readonly Episode[]): string {
+  const { length } = episodes;
+  const names = namesText(episodes.map(({ name }) => name));
+  if (suspicion === undefined) {
+    if (outcome === "dropped") return t`${names} ${length}{was|were} dropped from the list`;
+    if (outcome === "back") return t`${names} ${length}{was|were} gone, and came back`;
+    return outcome === "left" ? t`${names} left` : t`${names} failed`;
+  }
+
+  const accusers = [...new Set(episodes.map((each) => each.suspicion?.accuser))];
+  const known = accusers.filter((accuser) => accuser !== undefined);
+  const sentence = (): string => {
+    if (suspicion.fromMs === undefined) return t`${names} refuted a suspicion`;
+    if (known.length < accusers.length)
+      return outcome === "open"
+        ? t`${names} ${length}{is|are} suspected`
+        : t`${names} ${length}{was|were} suspected`;
+    return outcome === "open"
+      ? t`${namesText(known)} ${known.length}{suspects|suspect} ${names}`
+      : t`${namesText(known)} suspected ${names}`;
+  };
+  return suspicion.isOverWan ? t`${sentence()} over the WAN` : sentence();
+}
+
+/** `web-1, web-2 and web-3`, or `12 members`. */
+function namesText(names: string[]): string {
+  return names.length > 3 ? t`${names.length} members` : textOf(listed(names.sort(compareNames)));
+}
