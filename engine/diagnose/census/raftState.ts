@@ -83,7 +83,7 @@ export function isListedTogether(state: RaftState): boolean {
   return state === "merged" || state === "undecided";
 }
 
-export function areTwoRafts(state: RaftState | "justMet"): boolean {
+export function areTwoRafts(state: RaftState): boolean {
   return state === "apart" || state === "strayPeer";
 }
 

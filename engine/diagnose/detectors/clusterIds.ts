@@ -4,13 +4,12 @@ import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import type { CensusView } from "../../view/pool/census.ts";
 import { areSeveral, isSameId, shortId, type IdReading, type Surprise } from "../../view/pool/clusterIds.ts";
 import { stateBetween } from "../census/raftBetween.ts";
-import { areTwoRafts } from "../census/raftState.ts";
 import { clusterName, isServer, type Member } from "../evidence/member.ts";
 import { aboutDatacenter, aboutSidesIn } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import { merge, type Detection } from "../model/finding.ts";
 import type { Pool, Pools } from "../model/pools.ts";
-import { raftGroups, type RaftGroup } from "../model/raftGroups.ts";
+import { mergeOfServers, raftGroups, type RaftGroup } from "../model/raftGroups.ts";
 import { namesOf } from "../model/words.ts";
 
 export const clusterIds: Detector = {
@@ -30,7 +29,7 @@ export const clusterIds: Detector = {
     }
 
     for (const group of groups)
-      for (const { ids } of raft) if (ids?.cluster === group.name) yield* twoIds(ids, group, all);
+      for (const { ids } of raft) if (ids?.cluster === group.name) yield* twoIds(ids, group, pool, all);
   },
 };
 
@@ -68,7 +67,7 @@ function twoRemembered(
   const { cluster, own, others, changed } = surprise;
   const names = listed([own, ...others].map(({ name }) => name));
   return {
-    ...mergeOf(group, foreign, all),
+    ...mergeOf(group, foreign, pool, all),
     sentence: joinMessages([
       msg`${cluster} has servers of ${1 + others.length} clusters: ${names}.`,
       changed ? whatChanged(surprise, changed) : "",
@@ -110,7 +109,7 @@ function replaced(surprise: Surprise, changed: NonNullable<Surprise["changed"]>)
 }
 
 /** node-1 and node-2 have one ID, and node-3 has another. */
-function* twoIds(reading: IdReading, group: RaftGroup, all: Pools): Generator<Detection> {
+function* twoIds(reading: IdReading, group: RaftGroup, pool: Pool, all: Pools): Generator<Detection> {
   const tested = group.servers.flatMap((server) => {
     const id = reading.servers.find(({ name }) => name === server.name)?.id;
     return id === undefined ? [] : { server, id };
@@ -128,7 +127,7 @@ function* twoIds(reading: IdReading, group: RaftGroup, all: Pools): Generator<De
   if (foreign.length === 0) return;
 
   yield {
-    ...mergeOf(group, foreign, all),
+    ...mergeOf(group, foreign, pool, all),
     sentence: msg`The servers of ${group.name} hold the data of ${sets.length} clusters: ${namesOf(foreign)} ${foreign.length}{has|have} another cluster ID.`,
     evidence: sets.map(
       ({ id, servers }) => msg`${namesOf(servers)} ${servers.length}{has|have} the ID ${shortId(id)}`,
@@ -140,12 +139,13 @@ function* twoIds(reading: IdReading, group: RaftGroup, all: Pools): Generator<De
 function mergeOf(
   { name, servers, selfElected }: RaftGroup,
   foreign: readonly Member[],
+  pool: Pool,
   { evidence }: Pools,
 ): Omit<Detection, "sentence" | "evidence"> {
-  const own = servers.filter((server) => !foreign.includes(server));
-  const raft = stateBetween({ a: own, b: foreign.filter(isServer) }, evidence.raft);
+  const sides = { a: servers.filter((server) => !foreign.includes(server)), b: foreign.filter(isServer) };
+  const { kind, raft } = mergeOfServers(pool, sides, stateBetween(sides, evidence.raft));
   return {
-    ...merge(areTwoRafts(raft) ? "pools" : "raft", name),
+    ...merge(kind, name),
     subject: aboutSidesIn(name),
     certainty: "certain",
     // A server that has elected itself has an ID of its own too, and firewall rules wouldn't help there.

@@ -15,6 +15,7 @@ import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import { merge, type Detection } from "../model/finding.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../model/pools.ts";
+import { mergeOfServers } from "../model/raftGroups.ts";
 import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
 
 interface Side<Item> {
@@ -59,7 +60,7 @@ function classify(
   if (isListedTogether(raft)) return { kind: "raft", raft };
 
   // Both lanes have servers of dc1. They share Raft unless it was read and shows otherwise.
-  if (mayShare) return { kind: areTwoRafts(raft) ? "pools" : "raft", raft };
+  if (mayShare) return mergeOfServers(pool, sides, raft);
 
   // Serf or a ring. Where tags are truncated, only the port shows that the members are Consul agents.
   const mayBeConsul =
@@ -75,7 +76,7 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
   const [a = [], b = []] = sidesOf([own.lane, other.lane], pool.members).map(({ members }) => members);
   const read = stateBetween({ a, b, lanes: { a: own.lane, b: other.lane } }, all.evidence.raft);
   const { kind, raft } = classify(pool, { a: own.members, b: other.members }, read);
-  const isRaftUnread = kind === "raft" && !isListedTogether(read);
+  const isRaftUnread = kind === "raft" && !isListedTogether(read) && !areTwoRafts(read);
 
   return {
     ...merge(kind, own.lane.name, other.lane.name),

@@ -3,7 +3,7 @@ import { joinMessages, msg } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { mayHaveLeader } from "../census/census.ts";
 import { sidesOfPause } from "../census/clusters.ts";
-import { areTwoRafts } from "../census/raftState.ts";
+import { stateBetween } from "../census/raftBetween.ts";
 import { firstSeen, joinedHere, WAVE_MS } from "../evidence/arrivals.ts";
 import {
   isPresent,
@@ -18,7 +18,7 @@ import type { Detector } from "../model/detector.ts";
 import { merge, type Detection } from "../model/finding.ts";
 import { byCluster, type Pool, type Pools } from "../model/pools.ts";
 import { askStartTime } from "../model/checks.ts";
-import { settledState } from "../model/raftGroups.ts";
+import { mergeOfServers } from "../model/raftGroups.ts";
 import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
 
 export const poolClock: Detector = {
@@ -136,7 +136,8 @@ function classify(pool: Pool, { own, came, either }: SidesByOrigin<Member>, { ev
   const wereLeaderless = dead.every(({ known }) => known !== "nothing") && !mayHaveLeader(theirs, own);
   if (hasOwnServer && hasOtherServer && wereLeaderless) return undefined;
 
-  const state = came.some(isServer) ? settledState(pool, { a: own, b: came }, evidence.raft) : "unread";
-  const raft = hasOwnServer && hasOtherServer ? state : "apart";
-  return { ...merge(areTwoRafts(raft) ? "pools" : "raft", name), subject: aboutSidesIn(name), raft };
+  const sides = { a: own, b: came };
+  const state = came.some(isServer) ? stateBetween(sides, evidence.raft) : "unread";
+  const { kind, raft } = mergeOfServers(pool, sides, hasOwnServer && hasOtherServer ? state : "apart");
+  return { ...merge(kind, name), subject: aboutSidesIn(name), raft };
 }

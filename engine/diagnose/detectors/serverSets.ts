@@ -13,16 +13,11 @@ import { couldBootstrap, mayHaveLeader } from "../census/census.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { stateBetween } from "../census/raftBetween.ts";
-import {
-  areTwoRafts,
-  BETWEEN_RAFT_READINGS_MS,
-  isListedTogether,
-  type RaftState,
-} from "../census/raftState.ts";
+import { isListedTogether, type RaftState } from "../census/raftState.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { tagsOf } from "../census/traits.ts";
 import { firstSeen, joinedHere, largestWave, laterArrivals } from "../evidence/arrivals.ts";
-import { isPasted, type Evidence } from "../evidence/evidence.ts";
+import type { Evidence } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import { aboutSidesIn } from "../evidence/subjects.ts";
@@ -31,7 +26,7 @@ import { counterparts, missingFrom } from "../model/comparison.ts";
 import type { Detector } from "../model/detector.ts";
 import { compareCertainty, merge, type Detection } from "../model/finding.ts";
 import { grouped, ownSideFirst, type Pool, type Pools } from "../model/pools.ts";
-import { raftGroups, settledState, type RaftGroup } from "../model/raftGroups.ts";
+import { mergeOfServers, raftGroups, type RaftGroup } from "../model/raftGroups.ts";
 import { namedAll, namesOf, RAFT_UNREAD } from "../model/words.ts";
 
 /** A sign that the servers are two sets. */
@@ -283,25 +278,21 @@ function toDetection(
   const { raft } = evidence;
   const { name, servers } = group;
   const own = servers.filter((server) => !foreign.includes(server));
-  const state = settledState(pool, { a: own, b: foreign }, raft);
+  const sides = { a: own, b: foreign };
+  const { kind, raft: state } = mergeOfServers(pool, sides, stateBetween(sides, raft));
   const isRaftUnread = state === "unread" || state === "oneSide";
   const hasUnreadRows = raft.some(({ coverage }) => coverage.unread.length > 0);
 
   // Two servers with a Raft each may also be one cluster whose servers elected themselves.
-  const isDoubtful = areTwoRafts(state) && (certainty === "possible" || servers.length === 2);
-
-  // They were in one pool at our first look, but that may have been a moment after they met.
-  const watchedMs = (pool.atMs ?? 0) - (firstSeen(servers) ?? Infinity);
-  const mayHaveJustMet = areTwoRafts(state) && !isPasted(evidence) && watchedMs < BETWEEN_RAFT_READINGS_MS;
-  const known = mayHaveJustMet ? "justMet" : state;
+  const isDoubtful = kind === "pools" && (certainty === "possible" || servers.length === 2);
 
   const arrived = laterArrivals(pool, foreign);
   const [question = "lanes"] = askStartTime(pool.product, arrived);
   return {
-    ...merge(areTwoRafts(state) ? "pools" : "raft", name),
+    ...merge(kind, name),
     subject: aboutSidesIn(name),
     certainty: certainty === "certain" && isRaftUnread && hasUnreadRows ? "likely" : certainty,
-    sentence: joinMessages([whatIsThere(group, pool), RAFT_STATES[known]]),
+    sentence: joinMessages([whatIsThere(group, pool), RAFT_STATES[state]]),
     evidence: [
       ...signs.map((sign) => sign.evidence),
       msg`${pool.from}: servers ${namedAll(servers)}`,
@@ -309,7 +300,7 @@ function toDetection(
     ],
     checks: isRaftUnread ? ["raftBothSides", question] : [question],
     isByLooks: signs.every(({ isByLooks }) => isByLooks),
-    raft: isDoubtful ? "split" : known,
+    raft: isDoubtful ? "split" : state,
     // If neither set was seen to arrive, nothing shows which of them is the foreign one.
     members: state === "unread" && arrived.length === 0 ? servers : foreign,
   };

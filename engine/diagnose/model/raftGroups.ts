@@ -99,20 +99,25 @@ export function raftBetween(
   raft: readonly RaftConfiguration[],
 ): StepFacts["raft"] {
   const { product: kind, poolType } = pool;
-  return mayShareRaft({ kind, poolType }, { a, b }) ? settledState(pool, { a, b }, raft) : "otherNames";
+  if (!mayShareRaft({ kind, poolType }, { a, b })) return "otherNames";
+  return mergeOfServers(pool, { a, b }, stateBetween({ a, b }, raft)).raft;
 }
 
-/** Two Rafts are no result while their servers have just met: either leader may overwrite the other any moment. */
-export function settledState(
+/**
+ * The kind of a merge of two sides with one name, given what Raft shows. Two Rafts are no result until their servers
+ * have been watched in one pool for two minutes: either leader may overwrite the other any moment. A single check and
+ * a pasted list don't show when they met.
+ */
+export function mergeOfServers(
   pool: Pool,
-  sides: Readonly<Record<SideKey, readonly Member[]>>,
-  raft: readonly RaftConfiguration[],
-): RaftState | "justMet" {
-  const state = stateBetween(sides, raft);
-  const hasJustMet = laterArrivals(pool, [...sides.a, ...sides.b].filter(isServer)).some(
-    ({ firstSeenMs = 0 }) => (pool.atMs ?? Infinity) - firstSeenMs < BETWEEN_RAFT_READINGS_MS,
-  );
-  return areTwoRafts(state) && hasJustMet && [sides.a, sides.b].every((side) => side.some(isServer))
-    ? "justMet"
-    : state;
+  { a, b }: Readonly<Record<SideKey, readonly Member[]>>,
+  state: RaftState,
+): { readonly kind: "pools" | "raft"; readonly raft: RaftState | "justMet" } {
+  if (!areTwoRafts(state)) return { kind: "raft", raft: state };
+
+  const isRecent = ({ firstSeenMs = Infinity }: Member): boolean =>
+    (pool.atMs ?? 0) - firstSeenMs < BETWEEN_RAFT_READINGS_MS;
+  const recent = a.some(isServer) && b.some(isServer) ? [...a, ...b].filter(isServer).filter(isRecent) : [];
+  if (recent.length === 0) return { kind: "pools", raft: state };
+  return { kind: laterArrivals(pool, recent).length > 0 ? "raft" : "pools", raft: "justMet" };
 }

@@ -191,7 +191,8 @@ describe("kind R, server sets of one datacenter name", () => {
   it("is kind P, certain, when two Raft configurations share no server", () => {
     const found = evidence([[...A, ...B]], { raft: [raftOf(A.slice(0, 3)), raftOf(B.slice(0, 3))] });
     expect(told(found)).toEqual(["pools certain"]);
-    expect(worded(only(found).sentence)).toContain("Raft clusters are separate");
+    expect(worded(only(found).sentence)).toContain("one may still overwrite the other's data");
+    expect(only(found).step).toBe("saveRaft");
   });
 
   it("is never excluded by one side's Raft alone", () => {

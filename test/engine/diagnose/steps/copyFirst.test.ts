@@ -37,7 +37,7 @@ it.each([
   ["servers of its name, one side read", GREEN, [BLUE], true],
   ["servers of its name, in its Raft", GREEN, [[...BLUE, ...GREEN]], true],
   ["servers of another name, in its Raft", OF_DC2, [[...BLUE, ...OF_DC2]], true],
-  ["servers of its name with their own Raft", GREEN, [BLUE, GREEN], false],
+  ["servers of its name with their own Raft, maybe a moment ago", GREEN, [BLUE, GREEN], true],
   ["servers of another name", OF_DC2, [], false],
   ["a client", [client("web", "10.2.0.9", "dc1")], [], false],
 ])("a pool that has met %s", (_, others, rafts, isCopied) => {
@@ -58,11 +58,13 @@ it.each([
   ]);
 });
 
-it("the question whether two server sets are one pool has it, until Raft shows them apart", () => {
-  const caution = (...rafts: Member[][]): string =>
-    textOf(summarizeCensus(toPool(list([...BLUE, ...GREEN])), rafts.map(raftOf)).question?.caution ?? "?");
-  expect(caution()).toContain(copyRaft("consul"));
-  expect(caution(BLUE, GREEN)).toBe("");
+it("the question whether two server sets are one pool has it, until Raft has shown them apart for two minutes", () => {
+  const members = [...BLUE, ...GREEN].map((member) => ({ ...member, firstSeenMs: 0 }));
+  const caution = (atMs: number, ...rafts: Member[][]): string =>
+    textOf(summarizeCensus(toPool(list(members, { atMs })), rafts.map(raftOf)).question?.caution ?? "?");
+  expect(caution(121_000)).toContain(copyRaft("consul"));
+  expect(caution(119_000, BLUE, GREEN)).toContain(copyRaft("consul"));
+  expect(caution(121_000, BLUE, GREEN)).toBe("");
 });
 
 it("that question comes before the advice of a finding", () => {
