@@ -450,7 +450,10 @@ export class Sessions implements vscode.Disposable {
 
     if (update.kind === "events" && session.role === "member")
       for (const event of update.events) this.log.info(eventText(session.pool, event));
-    if (update.kind === "view" || (update.kind === "delta" && (update.delta.reporters ?? update.delta.edges)))
+    if (
+      update.kind === "view" ||
+      (update.kind === "delta" && (update.delta.reporters ?? update.delta.edges ?? update.delta.census))
+    )
       this.memories.update(session);
     if (update.kind === "problem") this.log.warn(`${session.pool.name}: ${textOf(update.problem.message)}`);
     if (update.kind === "ended") {

@@ -3,7 +3,10 @@
  * that have failed or left count too. The count proves nothing: servers that are being replaced look the same.
  */
 import { groupBy } from "../../base/collections.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
+import type { SecondSet } from "../../view/pool/census.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import {
   firstSeen,
   fullestWindow,
@@ -13,7 +16,14 @@ import {
   WAVE_MS,
 } from "../evidence/arrivals.ts";
 import type { MemberList, RaftConfiguration } from "../evidence/evidence.ts";
-import { expectedServers, isPresent, isServer, successorOf, type Member } from "../evidence/member.ts";
+import {
+  clusterName,
+  expectedServers,
+  isPresent,
+  isServer,
+  successorOf,
+  type Member,
+} from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import { couldBootstrap, isWhole, setSize } from "./census.ts";
 
@@ -64,17 +74,23 @@ export function isUnusualNumber(running: Members): boolean {
   );
 }
 
-/** A second whole set of servers that came all at once and under our eyes, and the servers from before it. */
-export interface SecondSet {
-  readonly earlier: Members;
-  readonly came: Members;
+/** The id of a question. An answer holds for these servers only, in their LAN pool and in the WAN pool. */
+export function idOfServers(servers: Members): string {
+  const nodes = servers.map((server) => nodeOfWanName(server.name, clusterName(server)) ?? server.name);
+  return `census/servers/${nodes.sort().join()}`;
 }
 
 export function secondSetAmong(pool: MemberList, servers: Members): SecondSet | undefined {
   const late = laterArrivals(pool, servers).filter((one) => !isAfterPause(seenAt(one), pool.pauses ?? []));
   const came = fullestWindow(late, seenAt, WAVE_MS);
   const earlier = servers.filter((server) => came.every((each) => seenAt(server) < seenAt(each)));
-  const set = { earlier, came };
+  const names = (some: Members): string[] => some.map(({ name }) => name).sort(compareNames);
+  const set = {
+    id: idOfServers([...earlier, ...came]),
+    atMs: firstSeen(came) ?? 0,
+    earlier: names(earlier),
+    came: names(came),
+  };
   return couldBootstrap(came) && isWhole(earlier, earlier) && isInDoubt(pool, set) ? set : undefined;
 }
 
@@ -83,26 +99,23 @@ export function secondSetAmong(pool: MemberList, servers: Members): SecondSet | 
  * joined this pool themselves. An API doesn't, so there every such set counts.
  */
 export function isInDoubt(pool: MemberList, { earlier, came }: SecondSet): boolean {
-  const remaining = (set: Members): Member[] =>
-    pool.members.filter((member) => !hasLeft(member.state) && isAmong(set, member));
+  const remaining = (set: readonly string[]): Member[] =>
+    pool.members.filter(({ name, state }) => !hasLeft(state) && set.includes(name));
   const strangers = remaining(came).filter((server) => pool.isFromApi === true || !joinedHere(server));
   return remaining(earlier).length > 0 && strangers.length > 0;
 }
 
-/** The members from before the second set, and those that came with it. */
+/** The members from before the second set, and those that came with it. A later watch can place only the servers. */
 export function sidesOfArrival(pool: MemberList, set: SecondSet): { own: Members; came: Members } {
-  const atMs = firstSeen(set.came) ?? 0;
+  const arrivals = new Set(laterArrivals(pool, pool.members));
   const isWithSet = (member: Member): boolean =>
-    isServer(member) ? isAmong(set.came, member) : Math.abs(seenAt(member) - atMs) <= WAVE_MS;
+    isServer(member)
+      ? set.came.includes(member.name)
+      : arrivals.has(member) && Math.abs(seenAt(member) - set.atMs) <= WAVE_MS;
   const isEarlier = (member: Member): boolean =>
-    isServer(member) ? isAmong(set.earlier, member) : seenAt(member) < atMs;
+    isServer(member) ? set.earlier.includes(member.name) : seenAt(member) < set.atMs && !isWithSet(member);
 
-  const came = laterArrivals(pool, pool.members).filter(isWithSet);
-  return { own: pool.members.filter((member) => isEarlier(member) && !came.includes(member)), came };
-}
-
-export function isAmong(servers: Members, { name }: Member): boolean {
-  return servers.some((server) => server.name === name);
+  return { own: pool.members.filter(isEarlier), came: pool.members.filter(isWithSet) };
 }
 
 function seenAt({ firstSeenMs = 0 }: Member): number {

@@ -1,31 +1,28 @@
 /** The census of each pool that the evidence shows: in a list, or else in a Raft configuration or a log. */
 import { cidrContains, formatCidr, parseIp, rangeAround } from "../../base/address.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
-import { joinMessages, msg } from "../../base/message.ts";
+import { joinMessages, listed, msg } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
-import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { CensusQuestion, CensusView } from "../../view/pool/census.ts";
+import type { CensusQuestion, CensusView, SecondSet } from "../../view/pool/census.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
-import { compareNames } from "../../view/text/nameOrder.ts";
 import { firstAndMore } from "../../view/text/groupNames.ts";
 import { selectorFor } from "../census/selectorFor.ts";
 import {
   areTwoSets,
   countedServers,
-  isAmong,
+  idOfServers,
   isInDoubt,
   isUnusualNumber,
   secondSetAmong,
   sidesOfArrival,
-  type SecondSet,
 } from "../census/serverCount.ts";
 import { inFull, inReport } from "../steps/stepParts.ts";
 import { copyRaft, copyUnlessAdded } from "../steps/steps.ts";
 import { describe, summarizeCensus } from "./censusSummary.ts";
 import { ALL_READ, isPasted, type Evidence, type RaftConfiguration } from "../evidence/evidence.ts";
-import { clusterName, isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
+import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
 import { NO_POD } from "../evidence/pods.ts";
@@ -111,7 +108,7 @@ export function nextSecondSet(
   known: SecondSet | undefined,
 ): SecondSet | undefined {
   const found = secondSetOf(pool, evidence, []);
-  if (known === undefined || found?.came.some((server) => !isAmong(known.came, server))) return found;
+  if (known === undefined || found?.came.some((name) => !known.came.includes(name))) return found;
 
   // An agent that has just restarted lists only itself, which doesn't show that anybody has left.
   return isInDoubt(pool, known) || pool.members.length === 1 ? known : undefined;
@@ -138,9 +135,10 @@ function serversInPool({ members }: Pool, { raft }: Evidence): Member[][] {
 /** srv-4 to srv-6 came at once. If they are another cluster, Raft's data is at risk, so this question pages. */
 function askAboutArrival(pool: Pool, set: SecondSet): CensusView {
   const sides = sidesOfArrival(pool, set);
-  const came = [...set.came].sort((a, b) => compareNames(a.name, b.name));
-  const step = copyUnlessAdded(pool.product, namesOf(came));
-  const sentence = msg`A second whole set of servers has joined: ${namesOf(came)}. Did you add ${came.length}{it|them}? If not, two clusters have merged.`;
+  const { id, came } = set;
+  const names = listed(came);
+  const step = copyUnlessAdded(pool.product, names);
+  const sentence = msg`A second whole set of servers has joined: ${names}. Did you add ${came.length}{it|them}? If not, two clusters have merged.`;
   const groups = [sides.own, sides.came].map((members) => {
     const selector = selectorFor(members, pool.members, []);
     return describe(selector, escapeControlChars(firstAndMore(members.map(({ name }) => name))), members);
@@ -149,10 +147,10 @@ function askAboutArrival(pool: Pool, set: SecondSet): CensusView {
     by: [],
     groups,
     question: {
-      id: idOfServers([...set.earlier, ...came]),
+      id,
       sentence,
       sides: groups.map(({ selector }) => selector),
-      arrived: came.map(({ name }) => name),
+      arrived: came,
       caution: inFull(step),
       step: inReport(step),
     },
@@ -182,12 +180,6 @@ function askAboutServers(
       isPasted(evidence) ? { text: msg`If they are meant to be one, say so with ${CLI.oneLane}.` } : ifMerged,
     ],
   };
-}
-
-/** An answer holds for these servers only, in their LAN pool and in the WAN pool. */
-function idOfServers(servers: readonly Member[]): string {
-  const nodes = servers.map((server) => nodeOfWanName(server.name, clusterName(server)) ?? server.name);
-  return `census/servers/${nodes.sort().join()}`;
 }
 
 const USUAL_ALERTMANAGERS = 3;

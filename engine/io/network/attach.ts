@@ -298,11 +298,12 @@ async function attachAgent(
 }
 
 async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Result<ApiPool, PoolProblem>> {
-  const { intervalMs, membersMax, watch } = request;
+  const { intervalMs, membersMax, memory, watch } = request;
   const pool = new ApiPool(agent, {
     info: poolInfo(request, undefined),
     intervalMs,
     membersMax,
+    memory,
     isJudged: watch !== undefined,
   });
   const problem = await pool.start();

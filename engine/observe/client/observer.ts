@@ -86,21 +86,16 @@ export class Observer {
   onSuspicion: (member: string) => void = () => undefined;
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
-  constructor(
-    info: PoolInfo,
-    membersMax?: number,
-    sides?: PoolMemory["sides"],
-    knownObservers: readonly string[] = [],
-  ) {
+  constructor(info: PoolInfo, membersMax?: number, memory: Partial<PoolMemory> = {}) {
     this.viewBuilder = new ViewBuilder(info);
     this.accusations = new Accusations(this.viewBuilder);
     this.removals = new Removals(this.viewBuilder);
     this.contact = new Contact(this.viewBuilder);
-    this.findings = new LiveFindings(this.viewBuilder, this.contact);
+    this.findings = new LiveFindings(this.viewBuilder, this.contact, memory.secondSet);
     this.raft = new KnownRaft(this.viewBuilder, this.findings);
-    this.origins = new Origins(this.viewBuilder, sides);
+    this.origins = new Origins(this.viewBuilder, memory.sides);
     this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
-    this.observers = new JoinedObservers(this.viewBuilder, knownObservers);
+    this.observers = new JoinedObservers(this.viewBuilder, memory.observers ?? []);
   }
 
   /** Handles the full state that the member at `reporter` (`ip:port`) sent. */

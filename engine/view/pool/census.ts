@@ -19,8 +19,20 @@ export interface CensusView {
    * They were either replaced, or belonged to a second cluster that merged with this one.
    */
   readonly leftOfTwoSets?: readonly string[];
+  /** Only in a watch, which keeps it for its next start. */
+  readonly secondSet?: SecondSet | undefined;
   /** If a live pool is really two pools that have merged: the two groups of members that we propose to separate. */
   readonly proposed?: readonly { readonly label: Message; readonly ids: readonly number[] }[];
+}
+
+/** A second whole set of servers that came all at once and under our eyes, and the servers from before it, by name. */
+export interface SecondSet {
+  /** The id of the question about them. It stays the same when some of them are no longer listed. */
+  readonly id: string;
+  /** When they came, ms since 1970. */
+  readonly atMs: number;
+  readonly earlier: readonly string[];
+  readonly came: readonly string[];
 }
 
 export interface CensusGroup {

@@ -16,6 +16,7 @@ import type { RaftKind } from "../../base/products.ts";
 import type { Via } from "../../base/via.ts";
 import type { Background } from "../report/background.ts";
 import type { PingResult } from "./checkResult.ts";
+import type { SecondSet } from "../pool/census.ts";
 import type { MemberOrigin } from "../pool/columns.ts";
 import type { ViewDelta } from "../pool/delta.ts";
 import type { PoolEvent } from "../pool/event.ts";
@@ -145,6 +146,8 @@ export interface PoolMemory {
   readonly peerIps?: readonly string[];
   /** The names of Lanekeeper's own members. Soon after one has left, gossip no longer has its tags. */
   readonly observers?: readonly string[];
+  /** Servers that the user was asked about. A new watch couldn't tell that they came at once. */
+  readonly secondSet?: SecondSet | undefined;
   /** During a merge: where each member came from, by name and address. Expires at `untilMs`, ms since 1970. */
   readonly sides?: {
     readonly untilMs: number;

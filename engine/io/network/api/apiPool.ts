@@ -19,7 +19,7 @@ import { Observer } from "../../../observe/client/observer.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import type { RaftReport } from "../../../observe/client/raft/raftAnswers.ts";
 import { NO_KEYRING, type KeyringAnswer } from "../../../view/requests/keyring.ts";
-import type { ProbeAnswer } from "../../../view/requests/poolProtocol.ts";
+import type { PoolMemory, ProbeAnswer } from "../../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../../view/cluster/sameCluster.ts";
 import { NO_TRAFFIC, type OwnTraffic, type PoolInfo, type PoolProblem } from "../../../view/pool/poolView.ts";
 import type { AgentMetrics, AgentMetricsAnswer } from "../../../view/pool/vitals.ts";
@@ -54,6 +54,7 @@ export interface ApiPoolOptions {
   /** Between two rounds of requests, ms. A large pool's member list isn't read in every round. */
   readonly intervalMs: number;
   readonly membersMax?: number | undefined;
+  readonly memory?: PoolMemory | undefined;
   /**
    * Set if the caller evaluates the cluster's health as soon as `start` resolves. If the first poll can't tell a brief
    * failure from a lasting one (`isUndecided`), `start` then polls again until it can.
@@ -88,7 +89,7 @@ export class ApiPool extends FedPool implements PoolSource {
     private readonly agent: ApiAgent,
     private readonly options: ApiPoolOptions,
   ) {
-    super(new Observer(options.info, options.membersMax));
+    super(new Observer(options.info, options.membersMax, options.memory));
     this.observer.contact.intervalMs = options.intervalMs;
   }
 

@@ -102,7 +102,7 @@ export class GuestPool extends FedPool implements PoolSource {
   protected onTap: (isOn: boolean) => void = () => undefined;
 
   constructor(private readonly options: GuestPoolOptions) {
-    super(new Observer(options.info, options.membersMax, options.memory?.sides, options.memory?.observers));
+    super(new Observer(options.info, options.membersMax, options.memory));
     const { info, seed, seedName, security, confirmed, tunnel } = options;
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
     this.seedName =

@@ -1,4 +1,4 @@
-/** What a watch keeps of a pool for its next start: a few members to ask, and the sides of a merge. */
+/** What a watch keeps of a pool for its next start: a few members to ask, the sides of a merge, and a second set of servers. */
 import { ipOf } from "../../../base/hostPort.ts";
 import { ORIGINS } from "../../../view/pool/columns.ts";
 import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
@@ -35,7 +35,7 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
   const members = [...kept.values()].slice(0, EACH_MAX).flat();
 
   const observers = (view.observers ?? []).map(({ name }) => name);
-  const memory = observers.length === 0 ? { members } : { members, observers };
+  const memory = { members, secondSet: view.census?.secondSet, ...(observers.length > 0 && { observers }) };
   if (view.edges.every(({ expected }) => expected)) return memory;
 
   const entryOf = (id: MemberId) =>
@@ -49,10 +49,10 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
 }
 
 /** Undefined while no server of the agent's own datacenter names its peers. */
-export function memoryOfApi({ raftAnswers = [] }: PoolView): PoolMemory | undefined {
+export function memoryOfApi({ raftAnswers = [], census }: PoolView): PoolMemory | undefined {
   const peers = raftAnswers.flatMap(({ peers, forwardedTo }) => (forwardedTo === undefined ? peers : []));
   const peerIps = [...new Set(peers.map(({ address }) => ipOf(address)))].sort();
-  return peerIps.length === 0 ? undefined : { members: [], peerIps };
+  return peerIps.length === 0 ? undefined : { members: [], peerIps, secondSet: census?.secondSet };
 }
 
 export function originKey(name: string, address: string): string {

@@ -3,7 +3,6 @@ import { proposeRemembered } from "../../../diagnose/detectors/clusterIds.ts";
 import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import { deadInstances, hasLoneIngester, ringsIn } from "../../../diagnose/evidence/rings.ts";
 import { proposeSides } from "../../../diagnose/examine/censusSummary.ts";
-import type { SecondSet } from "../../../diagnose/census/serverCount.ts";
 import { censusOf, nextSecondSet } from "../../../diagnose/examine/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
 import { countLinks, datacentersAt, passes, type LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
@@ -17,6 +16,7 @@ import { isWanCut } from "../../../diagnose/model/finding.ts";
 import { poolsOf } from "../../../diagnose/model/pools.ts";
 import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
 import { isOnePartition } from "../../../view/members/poolFacts.ts";
+import type { SecondSet } from "../../../view/pool/census.ts";
 import type { Surprise } from "../../../view/pool/clusterIds.ts";
 import { NO_RINGS, type RingCopy } from "../../../view/pool/ringCopy.ts";
 import type { MemberId, NamedHost, PoolView } from "../../../view/pool/poolView.ts";
@@ -64,7 +64,6 @@ export class LiveFindings {
   /** When the census may run again. It costs about 20 microseconds per member, so large pools wait longer. */
   private censusDueAtMs = -Infinity;
   private isCensusStale = false;
-  private secondSet: SecondSet | undefined;
   private gaps: Gaps = new Map();
   readonly ringTracker: RingTracker;
   private readonly ringCopies = new RingCopies();
@@ -75,6 +74,7 @@ export class LiveFindings {
   constructor(
     private readonly viewBuilder: ViewBuilder,
     private readonly contact: Contact,
+    private secondSet?: SecondSet,
   ) {
     this.ringTracker = new RingTracker(viewBuilder);
     this.signals = new LiveSignals(viewBuilder, contact, () => this.members());
@@ -274,7 +274,7 @@ export class LiveFindings {
       const merge = this.viewBuilder.get("findings").find(hasTwoSides);
       const sides =
         merge && (proposeRemembered(pool, this.surprises) ?? proposeSides(pool, evidence.raft, merge));
-      this.show("census", { ...census, ...sides });
+      this.show("census", { ...census, ...sides, secondSet: this.secondSet });
       this.isCensusStale = false;
       this.censusDueAtMs = nowMs + 2 * count;
     }

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { examine, toExamined } from "../../../../engine/diagnose/examine/examine.ts";
-import type { SecondSet } from "../../../../engine/diagnose/census/serverCount.ts";
+import type { SecondSet } from "../../../../engine/view/pool/census.ts";
 import { censusesOf, censusOf, nextSecondSet } from "../../../../engine/diagnose/examine/poolCensus.ts";
 import type { MemberList, RaftConfiguration } from "../../../../engine/diagnose/evidence/evidence.ts";
 import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";

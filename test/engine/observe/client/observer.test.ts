@@ -74,9 +74,9 @@ describe("members that only Serf remembers", () => {
 
   it("lists members that Serf still remembers and memberlist has forgotten, from the first answer on", () => {
     const info = { id: "p", name: "p", kind: "serf", poolType: "lan", environment: "unknown" } as const;
-    const observer = new Observer({ ...info, attach: "shadow", encrypted: false }, undefined, undefined, [
-      "gone",
-    ]);
+    const observer = new Observer({ ...info, attach: "shadow", encrypted: false }, undefined, {
+      observers: ["gone"],
+    });
     const [meta, versions] = [new Uint8Array(0), [1, 5, 2, 2, 5, 4] as const];
     const alive = {
       name: "a",

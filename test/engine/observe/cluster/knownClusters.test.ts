@@ -2,10 +2,12 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
+import { memoryOfApi } from "../../../../engine/observe/client/connection/poolMemory.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { KnownClusters, type KnownCluster } from "../../../../engine/observe/cluster/knownClusters.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { memberName, type PoolInfo } from "../../../../engine/view/pool/poolView.ts";
+import type { PoolMemory } from "../../../../engine/view/requests/poolProtocol.ts";
 
 /** Members are numbers, and all are called node-N in one network. Those from 100 on are clients. */
 function member(number: number, dc: string): ListedMember {
@@ -33,11 +35,17 @@ class Watch {
   stored: readonly KnownCluster[] = [];
   private known = this.open();
   private observers = new Map<string, Observer>();
+  private memories = new Map<string, PoolMemory>();
   private nowMs = 1_000_000;
 
-  constructor(private readonly info: Partial<PoolInfo> = {}) {}
+  constructor(
+    private readonly info: Partial<PoolInfo> = {},
+    private readonly intervalMs = 100_000,
+  ) {}
 
   reload(): void {
+    const memories = [...this.observers.keys()].map((pool) => [pool, memoryOfApi(this.seen(pool).view)]);
+    this.memories = new Map(JSON.parse(JSON.stringify(memories)) as [string, PoolMemory][]);
     this.known = this.open();
     this.observers = new Map();
   }
@@ -53,11 +61,12 @@ class Watch {
       environment: "unknown",
       encrypted: false,
     } as const;
-    const observer = this.observers.get(pool) ?? new Observer({ ...info, ...this.info });
+    const observer =
+      this.observers.get(pool) ?? new Observer({ ...info, ...this.info }, undefined, this.memories.get(pool));
     this.observers.set(pool, observer);
 
     const peers = numbers.filter((number) => number < 100).map((number) => `10.1.0.${number}:8300`);
-    observer.handleReading((this.nowMs += 100_000), {
+    observer.handleReading((this.nowMs += this.intervalMs), {
       reporter: pool,
       self: `node-${numbers[0]}`,
       members: numbers.map((number) => member(number, dc)),
@@ -227,4 +236,25 @@ describe("a cluster's own ID", () => {
     watch.accept("clone");
     expect([watch.read("clone", "cccc", PROD), watch.read("prod", "aaaa", PROD)]).toEqual([[], []]);
   });
+});
+
+it("a second set of servers from an unknown cluster is asked about across reloads, until it has gone", () => {
+  const watch = new Watch({}, 5_000);
+  const questionWith = (numbers: readonly number[]) => {
+    watch.read("prod", "aaaa", numbers);
+    return watch.seen("prod").view.census?.question;
+  };
+  questionWith(PROD);
+  const asked = questionWith([...PROD, ...STAGE]);
+  expect(asked?.arrived).toEqual(["node-2", "node-4", "node-6"]);
+
+  // Without node-6, the rest look like a cluster of five.
+  watch.reload();
+  expect(questionWith([...PROD, 2, 4, 102])).toMatchObject({
+    id: asked?.id,
+    arrived: asked?.arrived,
+    sides: ["10.1.0.1,10.1.0.3,10.1.0.5", "10.1.0.2,10.1.0.4"],
+  });
+  watch.reload();
+  expect(questionWith(PROD)).toBeUndefined();
 });
