@@ -3,6 +3,7 @@ import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/pool/raft.ts";
+import { isWhole, mayHaveLeader } from "../census/census.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { isSameServer, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
@@ -158,6 +159,7 @@ export function notFollowing(tally: Tally): NamedDetection[] {
       evidence: signsOfNotFollowing(raft, names.length),
       toBeCertain: msg`Look again in a minute: a server that has just started needs time to catch up.`,
       port: rpcPort(tally, servers),
+      ...(mayBeAnotherCluster(servers) && { otherExplanation: "ownLeader" }),
     };
     if (!names.includes(raft.leader)) return found;
 
@@ -165,6 +167,19 @@ export function notFollowing(tally: Tally): NamedDetection[] {
     const sentence = msg`The answers disagree on whether ${raft.leader} leads. An election may be under way.`;
     return { ...found, certainty: "possible", sentence };
   });
+}
+
+/**
+ * kv-4 and kv-5 expect three, and have no vote beside kv-1 to kv-3. They may be new, and blocked. Or they are what is
+ * left of another cluster, and only that block keeps one from overwriting the other.
+ */
+function mayBeAnotherCluster(servers: Servers): boolean {
+  const voters = knownVoters(servers) ?? [];
+  const outsiders = (servers.raft?.notFollowing ?? []).filter(
+    (server) => !voters.some((peer) => isSameServer(peer, server)),
+  );
+  const others = [...servers.running, ...servers.gone].filter((server) => !outsiders.includes(server));
+  return mayHaveLeader(outsiders, others) && isWhole(others, others);
 }
 
 function riskToQuorum(servers: Servers): Message {

@@ -247,6 +247,16 @@ export const HEALTH_STEPS = {
     ),
     KEEP_OTHERS,
   ],
+  askOutsiders: ({ who = "", port = 0, ...situation }) => [
+    caution(
+      msg`They may be another cluster's servers. Until that is ruled out, open no port and change no certificate.`,
+    ),
+    say(msg`Ask ${who} who leads:`, withTarget(listPeers(situation.program), situation)),
+    say(
+      msg`If one of them leads, two clusters have merged. Otherwise check TCP port ${port} and the certificate.`,
+    ),
+    KEEP_OTHERS,
+  ],
   reconnectMember: ({ who = "", port, program, refuses }) => {
     if (refuses !== undefined) return compareSecret(program, who, refuses);
     if (isRing({ program })) return reconnectPeers(program, who, port);

@@ -260,12 +260,9 @@ export const KINDS = {
     step: "reopenRpc",
   },
   noLeader: {
-    ...HEALTH,
+    ...WRITES_FAIL,
     title: msg`No leader`,
-    check: "leader",
-    nature: "outage",
     countsServers: true,
-    endsAtOnce: true,
     when: [
       { areOthersUnasked: true, step: "askOtherServer" },
       { cause: "neverElected", step: "holdFirstElection" },
@@ -286,6 +283,7 @@ export const KINDS = {
     title: msg`Server doesn't follow`,
     check: "servers",
     endsAtOnce: true,
+    when: [{ otherExplanation: "ownLeader", step: "askOutsiders" }],
     step: "reachFollower",
   },
   serversDown: {

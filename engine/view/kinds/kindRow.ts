@@ -139,6 +139,7 @@ export interface StepFacts {
    * - `namedTwice`: the user gave two addresses of the same pool.
    * - `oneAgent`: a single agent is in the wrong pool, and the pools as a whole haven't merged.
    * - `otherKey`: the refused agent belongs here, but has another gossip key.
+   * - `ownLeader`: servers that don't follow the leader belong to another cluster.
    * - `scraper`: the refused connections come from a health check or a scraper.
    * - `thisMachine`: UDP is blocked only between the members and the machine that Lanekeeper runs on.
    */
@@ -149,6 +150,7 @@ export interface StepFacts {
     | "namedTwice"
     | "oneAgent"
     | "otherKey"
+    | "ownLeader"
     | "scraper"
     | "thisMachine"
     | undefined;

@@ -138,15 +138,16 @@ it("a watch that began with two Rafts in one pool calls them separate only after
 });
 
 it("servers that don't follow the leader get no open port while they may be another cluster's", () => {
-  const stepFor = (others: string): string => {
+  const stepFor = (others: string, voters = 3): string => {
     const own = servers("3 3 3");
     const all = [...own, ...servers(others, 4)];
-    const raft = raftOf(all);
-    const peers = raft.peers.map((peer, at) => ({ ...peer, voter: at < own.length }));
-    const health = peers.map(({ address, voter }) => ({ address, isHealthy: voter }));
+    const raft = raftOf(all.filter(({ state }) => state === "alive"));
+    const peers = raft.peers.map((peer, at) => ({ ...peer, voter: at < voters }));
+    const health = peers.map(({ address }, at) => ({ address, isHealthy: at < own.length }));
     const report = makeReport({ examined: toExamined(examined(all, {}, [{ ...raft, peers, health }])) });
     return report.step.map(({ text }) => textOf(text)).join(" ");
   };
-  expect(stepFor("3 3 3")).toContain("open no port");
-  expect(stepFor("3")).toContain("8300");
+  for (const others of ["3 3 3", "3 3 3l", "3 3"]) expect(stepFor(others)).toContain("open no port");
+  for (const step of [stepFor("3"), stepFor("5 5"), stepFor("3 3", 5)])
+    expect(step).toMatch(/^Check TCP port 8300/);
 });
