@@ -84,8 +84,6 @@ export function isGivenUp(
 
 /** Ends the merge that began at `sinceMs`: the user has said that both sides are clean, or else that they are one pool. */
 export function endedByUser(merges: readonly KnownMerge[], sinceMs: number, isClean: boolean): KnownMerge[] {
-  return merges.flatMap((merge) => {
-    if (merge.sinceMs !== sinceMs) return merge;
-    return isClean ? { ...merge, isSaidClean: true } : [];
-  });
+  const said = isClean ? { isSaidClean: true } : { isSaidOne: true };
+  return merges.map((merge) => (merge.sinceMs === sinceMs ? { ...merge, ...said } : merge));
 }

@@ -53,7 +53,7 @@ export class Stories {
     this.stories.set(mainId, { ...story, tracking: { ...story.tracking, accepted } });
   }
 
-  /** Ends the merge that began at this time. If a detector still sees it, the next report has it again. */
+  /** Ends the merge that began at this time. It stays in the report while a detector still sees it. */
   endMerge(mainId: string, sinceMs: number, isClean: boolean): void {
     const story = this.stories.get(mainId);
     const merges = endedByUser(story?.tracking.merges ?? [], sinceMs, isClean);

@@ -15,21 +15,26 @@ const isSkipped = skip(
   canBoot() && findAgent("consul") !== undefined,
   "chromium or consul is not installed",
 );
-const [PROD, STAGE, CLIENT] = [1, 2, 3];
+const [PROD, STAGE, CLIENT, SERVER] = [1, 2, 3, 4];
 const folder = mkdtempSync(path.join(tmpdir(), "lk-cluster-ids-"));
 const agents = new Map<number, RunningAgent>();
 let workbench: Workbench;
 
 const ipOf = (node: number): string => `${LOOPBACK}.72.${node}`;
 
-/** A server starts with empty data. A client, which joins a server, keeps its node ID. */
+/** An agent starts with empty data. One that joins another keeps its node ID. */
 async function start(node: number, joins?: number): Promise<void> {
   await agents.get(node)?.stop();
   const connect = { enabled: true };
   const role =
     joins === undefined
       ? { server: true, extra: { connect } }
-      : { join: ipOf(joins), extra: { connect, node_id: "3b0c5a1e-0000-4000-8000-000000000003" } };
+      : {
+          server: node === SERVER,
+          bootstrapExpect: 0,
+          join: ipOf(joins),
+          extra: { connect, ports: { serf_wan: -1 }, node_id: `3b0c5a1e-0000-4000-8000-00000000000${node}` },
+        };
   agents.set(node, await startAgent("consul", { name: `node-${node}`, ip: ipOf(node), ...role }));
 }
 
@@ -38,7 +43,7 @@ const pageWith = (text: string) => workbench.webview(`body:has(.drawing):has-tex
 beforeAll(async () => {
   if (isSkipped) return;
   await Promise.all([start(PROD), start(STAGE)]);
-  await start(CLIENT, STAGE);
+  await Promise.all([start(CLIENT, STAGE), start(SERVER, STAGE)]);
   workbench = await Workbench.open({ folder, extension: path.resolve(".") });
   await workbench.showViews();
 
@@ -71,8 +76,19 @@ describe.skipIf(isSkipped)("two clusters that were both observed", () => {
     expect(await page.locator("body").innerText()).not.toContain("They Belong Here");
   });
 
+  it("call a server that has moved a merge, and forget that merge once the server is accepted", async () => {
+    await agents.get(SERVER)?.command("leave");
+    await start(SERVER, PROD);
+    const page = await pageWith("have merged");
+
+    await page.getByTitle("More actions").first().click();
+    await page.getByRole("button", { name: "They Belong Here" }).click();
+    await page.getByRole("button", { name: "Merges: passed" }).waitFor();
+    expect(await page.locator("body").innerText()).not.toContain("have merged");
+  });
+
   it("say that a rebuilt cluster has another ID, until one click accepts it", async () => {
-    await agents.get(CLIENT)?.command("leave");
+    for (const node of [CLIENT, SERVER]) await agents.get(node)?.command("leave");
     await start(PROD);
     const page = await pageWith("was replaced or rebuilt");
     await workbench.screenshot("cluster-ids-rebuilt");

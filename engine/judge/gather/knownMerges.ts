@@ -148,6 +148,7 @@ function reasonFor(
   const separation = separationOf(merge, views, stale);
   const { isMixed, near, far } = separation;
   const { finding, cure } = merge;
+  if (merge.isSaidOne === true && cure === undefined && !(live && isAlarm(live))) return undefined;
   if (merge.isSaidClean === true && cure === undefined && !isMixed) return undefined;
 
   // Raft's peers can show a merge that gossip no longer has.

@@ -39,6 +39,8 @@ export interface KnownMerge {
   readonly cleanSinceMs?: number | undefined;
   /** The user has said that both sides are clean. The merge is reported again only if they gossip again. */
   readonly isSaidClean?: boolean | undefined;
+  /** The user has said that the sides belong together. The merge ends with its finding, which may take a moment to go. */
+  readonly isSaidOne?: boolean | undefined;
   /**
    * What the diagnosis said about the merge. Absent if only the user knows of the merge, and has begun to separate the
    * sides.

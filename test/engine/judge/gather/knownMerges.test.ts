@@ -47,11 +47,21 @@ describe("a merge that was seen", () => {
     const watch = merged();
     watch.block().watch(60);
     watch.set("cache", "left", QUEUE).reload().watch(60);
-    expect(watch.sayClean().watch(600)).toEqual([expect.stringMatching(/^ended/)]);
+    expect(watch.say("clean").watch(600)).toEqual([expect.stringMatching(/^ended/)]);
     expect(watch.problems).toEqual([]);
 
     expect(watch.set("cache", "alive", QUEUE).watch(30)).toEqual([expect.stringMatching(/^opened/)]);
     expect(watch.headline).toMatch(/cache and queue have.* merged/);
+  });
+
+  it("ends with its finding if the user says that the sides belong together, however late that goes", () => {
+    const watch = merged();
+    watch.say("one").watch(10);
+    expect(watch.headline).toMatch(/cache and queue have.* merged/);
+
+    // The sides still gossip, but a new guest can't tell them apart.
+    watch.reload().watch(60);
+    expect(watch.headline).not.toContain("merged");
   });
 
   it("keeps the addresses that a later runbook needs", () => {

@@ -83,13 +83,13 @@ export class MergedWatch {
     return this;
   }
 
-  /** Clicks *I Checked: Both Sides Are Clean*. */
-  sayClean(): this {
+  /** Clicks *I Checked: Both Sides Are Clean*, or *They Belong Here*. */
+  say(answer: "clean" | "one"): this {
     const { tracking } = this.story;
     const { merges = [] } = tracking;
     this.story = {
       ...this.story,
-      tracking: { ...tracking, merges: endedByUser(merges, merges[0]?.sinceMs ?? 0, true) },
+      tracking: { ...tracking, merges: endedByUser(merges, merges[0]?.sinceMs ?? 0, answer === "clean") },
     };
     return this;
   }
