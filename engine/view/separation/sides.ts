@@ -12,7 +12,7 @@
  */
 import { t, textOf } from "../../base/message.ts";
 import { ORIGINS } from "../pool/columns.ts";
-import { groupNames, nameSides } from "../text/groupNames.ts";
+import { firstAndMore, groupNames, nameSides } from "../text/groupNames.ts";
 import { unansweredQuestion, type MeantPool } from "./declaredPools.ts";
 import { isActive, isInPool } from "../members/memberStates.ts";
 import { opposingReporters, unjoinedReporters } from "../members/poolFacts.ts";
@@ -72,7 +72,15 @@ export function sidesOfFinding(view: PoolView, finding: FindingRow): KnownMerge[
   const isOnSide = (id: MemberId): boolean =>
     isInPool(stateOf(view.columns.state[id])) && !ofOthers.has(id) && !isObserver(view, id);
 
-  const [a, b] = shownSidesOf(view, finding).map(({ title, ids }) => ({
+  // "this pool" and "the other pool" will do in a picture, but not as names in a sentence.
+  const shown = shownSidesOf(view, finding);
+  const byMembers = shown.map((side) => ({
+    ...side,
+    title: firstAndMore(side.ids.map((id) => memberName(view, id))),
+  }));
+  const sides = shown.some(({ isUnnamed }) => isUnnamed) ? named(view, byMembers) : shown;
+
+  const [a, b] = sides.map(({ title, ids }) => ({
     name: title,
     members: ids.filter(isOnSide).map((id) => memberName(view, id)),
     addresses: ids.filter(isOnSide).map((id) => addressOf(view, id)),

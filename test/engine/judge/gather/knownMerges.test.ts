@@ -5,6 +5,8 @@ import { CACHE, MergedWatch, QUEUE } from "./mergedWatch.ts";
 import { withKnownAddresses } from "../../../../engine/remediate/firewall/roster.ts";
 import { member, roster } from "../../remediate/firewall/rosters.ts";
 import { knownMergesIn, overallTone } from "../../../../engine/view/report/report.ts";
+import { poolOf, withMerge } from "../../../webview/overview/scenes.ts";
+import { reportOn } from "../../view/judged.ts";
 
 const WERE_MERGED = "Pools cache and queue were merged, and aren't fully separated yet";
 
@@ -202,4 +204,9 @@ describe("a merge with a runbook", () => {
     watch.block().watch(120);
     expect(watch.headline).toBe(WERE_MERGED);
   });
+});
+
+it("sides whose names tell nothing are called after their members", () => {
+  const { headline } = reportOn(withMerge(poolOf("lan", { dc1: "a-1 a-2 a-3" }), "dc1", "dc1", /3/));
+  expect(textOf(headline)).toMatch(/^Pools side A \(a-1 and 1 more\) and a-3 have/);
 });

@@ -436,8 +436,8 @@ describe("a merge", () => {
     const view = withMerge(poolOf("lan", { dc1: "a-1 a-2 a-3 a-4" }), "dc1", "dc1", /3/);
     view.columns.origin[3] = ORIGINS.indexOf("either");
     expect(read(view).cards).toEqual([
-      "this pool: 2 members",
-      "the other pool: 1 member",
+      "side A (a-1 and 1 more): 2 members",
+      "a-3: 1 member",
       "side unknown: 1 member",
     ]);
   });
