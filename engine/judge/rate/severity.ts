@@ -38,10 +38,12 @@ export function rate({ reasons, survey }: Gathered): Pick<Report, "problems" | "
   );
 
   // Once no member answers, all other problems may be out of date, and become notes. Only a merge of two pools is known
-  // to last.
+  // to last, and replaced data, which may be why our token is refused.
   const isSilent = reasons.some(({ kind }) => kind === "silent");
   const counts = (problem: Problem): boolean =>
-    isSilent ? problem.kind === "silent" || hasNature(problem, "merge") : problem.status !== "ok";
+    isSilent
+      ? problem.kind === "silent" || problem.kind === "replacedData" || hasNature(problem, "merge")
+      : problem.status !== "ok";
   return {
     problems: shown.filter(counts),
     notes: shown.filter((problem) => !counts(problem)),

@@ -8,6 +8,7 @@ import { KnownClusters, type KnownCluster } from "../../../../engine/observe/clu
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { memberName, type PoolInfo } from "../../../../engine/view/pool/poolView.ts";
 import type { PoolMemory } from "../../../../engine/view/requests/poolProtocol.ts";
+import { reportOn } from "../../view/judged.ts";
 
 /** Members are numbers, and all are called node-N in one network. Those from 100 on are clients. */
 function member(number: number, dc: string): ListedMember {
@@ -257,4 +258,12 @@ it("a second set of servers from an unknown cluster is asked about across reload
   });
   watch.reload();
   expect(questionWith(PROD)).toBeUndefined();
+});
+
+it("replaced data stays a problem while the agent gives no list", () => {
+  const watch = new Watch();
+  watch.read("prod", "aaaa", PROD);
+  watch.read("prod", "bbbb", PROD);
+  const { problems } = reportOn({ view: watch.seen("prod").view, isFailing: true });
+  expect(problems.map(({ kind }) => kind).sort()).toEqual(["replacedData", "silent"]);
 });

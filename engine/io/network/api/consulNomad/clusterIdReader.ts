@@ -23,6 +23,11 @@ export interface IdRound {
   readonly hasNoId?: boolean;
 }
 
+interface ClusterRound extends IdRound {
+  /** The datacenter or region. */
+  readonly cluster: string;
+}
+
 const EVERY_MS = 15_000;
 /** The least time between the two readings. */
 const SECOND_READING_MS = 2_500;
@@ -33,6 +38,8 @@ export class ClusterIdReader {
   private dueAt: Instant = -Infinity;
   /** The running servers at the last reading, as one string. */
   private readAmong = "";
+  /** The last round that had a member list. */
+  private listed: ClusterRound | undefined;
   private passedOn: IdReading | undefined;
   /** The agent's own ID, when it last gave one that was passed on. */
   private lastOwn: ClusterId | undefined;
@@ -52,12 +59,25 @@ export class ClusterIdReader {
 
   /** `servers` are the running ones of the agent's own datacenter or region. */
   async read(round: IdRound, servers: readonly ListedServer[]): Promise<IdReading | undefined> {
+    const [server] = servers;
+    this.listed = server && { ...round, cluster: server.cluster };
+    return this.listed && this.readConfirmed(this.listed, servers);
+  }
+
+  /** Asks only the agent. A cluster that another has overwritten has that one's tokens too, so it refuses us its list. */
+  async readWithoutList(now: Instant): Promise<IdReading | undefined> {
+    return this.listed && this.readConfirmed({ ...this.listed, now }, []);
+  }
+
+  private async readConfirmed(
+    round: ClusterRound,
+    servers: readonly ListedServer[],
+  ): Promise<IdReading | undefined> {
     const { now } = round;
     // If the set of servers has changed, read again at once. The old ID may be another cluster's, for example if a forwarded
     // port leads elsewhere now.
     const among = String(servers.map(({ agent }) => agent.nodeId).sort());
     const areOthers = among !== this.readAmong;
-    if (servers.length === 0) return undefined;
     if (now < this.dueAt && !areOthers) return this.passedOn;
     if (areOthers) this.passedOn = this.unconfirmed = undefined;
     this.readAmong = among;
@@ -72,7 +92,10 @@ export class ClusterIdReader {
     return (this.passedOn = reading);
   }
 
-  private async ask({ now, self, hasNoId }: IdRound, servers: readonly ListedServer[]): Promise<IdReading> {
+  private async ask(
+    { now, self, hasNoId, cluster }: ClusterRound,
+    servers: readonly ListedServer[],
+  ): Promise<IdReading> {
     const { http, failed, kind, otherServers } = this;
     const others = servers.filter(({ name }) => name !== self);
     const [answer, ofOthers] = await Promise.all([
@@ -93,7 +116,7 @@ export class ClusterIdReader {
       return its?.ok ? its.value : undefined;
     };
     return {
-      cluster: servers[0]?.cluster ?? "",
+      cluster,
       own,
       servers: servers.map((server) => ({ name: server.name, id: idOf(server) })),
     };

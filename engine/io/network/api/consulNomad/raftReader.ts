@@ -228,6 +228,7 @@ export class RaftReader {
       whyNoList: isAgentUp && !answer.ok ? serversUnreached(this.http.url) : whyNoList,
       status,
       proof,
+      ids: answer.ok ? await this.ids?.readWithoutList(now) : undefined,
       health: this.unhealthy,
       isUndecided: isAgentUp && this.ownLeader.path.isUndecided,
       otherReports,

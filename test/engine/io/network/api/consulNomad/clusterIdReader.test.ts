@@ -50,11 +50,15 @@ async function watch(ids: (string | undefined)[], access: Partial<AttachRequest>
 
   const datacenters = IPS.map(() => ["dc1"]);
 
+  const acls = { refusesToken: false };
+
   let port = 0;
   for (const [at, ip] of IPS.entries()) {
     if (ids[at] === undefined) continue;
     const server = createServer(({ url = "", headers }, response) => {
       requests.push({ at, url, hasToken: "x-consul-token" in headers });
+      if (acls.refusesToken && url.startsWith("/v1/agent/"))
+        return void response.writeHead(403).end("ACL not found");
       const pages: Record<string, unknown> = {
         "/v1/agent/members": members,
         "/v1/agent/self": { Config: { NodeName: `srv-${at + 1}`, Datacenter: "dc1", Server: true } },
@@ -84,7 +88,7 @@ async function watch(ids: (string | undefined)[], access: Partial<AttachRequest>
     const merges = observer.viewBuilder.get("findings").filter(({ kind }) => kind === "raft");
     return { ...reading.value, merges: merges.map(({ sentence }) => textOf(sentence)) };
   };
-  return { read, requests, peers, datacenters };
+  return { read, requests, peers, datacenters, acls };
 }
 
 it("calls two IDs among the servers a merge at the second reading, and sends no token for them", async () => {
@@ -107,6 +111,17 @@ it("takes a restore that reaches one server late for no merge, and passes its ID
   expect(await read()).toMatchObject({ ids: { own: [A] }, merges: [] });
   ids[2] = B;
   expect(await read()).toMatchObject({ ids: { own: [B] }, merges: [] });
+});
+
+it("still reads the agent's ID once its list is refused, as after another cluster has overwritten the tokens", async () => {
+  const ids = [A, A, A];
+  const { read, acls } = await watch(ids);
+  await read();
+
+  ids.fill(B);
+  acls.refusesToken = true;
+  await read();
+  expect(await read()).toMatchObject({ members: undefined, ids: { cluster: "dc1", own: [B], servers: [] } });
 });
 
 it("leaves a server untested if its API is closed, or if an unrelated agent answers there", async () => {
