@@ -47,10 +47,11 @@ function staysWithoutVote(server: Member, raft: readonly RaftConfiguration[]): b
   return own.length > 0 && !own.some(({ voter }) => voter) && !isBehind;
 }
 
-/** Six servers expect three, and four to six of them run. Or three expect three, and one elects itself. */
-export function areTwoSets(servers: Members): boolean {
+/** Six servers expect three, and four to six of them run. Or three expect three, and one elects itself. `furtherDead` count as servers too. */
+export function areTwoSets(servers: Members, furtherDead = 0): boolean {
   const running = servers.filter(isPresent).length;
-  const fits = (size: number): boolean => servers.length >= 2 * size && running > size && running <= 2 * size;
+  const fits = (size: number): boolean =>
+    servers.length + furtherDead >= 2 * size && running > size && running <= 2 * size;
   return running > 0 && (servers.map(setSize).every(fits) || setsByTags(servers).length > 1);
 }
 

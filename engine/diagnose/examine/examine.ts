@@ -67,6 +67,7 @@ function seenIn(all: Pools, servers: readonly ServerSummary[]): Survey {
     mayHavePartitions: program === "ring" && ringProduct(evidence) !== "loki",
     hasLoneIngester: hasLoneIngester(evidence),
     leftOfTwoSets: censusesOf(all).find((census) => census.leftOfTwoSets)?.leftOfTwoSets,
+    mayBeTwoSets: censusesOf(all).some((census) => census.mayBeTwoSets),
     hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
     hasLogs: evidence.logs.length > 0,
   };

@@ -95,7 +95,12 @@ export function censusOf(
   const left = enoughForTwo(pool, evidence, lanes).flatMap((set) =>
     set.filter(({ state }) => hasLeft(state)),
   );
-  return left.length === 0 ? census : { ...census, leftOfTwoSets: left.map(({ name }) => name) };
+  if (left.length > 0) return { ...census, leftOfTwoSets: left.map(({ name }) => name) };
+
+  // Five servers that expect three run, and gossip has forgotten what node-6 was.
+  const untagged = pool.members.filter((member) => member.known === "nothing" && !isPresent(member)).length;
+  const mayBeTwoSets = untagged > 0 && enoughForTwo(pool, evidence, lanes, untagged).length > 0;
+  return mayBeTwoSets ? { ...census, mayBeTwoSets } : census;
 }
 
 /**
@@ -120,9 +125,9 @@ function secondSetOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): Se
 }
 
 /** The servers of each datacenter or region that has enough for two clusters, unless they are known to be one. */
-function enoughForTwo(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): Member[][] {
+function enoughForTwo(pool: Pool, evidence: Evidence, lanes: readonly Lane[], furtherDead = 0): Member[][] {
   return serversInPool(pool, evidence).filter(
-    (set) => areTwoSets(set) && !areInOneLane(lanes, set) && !areOneRelease(set),
+    (set) => areTwoSets(set, furtherDead) && !areInOneLane(lanes, set) && !areOneRelease(set),
   );
 }
 

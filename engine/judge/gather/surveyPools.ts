@@ -74,6 +74,7 @@ export const surveyPool = memoize((view: PoolView): Survey => {
     unreadRings: view.unreadRings,
     hasLoneIngester: view.hasLoneIngester,
     leftOfTwoSets: view.census?.leftOfTwoSets,
+    mayBeTwoSets: view.census?.mayBeTwoSets,
     isAnonymous:
       isRing &&
       states.some(
@@ -124,6 +125,7 @@ export function surveyCluster(cluster: WholeCluster): Survey {
     ...surveyPool(view),
     ...(forwarded.length > 0 && withoutUncounted(cluster)),
     leftOfTwoSets: cluster.own.census?.leftOfTwoSets,
+    mayBeTwoSets: cluster.own.census?.mayBeTwoSets,
     federated,
     links,
     wan: currentWan(pools),

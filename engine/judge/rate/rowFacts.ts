@@ -420,5 +420,7 @@ function merges(survey: Survey): RowFacts {
       "unchecked",
       msg`can't tell: with ${listed(left)}, which left, the servers are enough for two clusters; a replacement looks the same`,
     );
+  if (survey.mayBeTwoSets === true)
+    return claim("unchecked", msg`can't tell: the dead members may have been servers, so check by URL`);
   return claim("ok", msg`none seen`);
 }

@@ -72,6 +72,8 @@ export interface Survey {
    * They were either replaced, or belonged to a second cluster that merged with this one.
    */
   readonly leftOfTwoSets?: readonly string[] | undefined;
+  /** See `CensusView`. */
+  readonly mayBeTwoSets?: boolean | undefined;
   /** The input is a pasted member table without tags, such as `consul members` prints without `-detailed`. */
   readonly lacksTags?: boolean;
   /** Whether the members were pinged. */

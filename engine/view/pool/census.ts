@@ -19,6 +19,8 @@ export interface CensusView {
    * They were either replaced, or belonged to a second cluster that merged with this one.
    */
   readonly leftOfTwoSets?: readonly string[];
+  /** Set if there would be two full sets, had the dead members been servers whose role gossip has forgotten. */
+  readonly mayBeTwoSets?: boolean;
   /** Only in a watch, which keeps it for its next start. */
   readonly secondSet?: SecondSet | undefined;
   /** If a live pool is really two pools that have merged: the two groups of members that we propose to separate. */

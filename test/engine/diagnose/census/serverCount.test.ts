@@ -46,6 +46,16 @@ it.each([
   expect(rows.find(({ check }) => check === "merges")?.status).toBe(status);
 });
 
+it.each([
+  ["3 3 3 3 3", "unchecked"],
+  ["3 3 3", "ok"],
+  ["5 5 5 5 5", "ok"],
+])("servers %s and a dead member whose role gossip has forgotten make it %s", (text, status) => {
+  const dead: Member = { ...memberByName("node-9"), state: "left" };
+  const { rows } = makeReport({ examined: toExamined(examined([...servers(text), dead])) });
+  expect(rows.find(({ check }) => check === "merges")?.status).toBe(status);
+});
+
 it.each(["3l 3 3 3 3 3", "3l 3l 3 3 3 3", "3l 3l 3l 5 5 5 5 5", "1l 3 3 3", "3 3l 3l 5l 5 5 5 5"])(
   "a replacement that leaves %s raises no problem",
   (text) => {
