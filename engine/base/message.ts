@@ -60,10 +60,21 @@ export function term<Word extends string>(word: string extends Word ? never : Wo
 
 const PLACEHOLDER = /\{(\d+)\}(?:\{([^{}|]*)\|([^{}|]*)\})?/g;
 
+/** No other pattern has this spelling of its first argument. */
+const HEADING = "{00}";
+const LONE_STOP = /^((?:(?!\. ).)*)\.$/;
+
+/** Shows a sentence without its full stop. Several sentences keep theirs. */
+export function asHeading(sentence: Message): Message {
+  return { pattern: HEADING, args: [sentence] };
+}
+
 /** The text of a message. Arguments come from the network, so their control characters are replaced. */
 export function textOf(message: Message, bundle = language): string {
   if (typeof message === "string") return message;
   const { pattern, args } = message;
+  if (pattern === HEADING) return textOf(joinMessages(args), bundle).replace(LONE_STOP, "$1");
+
   const translated = Object.hasOwn(bundle, pattern) ? bundle[pattern] : undefined;
   return (translated ?? pattern).replace(PLACEHOLDER, (_, at: string, one?: string, other?: string) => {
     const arg = args[Number(at)] ?? "";
@@ -78,6 +89,11 @@ export function mapArguments(message: Message, change: (text: string) => string)
   if (typeof message === "string") return change(message);
   const args = message.args.map((arg) => (typeof arg === "number" ? arg : mapArguments(arg, change)));
   return { pattern: message.pattern, args };
+}
+
+/** Whether this name is among the message's arguments, at any depth. */
+export function mentions(message: MessageArgument, name: string): boolean {
+  return typeof message === "object" ? message.args.some((arg) => mentions(arg, name)) : message === name;
 }
 
 export function isSentence(value: unknown): value is Sentence {

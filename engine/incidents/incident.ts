@@ -27,6 +27,8 @@ export interface Incident {
   readonly topic: Topic;
   /** A short description of the incident at its worst, such as `Quorum lost in ams`. */
   readonly label: Message;
+  /** The label that it had as an outage, once a lesser one has replaced that. Its end repeats this one. */
+  readonly outageLabel?: Message | undefined;
   readonly startedAtMs: number;
   /** The symptoms that haven't recovered for long enough yet. The incident ends when none is left. */
   readonly symptoms: readonly Tracked[];

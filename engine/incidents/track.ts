@@ -407,6 +407,7 @@ function afterOutage(incident: Incident, report: Report): Incident {
   return {
     ...incident,
     label: msg`Too few servers in ${placeOf(outage)}`,
+    outageLabel: incident.outageLabel ?? incident.label,
     symptoms: incident.symptoms.map((each) => (each === outage ? rest : each)),
   };
 }

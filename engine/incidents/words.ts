@@ -3,10 +3,10 @@
  * file words an event of an incident, such as its start or end, as one line for an alert or for the output of
  * `lanekeeper observe`. For example:
  *
- *     In dc1: Server srv-3 (10.1.0.6) is down. ... First safe step: Start srv-3 with its data, or check its network. ...
- *     Over after 3 min: Quorum lost in fra
+ *     Server srv-3 (10.1.0.6) is down. ... Start srv-3 with its data, or check its network. ...
+ *     Over: Quorum lost in fra
  */
-import { joinMessages, listed, msg, withoutTechnical, type Message } from "../base/message.ts";
+import { joinMessages, listed, mentions, msg, withoutTechnical, type Message } from "../base/message.ts";
 import { quoteIfNeeded } from "../base/shell.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
@@ -28,7 +28,7 @@ export function incidentSentence(event: IncidentEvent, report: Report): Message 
 }
 
 export function withStep(problem: Problem, report: Report): Message {
-  return msg`${joinMessages([sentenceOf(problem), lostBeyond(problem, report)])} First safe step: ${stepOf(problem, report)}`;
+  return joinMessages([sentenceOf(problem), lostBeyond(problem, report), stepOf(problem, report)]);
 }
 
 /**
@@ -44,23 +44,24 @@ function lostBeyond({ kind, subject }: Problem, { survey }: Report): Message {
 }
 
 /**
- * The problem's sentence, made fit to be read without the report: it gets its datacenter or label in front where
+ * The problem's sentence, made fit to be read without the report: it gets its datacenter in front where
  * needed, and loses its technical details.
  */
 export function sentenceOf(problem: Problem): Message {
   return withoutTechnical(placedSentence(problem));
 }
 
-function placedSentence({ tone, status, subject, names, label, sentence, cause }: Problem): Message {
+function placedSentence({ tone, status, subject, names, sentence, cause }: Problem): Message {
   // The problem is that Lanekeeper can't read something.
   if (status === "unchecked")
     return joinMessages([msg`Lanekeeper may miss an outage.`, sentence, cause?.message ?? ""]);
   // The sentence about two merged pools only counts the members that came from the other pool, so add their names.
   if (tone === "merge") return names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
-  if (tone === "outage") return msg`${label}. ${sentence}`;
 
   const places = datacentersIn(subject);
-  return places.length === 0 ? sentence : msg`In ${listed(places)}: ${sentence}`;
+  return places.every((name) => mentions(withoutTechnical(sentence), name))
+    ? sentence
+    : msg`In ${listed(places)}: ${sentence}`;
 }
 
 /** The advice for a problem as one line, with its commands in backticks, and without alternative steps. */
@@ -108,23 +109,19 @@ export function easedSentence({ incident, names }: IncidentEvent & { kind: "ease
   return msg`${listed(names)} ${names.length}{is|are} back. Still open: ${incident.label}`;
 }
 
+/** It gives no duration: the trouble may have begun long before we saw it. */
 export function endSentence({
   incident,
-  endedAtMs,
   isAccepted,
   isUnlisted,
   remains,
 }: IncidentEvent & { kind: "ended" }): Message {
-  const { topic, label, startedAtMs } = incident;
-  const duration = durationText(endedAtMs - startedAtMs);
-  if (isAccepted === true) return msg`Accepted after ${duration}: ${label}`;
+  const label = incident.outageLabel ?? incident.label;
+  if (isAccepted === true) return msg`Accepted: ${label}`;
   if (isUnlisted === true)
-    return joinMessages([
-      msg`No longer listed after ${duration}, and not seen to recover: ${label}.`,
-      remains ?? "",
-    ]);
+    return joinMessages([msg`No longer listed, and not seen to recover: ${label}.`, remains ?? ""]);
   // `blind`: the incident was that a pool or an API had stopped answering Lanekeeper.
-  return topic === "blind"
-    ? msg`Lanekeeper reads the source again, after ${duration}. It had reported: ${label}`
-    : msg`Over after ${duration}: ${label}`;
+  return incident.topic === "blind"
+    ? msg`Lanekeeper reads the source again. It had reported: ${label}`
+    : msg`Over: ${label}`;
 }

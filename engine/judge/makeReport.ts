@@ -1,5 +1,5 @@
 /**
- * Turns what Lanekeeper has read of a cluster into a `Report`: a headline such as "Server srv-3 of fra is down", a status
+ * Turns what Lanekeeper has read of a cluster into a `Report`: a headline such as "Server srv-3 (10.1.0.3) is down", a status
  * line ("row") for each check (Members, Servers, Leader, ...), and one piece of advice (the next "step"). The command line,
  * the editor and the dashboard all show this report. Other folders may import no other file of `engine/judge`.
  *
@@ -17,7 +17,7 @@
  * Finding nothing wrong isn't enough to say "healthy". Whatever couldn't be read or explained is a "gap", and each gap is a
  * problem too.
  */
-import { msg, type Message } from "../base/message.ts";
+import { asHeading, msg, type Message } from "../base/message.ts";
 import { hasRaft } from "../base/products.ts";
 import { NO_BACKGROUND } from "../view/report/background.ts";
 import { hasWanNames, isWanOff } from "../view/cluster/linkedPools.ts";
@@ -46,6 +46,7 @@ import { joinStates } from "./gather/memberStates.ts";
 import { nextStep } from "./word/nextStep.ts";
 import { withProblemLines } from "./word/problemLines.ts";
 import { withoutBlame } from "./gather/offWan.ts";
+import { withOtherReadings } from "./word/otherReadings.ts";
 import { withPastedHeadline } from "./word/pastedHeadline.ts";
 import { peeringProblems } from "./gather/peerings.ts";
 import { withSplitAsCause } from "./gather/peersApart.ts";
@@ -80,7 +81,11 @@ export function makeReport(readings: Readings, hints: Hints = {}): Report {
     testCluster === undefined
       ? reportOn(readings, hints)
       : forTestCluster(reportOn(readings, { ...hints, ...hintsFor(testCluster) }), testCluster);
-  return withProblemLines(report, hints.sides ?? [], readings.examined?.pasted !== undefined);
+  return withProblemLines(
+    { ...report, headline: asHeading(report.headline) },
+    hints.sides ?? [],
+    readings.examined?.pasted !== undefined,
+  );
 }
 
 function reportOn(readings: Readings, given: Hints): Report {
@@ -179,7 +184,8 @@ function compose(
 ): Report {
   const survey = withoutAccepted(gathered.survey, aside, hints.isOneLook);
   const rated = rate({ ...gathered, survey });
-  const withCauses = { ...rated, problems: withKnownCauses(rated.problems) };
+  const joined = rated.problems.map((each) => (cluster ? withOtherReadings(each, survey, cluster) : each));
+  const withCauses = { ...rated, problems: withKnownCauses(joined) };
   const { problems, notes, explained } = withClosedPaths(withCauses, cluster, survey);
   const accepted = aside.map(({ condition, state, datacenter, reasons }) => ({
     condition,
@@ -194,7 +200,7 @@ function compose(
     nextStep([...first, ...problems], { survey, isListRead, cluster }, hints);
 
   return {
-    ...headlineOf(problems, rows, survey, hints.sides),
+    ...headlineOf(problems, rows, survey, hints),
     detail: "",
     further: [],
     rows,

@@ -63,7 +63,7 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
 
   it("hears of the outage from the server that is left", async () => {
     for (const server of servers.slice(0, 2)) server.signal("SIGKILL");
-    await headline(/no leader in dc1, so writes fail/);
+    await headline(/dc1 (probably )?has no leader, so writes fail/);
     await workbench.screenshot("api-outage-no-leader");
     expect(await workbench.shownText()).toContain("srv-3");
   });

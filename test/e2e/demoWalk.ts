@@ -14,7 +14,7 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   { says: "Each box is", shows: noneDown(15), row: /^cache3 members/, name: "start" },
   {
     says: "Watch east-client-2",
-    shows: "east-client-2 of east is suspected",
+    shows: "east-client-2 is suspected",
     row: /^east1 suspect.*3 of 3/,
     name: "suspected",
   },
@@ -22,7 +22,7 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   { says: "refuted the suspicion", shows: noneDown(15) },
   {
     says: "get the command",
-    shows: "west-client-3 of west has failed",
+    shows: /west-client-3 \S+ is down/,
     row: /^west-client-3failed/,
     name: "failed",
   },

@@ -92,7 +92,7 @@ async function look(name: string, count: string): Promise<void> {
 /** One red cluster, whose step names the server that Raft still counts, and not the one that it has removed. */
 async function expectOutage(): Promise<void> {
   await page
-    .locator(".headline.kind-broken", { hasText: /fra has (no|lost its quorum and) leader/ })
+    .locator(".headline.kind-broken", { hasText: /fra has (no leader|lost its quorum), so/ })
     .waitFor();
   await expectCheck(page, "Leader: failed");
   await statusBar()
@@ -144,7 +144,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await workbench.run(OBSERVE);
     await workbench.choice("CONSUL_HTTP_ADDR").click();
     page = await workbench.webview(".drawing");
-    await headline("fra is healthy");
+    await headline(/^fra( is| and ams are) healthy/);
     await expectCheck(page, "WAN: passed");
     await look("0-connected", "3 of 3 servers");
   });
@@ -195,7 +195,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
 
   it("shows a frozen client of another datacenter quietly, and its force-leave command in one click", async () => {
     agents.get("ams-web-2")?.signal("SIGSTOP");
-    await headline("ams-web-2 of ams has failed");
+    await headline(/ams-web-2 \S+ is down/);
     await workbench.row(/^ams1 failed · 1 of 1 server.*2 clients/).waitFor();
     await look("2-client", "3 of 3 servers");
     expect(await workbench.notice("").count()).toBe(0);

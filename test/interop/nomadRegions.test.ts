@@ -34,7 +34,7 @@ it.skipIf(lacksNomad)("finds a region that never elected a leader, whichever reg
       NOMAD_ADDR: east.http,
       NOMAD_REGION: region,
     });
-    expect(out, region).toMatch(/west have never elected|no leader in west/i);
+    expect(out, region).toMatch(/west have never elected|no leader in west|west has no leader/i);
     expect(code, region).not.toBe(0);
   }
 });

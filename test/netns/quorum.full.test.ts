@@ -99,7 +99,7 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     while ((await cluster.json(cluster.witness, "/v1/status/leader?stale")) !== "") await pause(100);
     const saidAtMs = Date.now();
     // The sentence depends on whether gossip already shows the others as failed.
-    const noLeader = /knows a leader in|There is no leader in/;
+    const noLeader = /knows a leader in|There is no leader in|has lost its quorum/;
     await eventually(printed, () => Promise.resolve(noLeader.test(printed())), 5_000);
     console.log(`${product}: shown after ${Date.now() - saidAtMs} ms`);
     await cluster.stop(cluster.agents.slice(1));

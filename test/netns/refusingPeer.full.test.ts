@@ -63,10 +63,10 @@ describe.skipIf(isSkipped).concurrent("a named peer is cut off", () => {
     const { code, stdout } = await check();
     expect([code, stdout]).toEqual([1, expect.stringContaining(says)]);
     expect(watcher.log().match(/healthFound/g)).toHaveLength(1);
-    expect(watcher.log()).not.toContain("Over after");
+    expect(watcher.log()).not.toContain("Over: ");
 
     await restart(own);
-    await watcher.untilPrinted(/Over after/);
+    await watcher.untilPrinted(/Over: /);
     expect((await check()).code).toBe(0);
   });
 });

@@ -94,16 +94,16 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     for (const host of ["a3", "a4", "b4", "b3"]) await lab.stop(host, "SIGKILL");
     const dead = [/a3 and a4 failed/, /Failed clients: b4/, /ams has 2 voters, and no server to spare/];
     await untilCheck(...dead);
-    await untilWatcher(/Server b3 of ams is down/);
+    await untilWatcher(/Server b3 (\S+ )?is down, and ams/);
 
     await lab.stop(ASKED, "SIGKILL");
     await startAgent("consul", optionsOf(ASKED));
     expect((await untilCheck(...dead)).match(/may fail/g)).toHaveLength(1);
     await pause(45_000);
-    expect(lab.log("watcher")).not.toContain("Over after");
+    expect(lab.log("watcher")).not.toContain("Over: ");
 
     await startAgent("consul", optionsOf("b3"));
-    await untilWatcher(/Over after .*b3/);
+    await untilWatcher(/Over:  .*b3/);
     note(lab.log("watcher"));
     await lab.stop("watcher");
   });

@@ -6,18 +6,21 @@ const DATACENTERS = ["fra", "ams", "sfo"].map((name) => ({ name, servers: 3, cli
 const targets = ["sfo-server-1"];
 
 it.each<[string, Fault]>([
-  ["Server sfo-server-1 of sfo is down", { kind: "pause", targets }],
+  ["Server sfo-server-1 (127.77.3.1) is down", { kind: "pause", targets }],
   ["UDP is blocked at sfo-server-1 in sfo", { kind: "blockUdp", targets }],
   ["Gossip key missing in sfo: sfo-server-1", { kind: "wrongKey", targets }],
   ["One name, two agents in sfo: sfo-server-1", { kind: "duplicateName", targets }],
-  ["Pools not joined in sfo", { kind: "separate", targets: ["sfo-client-1", "sfo-client-2"] }],
-  ["sfo is down, or cut off from the other datacenters.", { kind: "kill", targets: ["sfo"] }],
+  [
+    "The members of sfo haven't all joined each other",
+    { kind: "separate", targets: ["sfo-client-1", "sfo-client-2"] },
+  ],
+  ["sfo is down, or cut off from the other datacenters", { kind: "kill", targets: ["sfo"] }],
   [
     "sfo-server-1 runs, but is probably cut off from sfo",
     { kind: "partition", from: targets, to: ["all"], isOneWay: false },
   ],
   [
-    "Packets to or from sfo get lost over the WAN.",
+    "Packets to or from sfo get lost over the WAN",
     { kind: "loss", probability: 0.5, from: ["sfo"], to: ["fra", "ams"], isOneWay: false },
   ],
 ])("gets to “%s” in three steps at most", (verdict, fault) => {
@@ -28,7 +31,7 @@ it.each<[string, Fault]>([
 
 it("is healthy again only some time after a suspicion was refuted", () => {
   expect(headlinesAfter({ fault: { kind: "pause", targets }, forMs: 3_500 }, DATACENTERS, 60)).toEqual([
-    "Server sfo-server-1 of sfo is suspected",
+    "Server sfo-server-1 is suspected",
     "Gossip in sfo is unsteady",
     "ams, fra and sfo are healthy",
   ]);
@@ -45,15 +48,15 @@ it.each<Fault>([
 
 it("tells of a stopped server in one sentence, until it is down", () => {
   expect(headlinesAfter({ fault: { kind: "kill", targets } }, DATACENTERS, 70, 1, pageScreen())).toEqual([
-    "Server sfo-server-1 of sfo is suspected",
-    "Server sfo-server-1 of sfo is down",
+    "Server sfo-server-1 is suspected",
+    "Server sfo-server-1 (127.77.3.1) is down",
   ]);
 });
 
 it("on a page, a repaired cut is recovering, and then healthy", () => {
   const fault = { kind: "partition", from: ["sfo"], to: ["fra", "ams"], isOneWay: false } as const;
   const headlines = headlinesAfter({ fault, forMs: 100_000 }, DATACENTERS, 240, 1, pageScreen());
-  expect(headlines.slice(headlines.indexOf("sfo is cut off from the other datacenters.") + 1)).toEqual([
+  expect(headlines.slice(headlines.indexOf("sfo is cut off from the other datacenters") + 1)).toEqual([
     "sfo is recovering",
     "ams, fra and sfo are healthy",
   ]);
@@ -62,7 +65,7 @@ it("on a page, a repaired cut is recovering, and then healthy", () => {
 it("on a page, the headlines about an overloaded client don't alternate", () => {
   const fault = { kind: "slow", targets: ["ams-client-2"], ...USUAL_TURNS.slow } as const;
   expect(headlinesAfter({ fault }, DATACENTERS, 70, 1, pageScreen())).toEqual([
-    "Client ams-client-2 of ams is suspected; all else is healthy",
+    "Client ams-client-2 is suspected",
     "Gossip in ams is unsteady",
     "Flapping in ams: ams-client-2",
   ]);

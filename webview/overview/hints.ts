@@ -21,7 +21,7 @@ export function pageHints(whole: WholeCluster, remediation?: Remediation): Hints
     wan: t`this needs a server's WAN port, or its API`,
     network: t`a health check pings the members, to find blocked ports and links`,
     toSettle: [{ text: toSettle }],
-    toWait: [{ text: t`If it lasts, read the logs of those agents.` }],
+    isWatching: true,
     // "" offers to open ports with a button instead of a command. Undefined makes no such offer: for a past moment,
     // or while a runbook is separating pools, when closed ports may be intended.
     openPorts: remediation === undefined || remediation.isSeparating ? undefined : "",

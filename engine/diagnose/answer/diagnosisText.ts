@@ -26,7 +26,7 @@ import {
   type Row,
 } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";
-import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
+import { asHeading, joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { poolKindOf, PRODUCTS, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
@@ -68,7 +68,7 @@ export function firstAnswer(diagnosis: Diagnosis): Document {
   const [first] = diagnosis.findings;
   const { status, headline } = diagnosis.report;
   if (first !== undefined)
-    return [[marked(status, findingTitle(first)), rows([[t`Do first`, first.firstStep]])]];
+    return [[marked(status, asHeading(findingTitle(first))), rows([[t`Do first`, first.firstStep]])]];
   return diagnosis.question === undefined ? [] : [marked(status, headline)];
 }
 

@@ -1,5 +1,5 @@
 /** A large share of a datacenter's clients has failed. A few are what autoscaling leaves behind. */
-import { msg } from "../../base/message.ts";
+import { listed, msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
 import { isWave, NEWS_MS } from "../../view/report/background.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
@@ -30,15 +30,21 @@ export function clientsDown(tally: Tally): NamedDetection[] {
     const groups = [...[undated].filter(isLarge), ...wavesAmong(lost, running)];
     return groups.map((group, at): NamedDetection => {
       const names = sortedNames(group.failed);
-      const count = msg`${names.length} of ${names.length + group.running} clients have failed.`;
+      const all = names.length + group.running;
       return {
         kind: "clientsDown",
         certainty: "likely",
         about: at === 0 ? "" : (group.failed[0]?.name ?? ""),
         members: names,
         ...(datacenters.length === 1 && { subject: { kind: "members", names, datacenters } }),
-        sentence: group === undated ? msg`${count} It is unknown how long ago.` : count,
-        evidence: [msg`The pool lists ${tally.names(names)} as failed.`],
+        sentence:
+          datacenters.length === 1
+            ? msg`${names.length} of ${all} clients in ${listed(datacenters)} are down.`
+            : msg`${names.length} of ${all} clients are down.`,
+        evidence: [
+          msg`The pool lists ${tally.names(names)} as failed.`,
+          group === undated ? msg`It is unknown how long ago they failed.` : "",
+        ],
         toBeCertain: msg`Gossip can't tell whether they are down, out of reach, or were all terminated.`,
       };
     });

@@ -39,7 +39,7 @@ export function quorumLost(tally: Tally, servers: Servers): NamedDetection[] {
   const found = aboutServers(tally, servers);
   const network = failedNetworks(states).find((each) => holdsAny(each, servers));
   const lost = arePeersRead
-    ? msg`There is no leader in ${placeOf(servers)}, because the quorum is lost: ${headCount(servers)}.`
+    ? msg`${placeOf(servers)} has lost its quorum, so writes fail: ${headCount(servers)}.`
     : msg`The quorum of ${placeOf(servers)} is probably lost: ${headCount(servers)}.`;
   const isReporterAlone = states.members.filter(isPresent).length <= 1;
 
@@ -185,7 +185,8 @@ function restarting(tally: Tally, servers: Servers): NamedDetection {
 
 function tooFew(tally: Tally, servers: Servers): NamedDetection {
   // It may still run and vote in its datacenter.
-  const isOneOffWan = isWanPool(tally.pool.kind, tally.pool.poolType) && servers.down.length === 1;
+  const isWan = isWanPool(tally.pool.kind, tally.pool.poolType);
+  const isOneOffWan = isWan && servers.down.length === 1;
   return {
     ...aboutServers(tally, servers),
     ...(isOneOffWan && { subject: aboutMembers(servers.down) }),
@@ -195,7 +196,7 @@ function tooFew(tally: Tally, servers: Servers): NamedDetection {
       whoIsDown(tally, servers),
       mayBeNew(servers)
         ? msg`In ${placeOf(servers)}, ${headCount(servers)}. A new cluster has no leader until all have joined.`
-        : whatIsLeft(servers),
+        : whatIsLeft(servers, isWan),
     ]),
   };
 }

@@ -57,19 +57,30 @@ function toLeader(tally: Tally, path: Path): NamedDetection {
   const who = answer.proof?.through ?? (answer.member || answer.apiHost || msg`the agent`);
   const leader = answer.leader && servers.raft?.leader;
   const others = leader || msg`the servers of ${placeOf(servers)}`;
+  const facts = between(tally, path, who, others);
   return {
     ...about(servers),
-    ...between(tally, path, who, others),
+    ...facts,
     kind: "leaderUnreachable",
+    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: ${WHY_BROKEN[facts.fault](String(facts.port))}.${whatFailed(path)}`,
   };
 }
 
 function toOthers(tally: Tally, home: Servers, first: Path, all: readonly Path[]): NamedDetection {
   const names = all.map(({ servers }) => servers.cluster);
+  const facts = between(tally, first, placeOf(home), listed(names));
+  const what = msg`${facts.who} can't reach ${facts.others}`;
+  const why =
+    facts.fault === "tls"
+      ? WHY_BROKEN.tls("")
+      : msg`${names.length}{its|their} servers are down, or the way there is blocked`;
+
   return {
     ...about(home),
-    ...between(tally, first, msg`the servers of ${placeOf(home)}`, msg`those of ${listed(names)}`),
+    ...facts,
     kind: "forwardingFails",
+    sentence: msg`${what}: ${why}.${whatFailed(first)}`,
+    wanPort: home.running[0]?.agent.wanJoinPort,
     about: [home.cluster, ...names].join(","),
     ...(all.length === 1 && { subject: { kind: "link", between: [home.cluster, first.servers.cluster] } }),
   };
@@ -91,10 +102,13 @@ function between(tally: Tally, { servers, answer }: Path, who: Message, others: 
     others,
     port,
     fault,
-    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: ${WHY_BROKEN[fault](String(port))}.${technical(reason)}`,
     evidence: [reason],
     toBeCertain: msg`Ask another agent: if it fails too, the trouble is at the far end.`,
   };
+}
+
+function whatFailed({ answer }: Path): Message {
+  return technical(answer.proof?.reason ?? "");
 }
 
 /** Followers with full disks still answer heartbeats, so the leader stays, and even consistent reads pass. */

@@ -53,6 +53,8 @@ function noLeaderNow(tally: Tally, servers: Servers): NamedDetection[] {
       affected: names,
       ...(mayLackVote && { missing: "stopped", ...whomToStart(tally, servers) }),
       about: aboutPeers(servers),
+      ...(isReadFromAfar(tally, servers) &&
+        !mayLackVote && { others: listed(raft.peers.map(peerName).sort(), Infinity) }),
       sentence: joinMessages([
         SENTENCES[raft.answers[0]?.wrongEntry ? "ownEntry" : cause](servers, raft),
         mayLackVote ? whoIsDown(tally, servers) : "",
@@ -131,8 +133,7 @@ const SENTENCES = {
   portBlocked(_: Servers, { answers, peers, missing, mayHaveLeader }: RaftCluster): Message {
     const names = listed(peers.map(peerName));
     const forwardedTo = answers[0]?.forwardedTo;
-    if (forwardedTo !== undefined)
-      return msg`${noLeaderSentence(forwardedTo, mayHaveLeader)} Its peers are ${names}. Without a leader, every write there fails.`;
+    if (forwardedTo !== undefined) return msg`${forwardedTo} has no leader, so writes there fail.`;
     if (!mayHaveLeader && missing.length > 0)
       return msg`There is no leader among ${names}, so every write fails. Those that run may not all have a vote, or reach each other.`;
     return mayHaveLeader

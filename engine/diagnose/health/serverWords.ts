@@ -71,7 +71,8 @@ export function headCount({ running, size, raft, tolerance }: Servers): Message 
   return msg`${running.length} of ${size}{1 server|# servers} ${running.length}{runs|run}`;
 }
 
-export function whatIsLeft(servers: Servers): Message {
+/** `mayVote`: the missing servers may only be out of our reach, and still count for the quorum. */
+export function whatIsLeft(servers: Servers, mayVote = false): Message {
   const { tolerance, raft, untagged, down } = servers;
   const count = msg`In ${placeOf(servers)}, ${headCount(servers)}`;
 
@@ -80,10 +81,10 @@ export function whatIsLeft(servers: Servers): Message {
   if (raft === undefined && down.length + unplaced.length >= servers.running.length && unplaced.length > 0)
     return msg`${count}. The quorum may be lost, if ${listed(sortedNames(unplaced))} ${unplaced.length}{was a server|were servers}.`;
 
-  if (tolerance !== 0 || lacksLeader(servers)) return msg`${count}.`;
+  if (tolerance !== 0 || mayVote || lacksLeader(servers)) return msg`${count}.`;
   return raft?.areVotersRead !== true
-    ? msg`${count}, so one more failure would probably cost the quorum.`
-    : msg`${count}, so one more failure would cost the quorum.`;
+    ? msg`${count}, so it probably can't spare another.`
+    : msg`${count}, so it can't spare another.`;
 }
 
 /** More candidates than this are no help. */

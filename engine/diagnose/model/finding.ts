@@ -68,6 +68,8 @@ export interface StepSituation extends StepFacts {
   readonly others?: Message;
   /** How many `who` names, if not all of `members`. */
   readonly whoCount?: number;
+  /** The gossip port of Consul's WAN pool, if `port` is another one. */
+  readonly wanPort?: number | undefined;
   /** What the catalog of log lines says to do. */
   readonly todo?: Message;
   readonly start?: FailedStart;

@@ -137,6 +137,17 @@ export function openUdp({ scope, who = "", others, port }: StepSituation, where:
   return [say(msg`Open ${gossipPort(port)} for UDP between ${ends}, in both directions: ${where}.`)];
 }
 
+/** `others` are the servers of a datacenter that is read from afar, where nothing shows which of them run. */
+function findStopped({ others, port = 0, program }: StepSituation): Parts {
+  if (others === undefined) return [say(msg`Check that all servers run and connect on TCP port ${port}.`)];
+
+  const members = term(raftProductOf(program).commands.members);
+  return [
+    say(msg`Its servers are ${others}. Run \`${members}\` there, and start those that are down.`),
+    say(msg`If all run, check TCP port ${port} between them.`),
+  ];
+}
+
 export const HEALTH_STEPS = {
   startPeers: (situation) => [
     ...whileMissing(situation, start(situation)),
@@ -188,7 +199,7 @@ export const HEALTH_STEPS = {
   ],
   openRpc: (situation) => [
     ...(situation.missing === "stopped" ? [startUnlessRecovered(situation)] : []),
-    say(msg`Check that all servers run and connect on TCP port ${situation.port ?? 0}.`),
+    ...findStopped(situation),
     detail(msg`If they do, run ${CLI.diagnose} on a server's log.`),
     KEEP_SERVERS,
   ],
@@ -229,8 +240,23 @@ export const HEALTH_STEPS = {
     ),
     KEEP_SERVERS,
   ],
-  checkRpcCertificates: ({ who = "", others = "" }) => [
-    say(msg`On ${who} and ${others}, check each certificate's CA, names, and expiry date.`),
+  checkForwarding: ({ who = "", others = "", port = 0, wanPort, fault }) => [
+    { ...say(msg`Check that the servers of ${others} run.`), isIfStopped: true },
+    say(
+      wanPort
+        ? msg`Check the route and ports ${port} and ${wanPort} between ${who} and ${others}.`
+        : msg`Check the route and TCP port ${port} between ${who} and ${others}.`,
+    ),
+    ...(fault === "unstated" ? [say(msg`The servers' logs have the first error.`)] : []),
+    detail(msg`Overloaded servers and a rejected certificate can look the same.`),
+    KEEP_SERVERS,
+  ],
+  checkRpcCertificates: ({ kind, who = "", others = "" }) => [
+    say(
+      kind === "forwardingFails"
+        ? msg`On the servers of ${who} and ${others}, check each certificate's CA, names, and expiry date.`
+        : msg`On ${who} and ${others}, check each certificate's CA, names, and expiry date.`,
+    ),
     KEEP_SERVERS,
   ],
   freeFollowers: ({ who = "", port = 0 }) => [

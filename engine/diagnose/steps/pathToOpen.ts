@@ -38,6 +38,7 @@ const TRAFFIC_OF: Partial<Record<FirstStep, PathTraffic>> = {
   reachFollower: "rpc",
   openRpc: "rpc",
   checkRpcPath: "rpc",
+  checkForwarding: "wan",
   openWanPort: "wan",
   checkWanLink: "wan",
   checkRoute: "wan",
@@ -67,10 +68,10 @@ export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | 
   return { traffic, at: names.length > NAMES_MAX ? [] : names, to: kind === "thisMachine" ? [HERE] : [] };
 }
 
-function trafficOf({ kind, program, scope, poolType }: Candidate, step: FirstStep): PathTraffic | undefined {
+function trafficOf({ program, scope, poolType }: Candidate, step: FirstStep): PathTraffic | undefined {
   const usual = TRAFFIC_OF[step];
-  // Requests that are forwarded to another datacenter, and gossip in a WAN pool, both count as "wan".
-  if (usual === "rpc") return kind === "forwardingFails" ? "wan" : usual;
+  if (usual === "rpc") return usual;
+  // Gossip in a WAN pool counts as "wan".
   if (usual !== undefined && hasWanPool(poolKindOf(program)) && poolType === "wan") return "wan";
 
   // With `scope` "paths", UDP is lost between certain members, and either end may be dropping it. So return "gossip",

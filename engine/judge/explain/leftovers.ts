@@ -120,7 +120,7 @@ function ifStillAlerted(massFailure: Reason, background: Background, home: strin
     ...massFailure,
     names,
     subject: { ...subject, names },
-    sentence: msg`${names.length} of ${names.length + running} clients have failed, and haven't come back.`,
+    sentence: msg`${names.length} of ${names.length + running} clients in ${listed(subject.datacenters)} are still down.`,
     step: [{ text: msg`Check whether the hosts of ${listed(names)} still exist.` }],
   };
 }

@@ -64,7 +64,7 @@ export function leftoversLine(
     !areAllRemote &&
     leaveAll !== undefined &&
     !problems.some(({ check }) => check === "merges");
-  const removal = mayRemove ? msg`To remove those that are gone for good, run \`${leaveAll}\`.` : "";
+  const removal = mayRemove ? msg`To remove failed clients that are gone for good, run \`${leaveAll}\`.` : "";
   if (isOneLook) return ofUnknownAge(names, problems, removal);
 
   const acceptance = withValues(CLI.accept, conditionText({ kind: "leftovers", max: count }));
@@ -79,15 +79,28 @@ const ACCEPTED_NAMES_MAX = 3;
  * offers neither to remove nor to accept them. It suggests accepting a few by name, and never by number.
  */
 function ofUnknownAge(names: readonly string[], problems: readonly Problem[], removal: Message): Message {
-  const what = msg`A single check can't tell when ${names.length}{this client|these # clients} failed.`;
-  if (problems.some(({ kind }) => kind === "manyLeftovers")) return what;
+  if (problems.some(({ kind }) => kind === "manyLeftovers")) return "";
 
   const areFew = names.length <= ACCEPTED_NAMES_MAX && names.every((name) => PLAIN_NAME.test(name));
-  return joinMessages([what, removal, areFew ? withValues(CLI.accept, names.join(" --accept ")) : ""]);
+  const flags = withValues(CLI.acceptOne, names.join(" --accept "));
+  return joinMessages([
+    // The step for the first problem has the removal.
+    problems[0]?.kind === "leftovers" ? "" : removal,
+    areFew ? msg`If ${listed(names)} ${names.length}{is|are} meant to be down, ${flags}.` : "",
+  ]);
 }
 
 export function acceptedLine(accepted: readonly Accepted[]): Message {
-  return accepted.length === 0 ? "" : msg`Accepted: ${joinMessages(accepted.map(acceptedText), "; ")}.`;
+  const absent = accepted.filter(isPlainAbsence).map(({ condition }) => conditionText(condition));
+  const texts = [
+    ...accepted.filter((each) => !isPlainAbsence(each)).map(acceptedText),
+    absent.length === 0 ? "" : msg`the absence of ${listed(absent, Infinity)}`,
+  ];
+  return accepted.length === 0 ? "" : msg`Accepted: ${joinMessages(texts, "; ")}.`;
+}
+
+function isPlainAbsence({ condition, state }: Accepted): boolean {
+  return condition.kind === "name" && (state === "applies" || state === "unknown");
 }
 
 function acceptedText({ condition, state, datacenter, problems }: Accepted): Message {
@@ -103,7 +116,6 @@ function acceptedText({ condition, state, datacenter, problems }: Accepted): Mes
       ? msg`a cut between ${listed(condition.between)}`
       : msg`the absence of ${condition.name}`;
   if (state === "home") return msg`not ${conditionText(condition)}, because it is the cluster that is asked`;
-  if (state === "unknown") return msg`${subject} (no list that was read has this name)`;
   if (condition.kind === "link" && datacenter !== undefined)
     return msg`${subject}, so an outage of ${datacenter} would go unseen`;
   return state === "back" ? msg`${subject} (not needed now)` : subject;

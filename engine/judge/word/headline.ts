@@ -3,7 +3,7 @@
  * with the problems, the report's status lines (`rows`), and a summary of what was read (`survey`, whose fields
  * `view/cluster/survey.ts` describes). The headline is the first of these that applies:
  * - While there is no error, a wording that won't keep changing as the trouble develops: "Gossip in fra is unsteady".
- * - The most urgent problem, as `troubleWords.ts` words it: "Server srv-3 of fra is down".
+ * - The most urgent problem, as `troubleWords.ts` words it: "Server srv-3 (10.1.0.3) is down".
  * - The text of the worst row, if that has a warning or an error.
  * - Good news that claims no more than was read: "fra is healthy", or "Gossip in fra is healthy; the leader wasn't checked".
  *
@@ -13,8 +13,9 @@
 import { worstMark, type Mark } from "../../base/document.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
-import { isKind, isLeftovers, isListedDown } from "../../view/kinds/problemKinds.ts";
+import { isKind, isLeftovers } from "../../view/kinds/problemKinds.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
+import type { Hints } from "../../view/report/inputs.ts";
 import { checkTitle, type CheckRow, type Problem, type Report } from "../../view/report/report.ts";
 import {
   areAllNamed,
@@ -26,8 +27,7 @@ import {
 } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { isAbout, isMergeInDoubt } from "../reason.ts";
-import { areFewClientsDown } from "../rate/severity.ts";
-import { question, trouble } from "./troubleWords.ts";
+import { located, question, serversDown, trouble } from "./troubleWords.ts";
 
 type Headline = Pick<Report, "status" | "headline">;
 
@@ -36,7 +36,7 @@ export function headlineOf(
   problems: readonly Problem[],
   rows: readonly CheckRow[],
   survey: Survey,
-  sides: readonly string[] = [],
+  { sides = [], isOneLook }: Hints,
 ): Headline {
   const place = placeOf(survey);
   const status = worstMark(rows.map((row) => row.status));
@@ -50,19 +50,25 @@ export function headlineOf(
       unsteady(first, problems, survey));
   if (meanwhile) return { status, headline: meanwhile };
 
-  if (first !== undefined && first.status !== "unchecked") {
-    const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, survey, sides);
-    // If the only problem is that a few clients are down, also say how the rest of the cluster is doing.
-    const isAboutFewClients = isListedDown(first) && areFewClientsDown(survey);
+  // A watch of a cluster with autoscaling always has some clients that failed long ago. A single check names them, because
+  // they may have failed just now.
+  if (first?.kind === "leftovers" && problems.length === 1 && isOneLook !== true) {
+    const rest = withoutTrouble([], rows, survey);
+    const headline = msg`${rest.headline}, apart from ${first.names.length}{1 failed client|# failed clients}`;
+    if (rest.isPlain && !rows.some((row) => row.check !== first.check && isTrouble(row.status)))
+      return { status, headline };
+  }
+
+  if (first !== undefined && first.status !== "unchecked")
     return {
       status,
-      headline: isAboutFewClients && problems.length === 1 ? withAllElse(headline, rows, survey) : headline,
+      headline: isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, survey, sides),
     };
-  }
 
   // Apart from clients that failed long ago, nothing is wrong. Keep the status that they cause, but word the headline as if
   // they weren't there, so that it says what couldn't be read.
-  if (problems.some(isLeftovers)) return { ...withoutTrouble(problems, rows, survey), status };
+  if (problems.some(isLeftovers))
+    return { status, headline: withoutTrouble(problems, rows, survey).headline };
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
   if (worst !== undefined)
@@ -71,7 +77,7 @@ export function headlineOf(
 }
 
 /**
- * "Server srv-3 of fra is down" (or "is suspected"), if a single server has stopped. Within seconds it is suspected,
+ * "Server srv-3 (10.1.0.3) is down" (or "is suspected"), if a single server has stopped. Within seconds it is suspected,
  * fails, is replaced as the leader, and is marked as left, and the headline shouldn't change with each. Undefined if
  * more is wrong.
  */
@@ -96,11 +102,15 @@ function stoppedServer(problems: readonly Problem[], survey: Survey): Message | 
     return undefined;
 
   const places = servers[0]?.cluster ? [servers[0].cluster] : datacentersIn(state.subject);
-  const place = places.length > 0 ? listed(places) : placeOf(survey);
+  const server: Problem = {
+    ...state,
+    names: [name],
+    subject: { kind: "members", names: [name], datacenters: places },
+  };
   const what =
     state.kind === "suspect"
-      ? msg`Server ${name} of ${place} is suspected`
-      : msg`Server ${name} of ${place} is down`;
+      ? msg`Server ${located(server, survey)} is suspected`
+      : serversDown(server, survey);
   const isElecting = problems.some((each) => each.kind === "election" && isAbout(each, places[0] ?? ""));
   return isElecting ? msg`${what}; no leader is elected yet` : what;
 }
@@ -173,8 +183,12 @@ function isUnchecked(rows: readonly CheckRow[], ...checks: readonly Check[]): bo
   return rows.some(({ check, status }) => checks.includes(check) && status === "unchecked");
 }
 
-/** The headline if nothing was found to be wrong. It says "healthy" without a reservation only if everything was read. */
-function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[], survey: Survey): Headline {
+/** The headline if nothing was found to be wrong. It ends in "healthy" (`isPlain`) only if everything that it names was read. */
+function withoutTrouble(
+  problems: readonly Problem[],
+  rows: readonly CheckRow[],
+  survey: Survey,
+): Headline & { readonly isPlain?: true } {
   const place = placeOf(survey);
   const count = Math.max(1, survey.clusters.length);
   const unchecked = (headline: Message) => ({ status: "unchecked", headline }) as const;
@@ -214,10 +228,7 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
     };
 
   if (hasUntriedLeader(survey))
-    return {
-      status: "ok",
-      headline: msg`Gossip in ${place} is healthy; requests to the leader weren't tried`,
-    };
+    return { status: "ok", headline: msg`Gossip in ${place} is healthy`, isPlain: true };
   // The user has accepted a mass failure of clients as known, and we can't tell whether it is recent.
   if (survey.isWaveAccepted === true)
     return {
@@ -232,9 +243,24 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
       headline: msg`${place} ${count}{is|are} healthy, as far as the leader itself can tell`,
     };
 
-  const headline =
-    survey.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;
-  return { status: "ok", headline };
+  return { status: "ok", headline: allHealthy(rows, survey), isPlain: true };
+}
+
+const PLACES_MAX = 3;
+
+/** Names the other datacenters too, if their servers and clients were read, and none is missing. */
+function allHealthy(rows: readonly CheckRow[], { kind, clusters, remote, federated }: Survey): Message {
+  const isHealthy = (name: string): boolean =>
+    federated?.datacenters.some(
+      (each) => each.name === name && each.areClientsRead && each.failedClients.length === 0,
+    ) === true;
+  const names = remote.every(isHealthy) && !isUnchecked(rows, "wan") ? [...clusters, ...remote] : clusters;
+
+  if (names.length === 0) return msg`This pool is healthy`;
+  if (names.length <= PLACES_MAX) return msg`${listed(names)} ${names.length}{is|are} healthy`;
+  return hasWanPool(kind)
+    ? msg`All ${names.length} datacenters are healthy`
+    : msg`All ${names.length} regions are healthy`;
 }
 
 /**
@@ -266,18 +292,4 @@ function onlyListed(named: number, survey: Survey): Message {
 function hasUntriedLinks(rows: readonly CheckRow[], { clusters, links }: Survey): boolean {
   if (clusters.length < 3 || !rows.some(({ check }) => check === "wan")) return false;
   return links === undefined || links.passing < links.all;
-}
-
-/** Adds how the rest of the cluster is doing: "Client web-7 of fra has failed; all else is healthy". */
-function withAllElse(headline: Message, rows: readonly CheckRow[], survey: Survey): Message {
-  if (rows.some(({ check, status }) => check !== "members" && isTrouble(status))) return headline;
-  if (isUnchecked(rows, "leader")) return msg`${headline}; the leader wasn't checked`;
-
-  const isPartlyRead =
-    isUnchecked(rows, "servers", "wan", "merges") ||
-    survey.remote.length > 0 ||
-    hasUntriedLinks(rows, survey);
-  return isPartlyRead || hasUntriedLeader(survey) || isLeaderOwnWitness(survey)
-    ? msg`${headline}; no other problem found`
-    : msg`${headline}; all else is healthy`;
 }

@@ -122,12 +122,17 @@ function run(text: Message, line: string | undefined): Step {
 
 /**
  * General advice for a problem that has neither a finding nor a step. The caller may supply its own words: `toSettle` for
- * something that couldn't be checked, and `toWait` for trouble that may pass by itself.
+ * something that couldn't be checked.
  */
-function withoutFinding({ status, step }: Problem, { toSettle, toWait }: Hints): Step {
+function withoutFinding({ status, step, names }: Problem, { toSettle, isWatching }: Hints): Step {
   if (step !== undefined) return [];
   if (status === "unchecked") return toSettle ?? [{ text: msg`Fix that, and check again.` }];
-  return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those members.` }];
+
+  const read =
+    names.length === 0
+      ? msg`If it lasts, read the agents' logs.`
+      : msg`If it lasts, read the ${names.length}{log|logs} of ${listed(names)}.`;
+  return [{ text: isWatching ? read : msg`Check again in a minute. ${read}` }];
 }
 
 const COMMANDS_MAX = 3;
@@ -158,7 +163,7 @@ function aboutFailed({ names }: Problem, survey: Survey, isCleanUp: boolean, { l
   const where = down.some((each) => each.isOnlyInCatalog)
     ? msg`on the leader of ${placeOf(survey)}`
     : msg`in ${placeOf(survey)}`;
-  const start = msg`Start ${count}{its agent|their agents} again, or read ${count}{its log|their logs}.`;
+  const start = msg`Start ${count}{it|them}, or read ${count}{its log|their logs}.`;
   if (count > COMMANDS_MAX && leaveAll !== undefined)
     return run(msg`${start} If they are gone for good, this prints the commands that remove them:`, leaveAll);
   return [

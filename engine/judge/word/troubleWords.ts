@@ -1,20 +1,20 @@
 /**
  * Words one problem as the headline of a health report: what is wrong, and where. `headline.ts` chooses the problem, and
- * calls `trouble` or `question`. Examples are "Client web-7 of fra has failed", "fra has probably lost its quorum: srv-2 and
+ * calls `trouble` or `question`. Examples are "Client web-7 (10.1.0.57) is down", "fra has probably lost its quorum: srv-2 and
  * srv-3 are down", and "Are fra and ams meant to be one pool?"
  * A problem has a `finding` if it was diagnosed, with a certainty, and isn't just a member's state. A "merge" is two gossip
  * pools, its "sides", that have become one by accident: of the kind `pools`, or `raft` if Raft is affected too. "Leftovers"
  * are clients that failed long ago. The `Survey` summarizes what was read of the cluster.
  */
-import { listed, msg, term, type Message } from "../../base/message.ts";
-import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { listed, msg, withoutTechnical, type Message } from "../../base/message.ts";
+import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { titleOf } from "../../view/kinds/findingKinds.ts";
 import { isKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import { isCompared } from "../../view/report/places.ts";
 import type { Problem } from "../../view/report/report.ts";
-import { placeOf, type Survey } from "../../view/cluster/survey.ts";
-import { datacentersIn } from "../../view/kinds/subject.ts";
+import { leadershipOf, placeOf, type Survey } from "../../view/cluster/survey.ts";
+import { datacentersIn, withoutDatacenter } from "../../view/kinds/subject.ts";
 
 /** The pieces from which the headline for a finding is made. */
 interface Words {
@@ -22,8 +22,8 @@ interface Words {
   readonly place: Message;
   /** The same as `place`, or `the WAN pool` if the finding comes from Consul's WAN pool. */
   readonly pool: Message;
-  /** `datacenter` or `region` */
-  readonly noun: Message;
+  /** The same as `who`, with the address of a single one, and with the place unless that is evident. */
+  readonly whoWhere: Message;
   /** The members that the problem names, such as `srv-2 and srv-3`. `count` is their number. */
   readonly who: Message;
   readonly count: number;
@@ -39,32 +39,26 @@ interface Words {
 const FINDINGS: Readonly<Partial<Record<ProblemKind, (words: Words) => Message>>> = {
   quorumLost: ({ place, who, count, isCertain, isLeaderless }) => {
     const why = count === 0 ? msg`too few servers run` : msg`${who} ${count}{is|are} down`;
-    if (isCertain) return msg`${place} has lost its quorum and leader: ${why}`;
+    if (isCertain) return msg`${place} has lost its quorum, so writes fail: ${why}`;
     return isLeaderless
       ? msg`${place} has no leader, so writes fail: ${why}`
       : msg`${place} has probably lost its quorum: ${why}`;
   },
   noLeader: ({ place, isCertain }) =>
     isCertain
-      ? msg`There is no leader in ${place}, so writes fail`
-      : msg`There is probably no leader in ${place}, so writes fail`,
+      ? msg`${place} has no leader, so writes fail`
+      : msg`${place} probably has no leader, so writes fail`,
   leaderUnreachable: ({ place }) =>
     msg`The agent's requests don't reach the leader of ${place}, so its writes fail`,
-  forwardingFails: ({ place, noun }) => msg`Requests from ${place} reach no other ${noun}`,
   commitsStalled: ({ place, who, count }) =>
     msg`Writes fail in ${place}: ${who} ${count}{stands|stand} still behind the leader`,
-  serversDown: ({ place, who, count }) =>
-    count === 0
-      ? msg`${place} has too few servers`
-      : msg`${count}{Server|Servers} ${who} of ${place} ${count}{is|are} down`,
-  notFollowing: ({ place, who, count }) =>
-    msg`${count}{Server|Servers} ${who} of ${place} ${count}{doesn't|don't} follow the leader`,
+  serversDown: ({ place }) => msg`${place} has too few servers`,
+  notFollowing: ({ whoWhere, count }) =>
+    msg`${count}{Server|Servers} ${whoWhere} ${count}{doesn't|don't} follow the leader`,
   udpBlocked: ({ place, who, count }) =>
     count === 0 ? msg`UDP is blocked between members of ${place}` : msg`UDP is blocked at ${who} in ${place}`,
   tcpBlocked: ({ place, who }) => msg`TCP is blocked at ${who} in ${place}`,
-  clientsDown: ({ place, count }) => msg`${count} clients of ${place} have failed`,
-  manyLeftovers: ({ place, count }) =>
-    msg`${count} clients of ${place} had already failed when Lanekeeper started`,
+  manyLeftovers: ({ place, count }) => msg`${count} clients of ${place} are down`,
   notReporting: ({ place, who }) => msg`${who} may no longer reach the servers of ${place}`,
   vanished: ({ place, who }) => msg`Peer ${who} is missing from ${place}`,
   strayInstance: ({ place, who, count }) =>
@@ -73,7 +67,14 @@ const FINDINGS: Readonly<Partial<Record<ProblemKind, (words: Words) => Message>>
       : msg`${who} ${count}{is|are} unhealthy in a ring of ${place}`,
   replacedData: ({ place }) => msg`The data of ${place} was replaced or rebuilt`,
   split: ({ place }) => splitIn(place),
+  notJoined: ({ place }) => msg`The members of ${place} haven't all joined each other`,
   cutOff: ({ pool, who }) => msg`${who} runs, but is probably cut off from ${pool}`,
+};
+
+/** The headline for a finding that is only possible. Other kinds get their title, with a question mark. */
+const DOUBTS: Readonly<Partial<Record<ProblemKind, (place: Message) => Message>>> = {
+  notJoined: (place) => msg`The members of ${place} may not all have joined each other`,
+  split: (place) => msg`Gossip in ${place} may be split in two`,
 };
 
 const NAMES_MAX = 2;
@@ -118,63 +119,59 @@ function ofFinding(
 ): Message {
   const { kind, subject, check, sentence, names, live } = problem;
   const count = names.length;
-  const who = listed(names, NAMES_MAX);
-  const isCertain = finding.certainty === "certain";
+  const who = namesIn(problem);
+  const whoWhere = located(problem, survey);
+  const isCertain = finding.certainty === "certain" || problem.isConfirmed === true;
 
   // For these, the finding's own sentence serves as the headline.
   if (
-    kind === "datacenterCut" ||
+    isKind(problem, "datacenterCut", "forwardingFails") ||
+    finding.kind === "clientsDown" ||
     (kind === "bridge" && finding.mayAccept) ||
     (kind === "packetLoss" && subject.kind !== "members") ||
     (live !== undefined && isCompared(live))
   )
-    return sentence;
+    return withoutTechnical(sentence);
   if (kind === "pools" || kind === "raft") return merged(kind, isCertain, place, sides);
-  if (kind === "noLeader" && subject.kind === "members")
-    return msg`Server ${who} of ${place} knows no leader`;
-  if (kind === "forwardingFails" && subject.kind === "link")
-    return msg`Requests from ${subject.between[0]} don't reach ${subject.between[1]}`;
+  if (kind === "noLeader" && subject.kind === "members") return msg`Server ${whoWhere} knows no leader`;
 
-  const what = msg`${titleOf(finding.kind)} in ${place}`;
+  const isPlaceNamed = datacentersIn(subject).length + survey.clusters.length > 0;
+  const what = isPlaceNamed ? msg`${titleOf(finding.kind)} in ${place}` : titleOf(finding.kind);
   const title = count === 0 ? what : msg`${what}: ${who}`;
-  if (finding.certainty === "possible") return msg`${title}?`;
+  if (finding.certainty === "possible") return DOUBTS[kind]?.(place) ?? msg`${title}?`;
   // Servers that we see only through the WAN pool may be running, and merely be out of reach.
   if (
     check === "wan" &&
     survey.poolTypes.includes("wan") &&
     count > 0 &&
+    problem.isConfirmed !== true &&
     isKind(problem, "wanUnreachable", "serversDown", "cutOff")
   )
     return hasWanPool(survey.kind)
-      ? msg`${who} ${count}{is|are} down, or out of reach over the WAN`
-      : msg`${who} ${count}{is|are} down, or out of reach`;
+      ? msg`${whoWhere} ${count}{is|are} down, or out of reach over the WAN`
+      : msg`${whoWhere} ${count}{is|are} down, or out of reach`;
 
   const isLeaderless = survey.servers.some(
     ({ cluster, leader, mayHaveLeader }) =>
       datacentersIn(subject).includes(cluster) && leader === "" && mayHaveLeader !== true,
   );
   const pool = live?.view.info.poolType === "wan" && hasWanPool(survey.kind) ? msg`the WAN pool` : place;
-  const noun = term(PRODUCTS[survey.kind].clusterNoun);
-  const effect = FINDINGS[kind]?.({ place, pool, noun, who, count, isCertain, isLeaderless }) ?? title;
+  const effect =
+    kind === "serversDown" && count > 0
+      ? serversDown(problem, survey)
+      : (FINDINGS[kind]?.({ place, pool, who, whoWhere, count, isCertain, isLeaderless }) ?? title);
   return problem.because === undefined ? effect : msg`${effect}: ${problem.because}`;
 }
 
 /** The headline for a problem without a finding, such as a member's state. */
-function ofState(
-  { kind, check, sentence, names, failedForMs }: Problem,
-  place: Message,
-  survey: Survey,
-): Message {
+function ofState(problem: Problem, place: Message, survey: Survey): Message {
+  const { kind, check, sentence, names } = problem;
   const count = names.length;
-  const down = check === "wan" ? listed(names, NAMES_MAX) : membersOf(names, place, survey);
+  const down = check === "wan" ? located(problem, survey) : membersOf(problem, place, survey);
 
   if (kind === "serverLeft" && count > 1) return msg`Several servers of ${place} have just left`;
   if (kind === "suspect" && count > 0) return msg`${down} ${count}{is|are} suspected`;
-  if (kind === "failed" && count > 0) return msg`${down} ${count}{has|have} failed`;
-  if (kind === "leftovers")
-    return failedForMs === undefined
-      ? msg`${down} had already failed when Lanekeeper started`
-      : msg`${down} failed a while ago`;
+  if (isKind(problem, "failed", "leftovers") && count > 0) return msg`${down} ${count}{is|are} down`;
   if (kind === "disagreement") return splitIn(place);
 
   // Most other problems use their own sentence. Only a `gap` (something doubtful, but not diagnosed) gets a general
@@ -200,10 +197,47 @@ function merged(
   return kind === "raft" ? msg`${what}; Raft's data is at risk` : what;
 }
 
-/** `Client web-7 of fra`, `2 members of fra` */
-function membersOf(names: readonly string[], place: Message, survey: Survey): Message {
+/** "Server srv-3 (10.1.0.3) is down, and fra can't spare another" */
+export function serversDown(problem: Problem, survey: Survey): Message {
+  const count = problem.names.length;
+  const [place = ""] = datacentersIn(problem.subject);
+  const { leader, mayFail } = leadershipOf(place, survey);
+
+  return place !== "" && leader && mayFail === 0 && problem.because === undefined
+    ? msg`${count}{Server|Servers} ${withIp(namesIn(problem), problem)} ${count}{is|are} down, and ${place} can't spare another`
+    : msg`${count}{Server|Servers} ${located(problem, survey)} ${count}{is|are} down`;
+}
+
+/** `srv-2 and srv-3`, also if the WAN pool calls them `srv-2.ams` and `srv-3.ams`. The headline must name the place. */
+function namesIn({ names, subject }: Problem): Message {
+  const places = datacentersIn(subject);
+  return listed(
+    places.length === 1 ? names.map((name) => withoutDatacenter(name, places)) : names,
+    NAMES_MAX,
+  );
+}
+
+/** `web-7 of ams (10.2.0.57)`. The place is left out if it is the only one that is read, or part of the name: `ams-web-7`. */
+export function located(problem: Problem, { clusters }: Survey): Message {
+  const places = datacentersIn(problem.subject);
+  const isEvident = (place: string): boolean =>
+    clusters.join() === place || problem.names.every((name) => name.startsWith(`${place}-`));
+
+  const who = namesIn(problem);
+  return withIp(places.every(isEvident) ? who : msg`${who} of ${listed(places)}`, problem);
+}
+
+/** A suspicion usually passes by itself, so it needs no address. */
+function withIp(who: Message, { kind, ips, names: [name = "", another] }: Problem): Message {
+  const ip = another === undefined && kind !== "suspect" ? ips?.get(name) : undefined;
+  return !ip || name.includes(ip) ? who : msg`${who} (${ip})`;
+}
+
+/** `Client web-7 (10.1.0.57)`, `2 members of fra` */
+function membersOf(problem: Problem, place: Message, survey: Survey): Message {
+  const { names } = problem;
   const areClients = hasRaft(survey.kind) && !survey.down.some(({ isServer }) => isServer);
   if (names.length > 1)
     return areClients ? msg`${names.length} clients of ${place}` : msg`${names.length} members of ${place}`;
-  return areClients ? msg`Client ${listed(names)} of ${place}` : msg`Member ${listed(names)} of ${place}`;
+  return areClients ? msg`Client ${located(problem, survey)}` : msg`Member ${located(problem, survey)}`;
 }

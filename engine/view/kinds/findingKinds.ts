@@ -275,7 +275,13 @@ export const KINDS = {
     step: "readPeers",
   },
   leaderUnreachable: { ...BROKEN_PATH, title: msg`Leader not reached` },
-  forwardingFails: { ...BROKEN_PATH, title: msg`Forwarding fails`, nature: "cut", check: "wan" },
+  forwardingFails: {
+    ...BROKEN_PATH,
+    title: msg`Forwarding fails`,
+    nature: "cut",
+    check: "wan",
+    step: "checkForwarding",
+  },
   commitsStalled: { ...WRITES_FAIL, title: msg`Writes stalled`, step: "freeFollowers" },
   repeatedElections: { ...WRITES_FAIL, title: msg`Repeated elections`, step: "steadyServers" },
   notFollowing: {

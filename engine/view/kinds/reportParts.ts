@@ -63,6 +63,8 @@ export interface StepPart {
   readonly caution?: "always" | "urgent";
   /** Marks a fallback, or another way to take the step. Notifications about incidents leave such parts out. */
   readonly isAlternative?: true;
+  /** Marks a part that is about stopped servers. The report leaves it out if another reading shows that they run. */
+  readonly isIfStopped?: true;
   /**
    * Set if the commands, such as `lanekeeper peers-json`, still lack the cluster's address. The report appends the
    * address and connection options that the user typed.

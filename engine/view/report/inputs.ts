@@ -137,6 +137,6 @@ export interface Hints {
   readonly isOneLook?: boolean;
   /** What to do if something couldn't be read. */
   readonly toSettle?: Step;
-  /** What to do about trouble that may pass by itself. */
-  readonly toWait?: Step;
+  /** Set if the screen renews the report by itself, so that the advice needn't say to check again. */
+  readonly isWatching?: boolean;
 }

@@ -109,6 +109,10 @@ export interface Problem extends Effect {
   readonly explainedBy?: Problem;
   /** Its known cause, such as "large packets don't reach it", which has also given the step. */
   readonly because?: Message;
+  /** The addresses of its members, by their `names`, if a live list has them. */
+  readonly ips?: ReadonlyMap<string, string>;
+  /** True if it was found from afar, as in the WAN pool, and the datacenter's own answers agree. */
+  readonly isConfirmed?: boolean;
   /** The traffic that a firewall may be blocking, if that could be the cause. */
   readonly closed?: ClosedPath;
   /** What the user would have to accept to set this problem aside. Absent if it can't be accepted. */

@@ -177,10 +177,10 @@ it("a failure that gets the headline late has its own start", () => {
 it("a dead server keeps its headline beside a failed client, and the start of its failure", () => {
   const view = poolOf("lan", { fra: "fra-s1 fra-s2:failed fra-c1:failed" });
   const page = new Page();
-  expect(page.see(reportOn(view), 3)).toEqual(["trouble: Server fra-s2 of fra is down"]);
+  expect(page.see(reportOn(view), 3)).toEqual(["trouble: Server fra-s2 (10.1.0.1) is down"]);
 
   const subject = { kind: "datacenter", name: "fra" } as const;
   const down = reportOn(withFinding(view, "serversDown", /s2/, { subject, sinceMs: SAMPLE_MS + 3_000 }));
-  expect(page.see(down, 20)).toEqual(["trouble: Server fra-s2 of fra is down"]);
+  expect(page.see(down, 20)).toEqual(["trouble: Server fra-s2 (10.1.0.1) is down"]);
   expect(page.sinceMs).toBe(view.columns.stateSinceMs[1]);
 });

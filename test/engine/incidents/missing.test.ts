@@ -37,7 +37,7 @@ function after(trouble: Report, report: Report, playback = new Playback()): stri
   return playback
     .see(report, 100)
     .map((event) =>
-      event.kind === "ended" ? textOf(endSentence(event)).replace(/ after .*/, "") : event.kind,
+      event.kind === "ended" ? textOf(endSentence(event)).replace(/[:,] .*/, "") : event.kind,
     );
 }
 
@@ -106,7 +106,7 @@ describe("two failed servers of five", () => {
     playback.see(down, 30);
     const ends = playback.see(reportOn(pruned(fra(`${SERVERS} fra-s4:reaped fra-s5:reaped`))), 40);
     expect(ends.map((event) => event.kind === "ended" && textOf(endSentence(event)))).toEqual([
-      expect.stringMatching(/^No longer listed .*\. fra now has 3 servers\.$/),
+      expect.stringMatching(/^No longer listed, .*\. fra now has 3 servers\.$/),
     ]);
   });
 

@@ -220,12 +220,12 @@ describe("an incident ends only on evidence", () => {
     expect(play(reportOn(withFinding(FRA, "slowMember", /web/)), reportOn(died))).toEqual(["opened", ""]);
   });
 
-  it("and says how long it lasted", () => {
+  it("and repeats its name", () => {
     const playback = new Playback();
     playback.see(NO_LEADER, 90);
     playback.see(QUORUM_LOST, 90);
     expect(playback.see(HEALTHY, 31).map((event) => textOf(incidentSentence(event, HEALTHY)))).toEqual([
-      "Over after 3 min: Quorum lost in fra",
+      "Over: Quorum lost in fra",
     ]);
   });
 

@@ -106,7 +106,7 @@ describe("a secured Consul 1.21", () => {
 
   it.each([
     [200, '"10.9.0.1:8300"', 0, "dc3  led by 10.9.0.1:8300, unconfirmed"],
-    [200, '""', 1, "no leader in dc3"],
+    [200, '""', 1, "dc3 has no leader"],
     [500, "No path to datacenter", 2, "No path to datacenter"],
   ])("asks through a client who leads another datacenter (%i %s)", async (status, body, code, words) => {
     const answers = {

@@ -181,7 +181,7 @@ it("takes refused joins for what they are", () => {
 
 it("says honestly that a text holds nothing", () => {
   const text = diagnosisText(diagnose([{ name: "x", text: "Dear colleague,\nplease help." }]));
-  expect(text).toMatch(/^\[ \?\? \] Can't tell: Nothing in x shows the members of a pool\./);
+  expect(text).toMatch(/^\[ \?\? \] Can't tell: Nothing in x shows the members of a pool\n/);
   expect(text).toMatch(/\n {4}lanekeeper check-pool \S+\n$/);
   expect(text).toMatch(/Not understood: .*\(x, lines? 1/);
 });

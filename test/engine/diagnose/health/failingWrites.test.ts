@@ -137,10 +137,10 @@ async function healthy(): Promise<Watch> {
 }
 
 it.each([
-  [/consistent$|autopilot/, "leaderUnreachable", { name: "fra" }, "srv-1 to srv-0"],
-  [/status|operator|catalog/, "leaderUnreachable", { name: "fra" }, "srv-1 to the servers of fra"],
-  [/dc=ams/, "forwardingFails", { between: ["fra", "ams"] }, "fra to those of ams"],
-  [/dc=/, "forwardingFails", { name: "fra" }, "fra to those of ams and nyc"],
+  [/consistent$|autopilot/, "leaderUnreachable", { name: "fra" }, "srv-1 to srv-0.*port 8300"],
+  [/status|operator|catalog/, "leaderUnreachable", { name: "fra" }, "srv-1 to the servers of fra.*port 8300"],
+  [/dc=ams/, "forwardingFails", { between: ["fra", "ams"] }, "fra can't reach ams: "],
+  [/dc=/, "forwardingFails", { name: "fra" }, "fra can't reach ams and nyc: "],
 ])("makes one problem of lasting connection errors for %s", async (route, kind, subject, ends) => {
   const watch = await healthy();
   watch.fault = [route, 500, REJECTED];
@@ -150,7 +150,7 @@ it.each([
 
   const report = await watch.after(2);
   expect(report).toMatchObject({ kinds: [kind], subject, verdict: "problem" });
-  expect(report.text).toMatch(new RegExp(`${ends}.*port 8300.*connection refused`));
+  expect(report.text).toMatch(new RegExp(`${ends}.*connection refused`));
 
   watch.fault = undefined;
   expect((await watch.after(1)).kinds).toEqual([]);

@@ -44,7 +44,7 @@ it("what is accepted has one line, and changes no headline, verdict or page", ()
 
   expect(verdictsOf(consul.report)).toEqual(verdictsOf(lookAt(new LivedIn(10, "ams"))));
   expect(textOf(consul.report.backgroundLines.accepted)).toBe(
-    "Accepted: up to 12 leftovers (10 now); the absence of old; the absence of srv-3.ams.",
+    "Accepted: up to 12 leftovers (10 now); the absence of old and srv-3.ams.",
   );
 });
 
@@ -61,7 +61,7 @@ it("a retired datacenter leaves the headline to a server at home, and every erro
     .split("\n")
     .filter((line) => /^(\[FAIL\]|Also:)/.test(line));
   expect(failures).toEqual(
-    [/srv-3 of fra/, /Also: .*srv-2/, /Also: old is down/].map((line): unknown =>
+    [/FAIL. Server srv-3 /, /Also: .*srv-2/, /Also: old is down/].map((line): unknown =>
       expect.stringMatching(line),
     ),
   );

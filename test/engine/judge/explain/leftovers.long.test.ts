@@ -15,7 +15,7 @@ it("a failed client is news for ten minutes, and then a leftover", () => {
   consul.watch(1);
   consul.set("failed", "web-1").watch(9);
   expect([textOf(consul.report.headline), leftoversIn(consul)]).toEqual([
-    "Client web-1 of fra has failed",
+    "Client web-1 (10.1.0.4) is down",
     ["web-20"],
   ]);
 
@@ -28,15 +28,13 @@ it("a server is never a leftover", () => {
   expect(consul.watch(1)).toEqual(["opened: Server down: srv-3"]);
 });
 
-it("many leftovers of unknown age are an error that says so, and that ranks behind a dead server", () => {
+it("many leftovers of unknown age are an error that ranks behind a dead server", () => {
   const consul = new LivedIn(23).set("failed", ...OLD);
   expect(consul.watch(1)).toHaveLength(1);
-  expect(textOf(consul.report.problems[0]?.sentence ?? "")).toBe(
-    "16 of 39 clients have failed. It is unknown how long ago.",
-  );
+  expect(textOf(consul.report.headline)).toBe("16 of 39 clients in fra are down");
 
   consul.set("failed", "srv-3").watch(1);
-  expect(textOf(consul.report.headline)).toBe("Server srv-3 of fra is down");
+  expect(textOf(consul.report.headline)).toBe("Server srv-3 (10.1.0.3) is down");
 });
 
 describe("a wave", () => {

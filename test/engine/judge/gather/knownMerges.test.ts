@@ -134,7 +134,7 @@ describe("a merge that was seen", () => {
     watch.block().watch(60);
 
     const events = watch.set("cache", "left", QUEUE).set("queue", "left", CACHE).watch(600);
-    expect(events).toEqual([expect.stringMatching(/^ended: Over after/)]);
+    expect(events).toEqual([expect.stringMatching(/^ended: Over: /)]);
     expect(watch.headline).toBe("This pool is healthy");
   });
 

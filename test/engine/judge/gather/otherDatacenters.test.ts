@@ -81,7 +81,7 @@ it("shows a server that a watch saw go in the report, the side bar and the pictu
     mayFail: 0,
     failedClients: ["web-7"],
   });
-  expect(textOn(view)).toContain("[FAIL] Server ams-s3 of ams is down");
+  expect(textOn(view)).toContain("[FAIL] Server ams-s3 is down, and ams can't spare another");
 
   const whole = wholeOf(view);
   expect(datacentersOf(whole).map(datacenterLine)[1]).toBe(

@@ -19,14 +19,12 @@ function checkOf(failed: number, ...accepted: string[]): Report {
 
 it("a single check suggests accepting a few failed clients by name", () => {
   expect(textOf(checkOf(2).backgroundLines.leftovers)).toBe(
-    "A single check can't tell when these 2 clients failed. To remove those that are gone for good, run `remove-all`. To accept that, add `--accept web-1 --accept web-2`.",
+    "If web-1 and web-2 are meant to be down, add `--accept web-1 --accept web-2`.",
   );
 });
 
 it("it offers neither to accept nor to remove a wave", () => {
-  expect(textOf(checkOf(5).backgroundLines.leftovers)).toBe(
-    "A single check can't tell when these 5 clients failed.",
-  );
+  expect(textOf(checkOf(5).backgroundLines.leftovers)).toBe("");
 });
 
 it("it names whom a number of leftovers covers", () => {

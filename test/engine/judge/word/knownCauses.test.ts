@@ -39,7 +39,7 @@ function reportOn(behindMtu: string) {
 
 it("names the effect first, and gives the step of its cause without firewall rules", () => {
   const { headline, step, problems } = reportOn("s3");
-  expect(headline).toBe("Server s3 of dc1 doesn't follow the leader: large packets don't reach it");
+  expect(headline).toBe("Server s3 doesn't follow the leader: large packets don't reach it");
   expect(step).toMatch(/^Check the MTU .*\nUntil then, don't restart or stop another server\.$/);
   expect(problems.slice(0, 2).map(({ kind, status }) => `${kind} ${status}`)).toEqual([
     "notFollowing error",
@@ -51,7 +51,7 @@ it.each(["", "s2"])(
   "offers the rules if no cause is known for that server (large packets lost at '%s')",
   (other) => {
     const { headline, step } = reportOn(other);
-    expect(headline).toBe("Server s3 of dc1 doesn't follow the leader");
+    expect(headline).toBe("Server s3 doesn't follow the leader");
     expect(step).toMatch(/^Check TCP port 8300[^]*--only rpc:s3\.dc1/);
   },
 );

@@ -94,7 +94,7 @@ describe("a federation", () => {
   it("has no healthy link to a datacenter whose only server has failed", () => {
     const wan = poolOf("wan", { east: "east-s1", west: "west-s1:failed" });
     expect(read(EAST, wan)).toMatchObject({
-      headline: "degraded: west-s1.west has failed",
+      headline: "degraded: west-s1 (10.1.0.1) is down",
       links: ["east west question"],
     });
     expect(read(EAST, withFinding(wan, "wanUnreachable", /west/)).links).toEqual(["east west broken"]);
@@ -167,7 +167,7 @@ describe("a federation", () => {
       poolOf("lan", { west: "west-s1" }),
       poolOf("wan", { east: "east-s1", west: "west-s1:failed" }),
     );
-    expect(headline).toBe("degraded: west-s1 runs, but is out of reach over the WAN.");
+    expect(headline).toBe("degraded: west-s1 runs, but is out of reach over the WAN");
     expect(dots).toContain("west-s1: server, alive, out of reach over the WAN");
   });
 
@@ -284,7 +284,7 @@ describe("members", () => {
       view.columns.returnedAtMs[2] = SAMPLE_MS - agoMs;
       return read(view).headline;
     };
-    expect(after(30_000)).toBe("question: east-c2 failed, and has just come back.");
+    expect(after(30_000)).toBe("question: east-c2 failed, and has just come back");
     expect(after(301_000)).toBe(read(EAST).headline);
   });
 
@@ -298,7 +298,7 @@ describe("members", () => {
     const view = poolOf("lan", { east: "01JB8ZQ4M5X7T2W9K3R6D0FNVC:failed" });
     view.columns.pod[0] = view.strings.length;
     const { headline } = read({ ...view, strings: [...view.strings, "prod/alertmanager-0"] });
-    expect(headline).toBe("degraded: Client prod/alertmanager-0 of east has failed");
+    expect(headline).toBe("degraded: Client prod/alertmanager-0 (10.1.0.0) is down");
   });
 
   it("that are suspected have an accuser and a duration only where those are known", () => {

@@ -103,7 +103,7 @@ it("has a red check for an outage in a merge, and begins with what saves the dat
 
 it("names the datacenter of a failed client, not all of them", () => {
   const west = poolOf("lan", { west: "west-s1 web-1:failed" });
-  expect(headline(read(EAST, WAN, west))).toMatch(/^degraded: Client web-1 of west has failed/);
+  expect(headline(read(EAST, WAN, west))).toMatch(/^degraded: Client web-1 of west \(10.1.0.1\) is down/);
 });
 
 it("doesn't pass the WAN above a degraded link", () => {

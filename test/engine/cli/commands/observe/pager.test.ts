@@ -83,7 +83,7 @@ describe("a receiver that shows each message", () => {
     const { see, sent } = alarmWith("json");
     for (const findings of [[], [MERGE], [MERGE], [CERTAIN], [MERGE], [CERTAIN]]) await see(findings, 100);
     expect(sent.map(({ text }) => text)).toEqual(
-      Array(2).fill("dc1: 3 members of dc2 are in the LAN pool of dc1. First safe step: Remove the join."),
+      Array(2).fill("dc1: 3 members of dc2 are in the LAN pool of dc1. Remove the join."),
     );
   });
 
@@ -112,7 +112,7 @@ describe("a receiver that shows each message", () => {
     const reporters = view.reporters.map((reporter) => ({ ...reporter, answeredAtMs: 1, problem }));
     await see([DOWN], 30, { reporters, info: { ...view.info, attach: "shadow" } });
     expect(sent.map(({ text }) => text)).toEqual([
-      "dc1: s3 is down. First safe step: Start it.",
+      "dc1: s3 is down. Start it.",
       expect.stringContaining("No member answers"),
     ]);
   });
@@ -123,7 +123,7 @@ describe("a receiver that shows each message", () => {
       const { see, sent } = alarmWith(format, [], true);
       for (const findings of [[DOWN], [OUTAGE], []]) await see(findings, 90);
       expect(sent.slice(2).map(({ text }) => text)).toEqual(
-        format === "json" ? [] : ["dc1: Over after 3 min: No leader"],
+        format === "json" ? [] : ["dc1: Over: No leader"],
       );
     },
   );
@@ -204,7 +204,7 @@ describe("a receiver that keeps alarms", () => {
     const [first, second] = [alarmWith("alertmanager", [], true), alarmWith("alertmanager", [], true)];
     await first.see([OUTAGE], 10);
     second.takeOver(first.sent.flatMap(ALARM_FORMATS.alertmanager.body));
-    await second.see([{ ...OUTAGE, id: "other", kind: "quorumLost" }], 100);
+    await second.see([{ ...OUTAGE, id: "other", kind: "quorumLost", sentence: "No quorum." }], 100);
     await second.see([], 40);
     expect(second.sent.map(({ labels, isEnd }) => `${labels["finding"]} ${isEnd}`)).toEqual([
       "outage false",

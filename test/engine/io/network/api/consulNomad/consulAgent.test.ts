@@ -313,7 +313,7 @@ it("blames a certificate, also after Consul has stopped naming it", async () => 
     return after(30);
   };
 
-  expect(await failWith(`${noConnection} dial tcp: connection refused`)).toContain("8300 is blocked");
+  expect(await failWith(`${noConnection} dial tcp: connection refused`)).toContain("is blocked");
   const problem = await failWith(`${noConnection} x509: certificate has expired`);
   expect(problem).toMatch(/^error: .* a certificate is rejected, .*x509: certificate has expired/);
   expect(await failWith("Remote DC has no server currently reachable")).toBe(problem);
