@@ -137,6 +137,12 @@ export function technical(detail: Message): Message {
   return detail === "" ? "" : { pattern: TECHNICAL, args: [detail] };
 }
 
+/** The details that `withoutTechnical` leaves out. */
+export function technicalIn(message: MessageArgument): MessageArgument[] {
+  if (typeof message !== "object") return [];
+  return message.pattern === TECHNICAL ? [...message.args] : message.args.flatMap(technicalIn);
+}
+
 export function withoutTechnical(message: Message): Message {
   if (typeof message === "string") return message;
   if (message.pattern === TECHNICAL) return "";

@@ -135,10 +135,18 @@ function evidenceInLogs(diagnosis: Diagnosis): readonly Message[] {
   );
   const inPlaceOfQuotes = mistakes.length > 0 ? [] : [whatWasRead(diagnosis)];
   return [
-    ...(finding ? mainEvidence(finding, diagnosis) : (linesQuotedByGap(diagnosis) ?? inPlaceOfQuotes)),
+    ...(finding
+      ? mainEvidence(withoutQuotedError(finding), diagnosis)
+      : (linesQuotedByGap(diagnosis) ?? inPlaceOfQuotes)),
     ...others.slice(0, OTHERS_MAX).map(({ sentence }) => msg`Also: ${sentence}`),
     others.length > OTHERS_MAX ? msg`${others.length - OTHERS_MAX} more with --verbose.` : "",
   ];
+}
+
+/** The headline of a failed start quotes the error, so its evidence only says where that is. */
+function withoutQuotedError(finding: Finding): Finding {
+  const { first } = finding.start ?? {};
+  return first === undefined ? finding : { ...finding, evidence: [msg`${first.from}, line ${first.line}`] };
 }
 
 /**

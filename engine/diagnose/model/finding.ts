@@ -52,6 +52,8 @@ export interface Finding extends Pick<StepSituation, "isEffect" | "affected"> {
   readonly isLocal?: boolean;
   /** It rests on what is remembered of a cluster, and ends if the user accepts the change. */
   readonly mayAccept?: true;
+  /** For a failed start: the line with the error. */
+  readonly start?: FailedStart;
 }
 
 /** The facts used to choose and word a first step. */

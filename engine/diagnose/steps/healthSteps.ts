@@ -240,17 +240,17 @@ export const HEALTH_STEPS = {
     ),
     KEEP_SERVERS,
   ],
-  checkForwarding: ({ who = "", others = "", port = 0, wanPort, fault }) => [
-    { ...say(msg`Check that the servers of ${others} run.`), isIfStopped: true },
-    say(
-      wanPort
-        ? msg`Check the route and ports ${port} and ${wanPort} between ${who} and ${others}.`
-        : msg`Check the route and TCP port ${port} between ${who} and ${others}.`,
-    ),
-    ...(fault === "unstated" ? [say(msg`The servers' logs have the first error.`)] : []),
-    detail(msg`Overloaded servers and a rejected certificate can look the same.`),
-    KEEP_SERVERS,
-  ],
+  checkForwarding: ({ subject, who = "", others = "", port = 0, wanPort, fault }) => {
+    const ports = wanPort ? msg`ports ${port} and ${wanPort}` : msg`TCP port ${port}`;
+    const far = subject?.kind === "link" ? others : msg`the others`;
+    return [
+      { ...say(msg`Check that the servers of ${others} run.`), isIfStopped: true },
+      say(msg`Check the route and ${ports} between ${who} and ${far}.`),
+      ...(fault === "unstated" ? [say(msg`The servers' logs have the first error.`)] : []),
+      detail(msg`Overloaded servers and a rejected certificate can look the same.`),
+      KEEP_SERVERS,
+    ];
+  },
   checkRpcCertificates: ({ kind, who = "", others = "" }) => [
     say(
       kind === "forwardingFails"

@@ -352,7 +352,9 @@ function wanServers(
 
 function remoteServers(each: Leadership, survey: Survey): RowFacts {
   const { size = 0, running = 0, leader, mayFail } = each;
-  const count = size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`;
+  // A forwarded answer has the number of servers, but not which of them run.
+  const isCounted = size > 0 && running + (each.gone?.length ?? 0) > 0;
+  const count = isCounted ? msg`${running} of ${size}{1 server|# servers}` : "";
   // Scripts search the output for "may fail" before they stop a local server, so another datacenter's count says "to
   // spare".
   const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(survey.kind);

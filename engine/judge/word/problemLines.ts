@@ -2,7 +2,15 @@
  * Says each problem of a finished report once. The first has the headline, and gets a `detail` below it only if the
  * headline doesn't say it all, as with "Can't tell whether fra is healthy". Each further problem gets one line.
  */
-import { distinct, msg, textOf, type Message } from "../../base/message.ts";
+import {
+  distinct,
+  joinMessages,
+  msg,
+  technicalIn,
+  textOf,
+  withoutTechnical,
+  type Message,
+} from "../../base/message.ts";
 import { leadershipOf, type Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { isKind } from "../../view/kinds/problemKinds.ts";
@@ -22,7 +30,7 @@ export function withProblemLines(report: Report, sides: readonly string[], isPas
     isPlain(problem, survey, isPasted) ? trouble(problem, survey, sides) : problem.sentence;
   const isUnsaid = (problem: Problem): boolean =>
     !isInMembersRow(problem, problems) &&
-    !textOf(headline).includes(textOf(lineOf(problem)).replace(/\.$/, ""));
+    !textOf(headline).includes(textOf(withoutTechnical(lineOf(problem))).replace(/\.$/, ""));
 
   const [first, ...rest] = problems;
   const others = rest.filter((problem) => !isEcho(problem, first) && isUnsaid(problem));
@@ -34,9 +42,12 @@ export function withProblemLines(report: Report, sides: readonly string[], isPas
   );
   if (others.length > shown.length) lines.push(msg`${others.length - shown.length} more${CLI.verbose}.`);
 
+  // The agent's own error, such as "x509: certificate has expired", follows a headline that has the rest of the sentence.
+  const errorOf = (problem: Problem): Message =>
+    technicalIn(headline).length > 0 ? "" : joinMessages(technicalIn(lineOf(problem)));
   return {
     ...report,
-    detail: first !== undefined && isUnsaid(first) ? lineOf(first) : "",
+    detail: first === undefined ? "" : isUnsaid(first) ? lineOf(first) : errorOf(first),
     further: distinct(lines),
   };
 }

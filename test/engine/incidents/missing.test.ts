@@ -92,13 +92,18 @@ describe("two failed servers of five", () => {
     expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`)))).toEqual(["unread"]);
   });
 
-  it("keep a lost quorum's incident open under their own name, once a leader is back", () => {
+  it("keep a lost quorum's incident open under their own name, once a leader is back, and end it as a lost quorum", () => {
     const lost = reportOn(
       withFinding(fra(`${SERVERS} fra-s4:failed fra-s5:failed`, 5), "quorumLost", /s[45]/, { subject }),
     );
     const playback = new Playback();
     expect(after(lost, reportOn(fra(SERVERS)), playback)).toEqual(["unread"]);
     expect(playback.tracking.open.map(({ label }) => textOf(label))).toEqual(["Too few servers in fra"]);
+
+    const ends = playback.see(reportOn(fra(`${SERVERS} fra-s4 fra-s5`, 5)), 100);
+    expect(ends.flatMap((event) => (event.kind === "ended" ? textOf(endSentence(event)) : []))).toEqual([
+      "Over: Quorum lost in fra",
+    ]);
   });
 
   it("end when they are pruned, with what remains", () => {

@@ -150,7 +150,7 @@ it.each([
 
   const report = await watch.after(2);
   expect(report).toMatchObject({ kinds: [kind], subject, verdict: "problem" });
-  expect(report.text).toMatch(new RegExp(`${ends}.*connection refused`));
+  expect(report.text).toMatch(new RegExp(`${ends}.*connection refused`, "s"));
 
   watch.fault = undefined;
   expect((await watch.after(1)).kinds).toEqual([]);
