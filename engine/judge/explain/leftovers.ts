@@ -4,7 +4,7 @@
  * the problems (`Reason`) found so far. It changes the kind of two sorts of problem:
  * - "web-7 has failed" goes from `failed` to `leftovers`, if web-7 is a client and we didn't see it fail in the last ten
  *   minutes.
- * - "20 of 40 clients have failed" goes from `clientsDown` or `networkDown` to `manyLeftovers`, if all 20 had already
+ * - "20 of 40 clients in fra are down" goes from `clientsDown` or `networkDown` to `manyLeftovers`, if all 20 had already
  *   failed when Lanekeeper started.
  *
  * There is one exception. If Lanekeeper alerted on those 20 clients and was then restarted, the mass failure is still an

@@ -43,11 +43,13 @@ export function withProblemLines(report: Report, sides: readonly string[], isPas
   if (others.length > shown.length) lines.push(msg`${others.length - shown.length} more${CLI.verbose}.`);
 
   // The agent's own error, such as "x509: certificate has expired", follows a headline that has the rest of the sentence.
-  const errorOf = (problem: Problem): Message =>
-    technicalIn(headline).length > 0 ? "" : joinMessages(technicalIn(lineOf(problem)));
+  const detailOf = (problem: Problem): Message => {
+    if (isUnsaid(problem)) return lineOf(problem);
+    return technicalIn(headline).length > 0 ? "" : joinMessages(technicalIn(lineOf(problem)));
+  };
   return {
     ...report,
-    detail: first === undefined ? "" : isUnsaid(first) ? lineOf(first) : errorOf(first),
+    detail: first === undefined ? "" : detailOf(first),
     further: distinct(lines),
   };
 }

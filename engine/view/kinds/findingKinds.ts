@@ -37,6 +37,7 @@ const BROKEN_PATH = {
   when: [{ fault: "tls", step: "checkRpcCertificates" }],
   step: "checkRpcPath",
 } as const;
+const BROKEN_LINK = { ...BROKEN_PATH, nature: "cut", check: "wan", step: "checkForwarding" } as const;
 /**
  * The steps for missing servers. They differ because a restart with the old data is safe only while the server is a
  * Raft peer.
@@ -275,13 +276,7 @@ export const KINDS = {
     step: "readPeers",
   },
   leaderUnreachable: { ...BROKEN_PATH, title: msg`Leader not reached` },
-  forwardingFails: {
-    ...BROKEN_PATH,
-    title: msg`Forwarding fails`,
-    nature: "cut",
-    check: "wan",
-    step: "checkForwarding",
-  },
+  forwardingFails: { ...BROKEN_LINK, title: msg`Forwarding fails` },
   commitsStalled: { ...WRITES_FAIL, title: msg`Writes stalled`, step: "freeFollowers" },
   repeatedElections: { ...WRITES_FAIL, title: msg`Repeated elections`, step: "steadyServers" },
   notFollowing: {
