@@ -18,9 +18,9 @@ interface Stage {
 
 type Scenes = Readonly<Record<string, (stage: Stage) => Promise<void>>>;
 
-const OUTAGE = /quorum[^.]* lost|peers-json/;
+const OUTAGE = /quorum[^.]* lost|lost its quorum|peers-json/;
 const IN_FRA: Expected = { place: /\bfra\b/ };
-const IN_AMS: Expected = { place: /\bams\b/, never: /(leader in|quorum of) fra/ };
+const IN_AMS: Expected = { place: /\bams\b/, never: /(leader in|quorum of) fra|fra has (no leader|lost)/ };
 
 /** It is the first agent that the page names, and no page calls its loss an outage. */
 function only(host: string): Expected {
