@@ -30,7 +30,11 @@ export function secondLine(report: Report): Step {
   const [lead] = problems;
   const finding = lead?.tone === "recovering" ? undefined : lead?.live?.finding;
   const texts = [finding?.sentence, finding?.evidence[0], step[0]?.text].map((text) => textOf(text ?? ""));
-  return [{ text: texts.find((text) => text !== "" && text !== textOf(headline)) ?? uncheckedText(report) }];
+  return [
+    {
+      text: texts.find((text) => text !== "" && !text.startsWith(textOf(headline))) ?? uncheckedText(report),
+    },
+  ];
 }
 
 /** "Not checked: Leader and blocked ports." */
