@@ -103,7 +103,7 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     expect(lab.log("watcher")).not.toContain("Over: ");
 
     await startAgent("consul", optionsOf("b3"));
-    await untilWatcher(/Over:  .*b3/);
+    await untilWatcher(/Over: .*b3/);
     note(lab.log("watcher"));
     await lab.stop("watcher");
   });
