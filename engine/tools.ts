@@ -45,8 +45,6 @@ export { RECORDING_LENGTH_MAX, RecordingWriter } from "./observe/recording/write
 export { sideWithoutLists } from "./remediate/runbook/readings/unreadSide.ts";
 export { runbookMerge } from "./remediate/runbook/screens/runbookMerge.ts";
 export { caseOfRules, isShortCure, openCase, wanCaseOf } from "./remediate/runbook/state/case.ts";
-export { requestForceLeave } from "./remediate/forceLeave/leaveRequest.ts";
-export { forceLeaveFiles } from "./remediate/forceLeave/forceLeaveScript.ts";
 export { planIsolation } from "./remediate/runbook/isolation/isolation.ts";
 export { hasRollbackTimer, rowsSoFar } from "./remediate/runbook/isolation/isolationReport.ts";
 export {
@@ -62,10 +60,9 @@ export { isIsolationStep, resume } from "./remediate/runbook/runbook.ts";
 export { observePools, testClusterOf } from "./remediate/runbook/readings/runbookPools.ts";
 export { runbookMarkdown } from "./remediate/runbook/screens/runbookText.ts";
 export { runbookView } from "./remediate/runbook/screens/runbookView.ts";
-export { cleanUpSheet } from "./remediate/forceLeave/cleanUp.ts";
+export { membersSheet, sidesSheet } from "./remediate/forceLeave/leaveSheets.ts";
 export { portsSheet } from "./remediate/firewall/allow/liveSheet.ts";
 export { addressTowards } from "./io/network/transport/addresses.ts";
-export { leaveOne } from "./remediate/forceLeave/leaveOne.ts";
 export { actionKey } from "./remediate/runbook/state/step.ts";
 export { mergedPool } from "./view/separation/mergedPool.ts";
 export { portsOfScope, previewRules, requestedSides } from "./remediate/firewall/rulesView.ts";

@@ -28,8 +28,7 @@
   import Timeline from "./pages/Timeline.svelte";
   import type { Page } from "./protocol.ts";
   import TimeBar from "./recording/TimeBar.svelte";
-  import CleanUpSheet from "./remediation/CleanUpSheet.svelte";
-  import OpenPortsSheet from "./remediation/OpenPortsSheet.svelte";
+  import OpenSheet from "./remediation/OpenSheet.svelte";
   import { dashboard } from "./state/dashboard.svelte.ts";
   import { keepState, keptState } from "./vscodeApi.ts";
 
@@ -153,11 +152,7 @@
     {/if}
   </div>
 </div>
-{#if remedy.sheet?.kind === "cleanUp"}
-  <CleanUpSheet members={remedy.sheet.members} onclose={() => (remedy.sheet = undefined)} />
-{:else if remedy.sheet !== undefined}
-  <OpenPortsSheet path={remedy.sheet.only} onclose={() => (remedy.sheet = undefined)} />
-{/if}
+<OpenSheet />
 {#if isHelpShown}
   <ShortcutSheet arePlainOn={arePlainKeysOn} onplain={setPlainKeys} onclose={() => (isHelpShown = false)} />
 {/if}

@@ -6,12 +6,7 @@ import * as v from "valibot";
 import type { AgentMetricsAnswer, RoundTripSample, VitalsSample } from "../engine/view/pool/vitals.ts";
 import type { CheckResult } from "../engine/view/requests/checkResult.ts";
 import type { ClusterStatus } from "../engine/view/testCluster/testCluster.ts";
-import {
-  ALLOW_FORMATS,
-  type ChosenMember,
-  type CommandSheet,
-  type PortsSheet,
-} from "../engine/view/separation/commandSheet.ts";
+import { ALLOW_FORMATS, type LeaveSheet, type PortsSheet } from "../engine/view/separation/commandSheet.ts";
 import type { EventLog } from "../engine/view/pool/event.ts";
 import type { KeyringAnswer } from "../engine/view/requests/keyring.ts";
 import type { Playback } from "../engine/view/requests/playback.ts";
@@ -43,17 +38,18 @@ export function pageOf(name: unknown): Page | undefined {
   return [...PAGES, ...ADVANCED_PAGES].find((page) => page === name) ?? FORMER_PAGES.get(name);
 }
 
-/** A page, and what the Separate page is to show: the runbook with this id, or firewall rules. */
+/** A page, and the runbook that the Separate page is to show. */
 export interface PageTarget {
   readonly page: Page;
   readonly runbook?: string;
-  readonly rules?: RulesSubject;
 }
 
 /** Commands that are shown above any page. */
 export type SheetSubject =
-  /** Force-leaves for these members; by default for all that have failed. */
-  | { readonly kind: "cleanUp"; readonly members?: readonly ChosenMember[] }
+  /** Force-leaves; by default for all members that have failed. */
+  | ({ readonly kind: "cleanUp" } & Params<"cleanUpCommands">)
+  /** Rules that block traffic between two sides. */
+  | ({ readonly kind: "block" } & RulesSubject)
   /** Rules that open this path; by default all of the cluster's ports. */
   | { readonly kind: "allow"; readonly only?: ClosedPath | undefined };
 
@@ -299,6 +295,8 @@ function sheetSchemas(shortText: v.GenericSchema<string>, index: v.GenericSchema
   return {
     cleanUpCommands: v.strictObject({
       members: v.exactOptional(v.pipe(v.array(chosen), v.maxLength(MEMBERS_MAX), v.readonly())),
+      /** In place of `members`: the two sides that the user chose in the command. */
+      choice: v.exactOptional(index),
     }),
     allowRules: v.strictObject({
       members: names,
@@ -385,7 +383,7 @@ interface Results {
   wireMessages: WireAnswer;
   whoChanged: string;
   previewRules: RulesView;
-  cleanUpCommands: CommandSheet;
+  cleanUpCommands: LeaveSheet;
   allowRules: PortsSheet;
 }
 

@@ -185,15 +185,12 @@ export class DashboardPanel {
   }
 
   private aim(): void {
-    const { member, of = this.poolId, runbook, rules, sheet } = this.target;
+    const { member, of = this.poolId, runbook, sheet } = this.target;
     const page = pageOf(this.target.page);
     this.target = {};
     if (this.result !== undefined) this.push({ kind: "result", result: this.result });
     if (page !== undefined)
-      this.push(
-        { kind: "page", page, ...(runbook === undefined ? {} : { runbook }), ...(rules && { rules }) },
-        "target",
-      );
+      this.push({ kind: "page", page, ...(runbook === undefined ? {} : { runbook }) }, "target");
     else if (member !== undefined) this.push({ kind: "select", pool: of, members: [member] }, "target");
     if (sheet !== undefined) this.push({ kind: "sheet", sheet });
   }

@@ -1,13 +1,15 @@
-/** The dashboard's requests for commands that concern the whole cluster: cleaning up, and opening ports. */
+/** The dashboard's requests for commands that concern the whole cluster: force-leaves, and opening ports. */
 import { ALLOW_FORMATS, refusedSheet } from "../../engine/view/separation/commandSheet.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Handlers } from "../../webview/protocol.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
+import { readSettings } from "../workbench/settings.ts";
+import { keptSides } from "./chosenSides.ts";
 import { usualFirewallFormat } from "./firewall.ts";
 
 export function sheetHandlers(
-  { statuses, remediations, globalState }: Services,
+  { sessions, statuses, remediations, globalState }: Services,
   poolId: string,
 ): Pick<Handlers, "cleanUpCommands" | "allowRules"> {
   async function read() {
@@ -23,9 +25,16 @@ export function sheetHandlers(
   }
 
   return {
-    cleanUpCommands: async ({ members }) => {
+    cleanUpCommands: async ({ members, choice }) => {
       const { whole, report, refusal } = await read();
-      return refusal ?? (await loadTools()).cleanUpSheet(whole, report, members);
+      if (refusal !== undefined) return { ...refusal, needsRunbook: true };
+
+      const { membersSheet, sidesSheet } = await loadTools();
+      const session = sessions.get(poolId);
+      if (choice === undefined || session?.view === undefined) return membersSheet(whole, report, members);
+
+      const { leaveBatchSize: batchSize, leavePauseSeconds: pauseSeconds } = readSettings();
+      return sidesSheet(session.view, report, keptSides(session, choice), { batchSize, pauseSeconds });
     },
     allowRules: async (asked) => {
       const { refusal, ...cluster } = await read();

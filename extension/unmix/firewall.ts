@@ -18,22 +18,18 @@ import type { Handlers, Params } from "../../webview/protocol.ts";
 import { SCOPE_TEXTS } from "../../webview/words.ts";
 import { COMMANDS, REMEDY_COMMANDS } from "../contributions.ts";
 import { openDocument, saveFiles } from "../workbench/documents.ts";
-import type { PoolSession } from "../pools/poolSession.ts";
 import { pickOne } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../workbench/settings.ts";
 import { showWarning } from "../workbench/showMessage.ts";
 import { loadTools } from "../tools.ts";
+import { keptSides, showSheetOfSides } from "./chosenSides.ts";
 import type { Click } from "./click.ts";
 import { chooseSides, completed, onClick, withAllAssigned } from "./sides.ts";
 import { standingFindings } from "../../engine/view/report/report.ts";
 
 /** Global state entry with the format that was used last. */
 const LAST_FIREWALL_FORMAT = "lanekeeper.lastDialect";
-const README = "README.md";
-
-/** The sides that the command asked for, by pool. A page names them by their index. */
-const chosenSides = new WeakMap<PoolSession, SidesRule[]>();
 
 export function registerFirewall(services: Services): void {
   const askFormat = () =>
@@ -56,10 +52,7 @@ async function openPreview({ sessions, statuses }: Services, click: Click): Prom
   const chosen = await chooseSides({ sessions, statuses }, click);
   const session = chosen && sessions.get(chosen.view.info.id);
   if (chosen === undefined || session === undefined) return;
-  const before = chosenSides.get(session) ?? [];
-  chosenSides.set(session, [...before, chosen.sides]);
-  const target = { poolId: session.pool.id, page: "separate", rules: { choice: before.length } };
-  await vscode.commands.executeCommand(COMMANDS.openDashboard, target);
+  await showSheetOfSides(session, chosen.sides, "block");
 }
 
 /** The requests of the preview on a pool's dashboard. */
@@ -79,8 +72,7 @@ export function rulesHandlers(
     const sides =
       asked.choice === undefined
         ? requestedSides(completed(services, view), asked)
-        : chosenSides.get(session)?.[asked.choice];
-    if (sides === undefined) throw new Error(t`This pool was observed again. Choose the two sides again.`);
+        : keptSides(session, asked.choice);
 
     const format = await usualFirewallFormat(globalState, asked.format);
     const scope = asked.scope ?? usualScope();
@@ -167,7 +159,7 @@ async function writePolicy(
 ): Promise<void> {
   const format = await usualFirewallFormat(services.globalState);
   const readme: RuleFile = {
-    name: README,
+    name: "README.md",
     languageId: "markdown",
     text: (await loadTools()).setReadme(policy, format),
   };
@@ -178,15 +170,13 @@ async function writePolicy(
   if (isSaved && folder === undefined) return;
   await services.ruleSets.add(subject.poolId, policy, format, files, folder?.fsPath);
 
-  const isLedOn = await leadOn(services, subject, policy, format, files);
+  await leadOn(services, subject, policy, format, files);
   if (to === "document") await openDocument(files[0] ?? readme);
-  else if (folder !== undefined && !isLedOn)
-    await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, README));
 }
 
 /**
  * Rules alone separate nothing: the pools merge again when they are removed. So the rules become the first step of a
- * runbook, which takes their place on the dashboard. False where no runbook begins with rules.
+ * runbook, which takes their place on the dashboard. Some separations have no runbook that begins with rules.
  */
 async function leadOn(
   { sessions, statuses, runbooks }: Services,
@@ -194,9 +184,9 @@ async function leadOn(
   { a, b }: Policy,
   format: FirewallFormat,
   files: readonly RuleFile[],
-): Promise<boolean> {
+): Promise<void> {
   const view = sessions.get(poolId)?.view;
-  if (view === undefined) return false;
+  if (view === undefined) return;
 
   const idsOf = ({ members }: Policy["a"]): number[] => members.map(({ id }) => id);
   const placed = new Set([...idsOf(a), ...idsOf(b)]);
@@ -208,11 +198,10 @@ async function leadOn(
   const findings = standingFindings(statuses.clusterOf(poolId)?.report, view);
   const options = { firewallFormat: format.id, findings, nowMs: Date.now() };
   const runbookCase = (await loadTools()).caseOfRules(roster, sides, options, files);
-  if (runbookCase === undefined) return false;
+  if (runbookCase === undefined) return;
 
   const runbook = await runbooks.openForRules(poolId, runbookCase);
   await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page: "separate", runbook });
-  return true;
 }
 
 /**

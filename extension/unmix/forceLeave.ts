@@ -1,7 +1,4 @@
-/**
- * The command *Force-Leave…*: the dashboard's list of commands for failed clients, one line for a member that
- * needs more thought, scripts for two sides, or the reason why it can't work yet.
- */
+/** The command *Force-Leave…*: finds out which members are meant, and shows their commands on the dashboard. */
 import * as vscode from "vscode";
 import {
   memberRow,
@@ -11,22 +8,19 @@ import {
   type MemberRef,
   type PoolView,
 } from "../../engine/index.ts";
+import { toChosen } from "../../engine/view/cluster/chosenMembers.ts";
 import { suspectedMerge } from "../../engine/view/report/report.ts";
-import { refusalText } from "../../engine/view/separation/mayForceLeave.ts";
-import { isTest } from "../../engine/view/pool/poolView.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import type { SheetSubject } from "../../webview/protocol.ts";
-import { COMMANDS, REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
-import { openDocument } from "../workbench/documents.ts";
-import { NeedsFirst } from "../workbench/log.ts";
-import { pickOne, showStatusMessage } from "../workbench/quickInput.ts";
+import type { Params } from "../../webview/protocol.ts";
+import { COMMANDS, REMEDY_COMMANDS } from "../contributions.ts";
+import { pickOne } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
-import { readSettings } from "../workbench/settings.ts";
-import { showInformation } from "../workbench/showMessage.ts";
 import { loadTools } from "../tools.ts";
+import { showSheetOfSides } from "./chosenSides.ts";
 import { onlyMerge, type Click } from "./click.ts";
 import { chooseSides, chooseView, onClick, withAllAssigned } from "./sides.ts";
-import type { TestCluster } from "../testClusters/testCluster.ts";
+
+type Subject = Params<"cleanUpCommands">;
 
 export function registerForceLeave(services: Services): void {
   onClick(REMEDY_COMMANDS.generateForceLeave, (click) => generateForceLeave(services, click));
@@ -37,14 +31,18 @@ async function generateForceLeave(services: Services, click: Click): Promise<voi
   if (view === undefined) return;
   if (rosterOfView(view).kind === "ring") throw new Error(textOf((await loadTools()).RING_WAY));
 
-  const sheet = await cleanUpFor(services, view, click);
-  if (sheet !== undefined)
-    return vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId: view.info.id, sheet });
+  const cleanUp = await cleanUpFor(services, view, click);
+  if (cleanUp !== undefined) return showSheet(view, cleanUp);
 
   const place = await chooseMember(services, view, click);
   if (place === "sides")
-    await openScripts(services, "poolId" in click ? click : { kind: "pool", poolId: view.info.id });
-  else if (place !== undefined) await offerLine(services, place);
+    await showSides(services, "poolId" in click ? click : { kind: "pool", poolId: view.info.id });
+  else if (place !== undefined) await showSheet(view, { members: [toChosen(place)] });
+}
+
+async function showSheet({ info }: PoolView, subject: Subject): Promise<void> {
+  const sheet = { kind: "cleanUp", ...subject };
+  await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId: info.id, sheet });
 }
 
 /** Undefined unless this is an ordinary cleanup: of a selection, or of clients that get a command without a question. */
@@ -52,22 +50,15 @@ async function cleanUpFor(
   { statuses }: Services,
   view: PoolView,
   click: Click,
-): Promise<SheetSubject | undefined> {
+): Promise<Subject | undefined> {
   const poolId = view.info.id;
   const { whole, report } = statuses.clusterOf(poolId) ?? {};
   if (whole === undefined || report === undefined || suspectedMerge(report) !== undefined) return undefined;
-  if (click.kind !== "members" && click.kind !== "pool" && click.kind !== "palette") return undefined;
 
-  const members =
-    click.kind === "members"
-      ? [...click.members.map((member) => ({ poolId, member })), ...(click.elsewhere ?? [])]
-      : undefined;
-  const sheet: SheetSubject = { kind: "cleanUp", ...(members && { members }) };
-  if (members !== undefined && members.length > 1) return sheet;
-
-  // In a test cluster, the line for one member comes with a button that applies it.
-  if (isTest(view)) return undefined;
-  return (await loadTools()).cleanUpSheet(whole, report, members).groups.length > 0 ? sheet : undefined;
+  if (click.kind === "members")
+    return { members: [...click.members.map((member) => ({ poolId, member })), ...(click.elsewhere ?? [])] };
+  if (click.kind !== "pool" && click.kind !== "palette") return undefined;
+  return (await loadTools()).membersSheet(whole, report).groups.length > 0 ? {} : undefined;
 }
 
 /** The member that was clicked, or a failing one that the user picks. Undefined if the user cancelled. */
@@ -105,76 +96,12 @@ function placesOf(view: PoolView, state: MemberState): MemberRef[] {
   );
 }
 
-function needsRunbook(text: string, { info }: PoolView): NeedsFirst {
-  return new NeedsFirst(text, t`Separate Pools…`, UNMIX_COMMANDS.start, [{ poolId: info.id }]);
-}
-
-async function openScripts(services: Services, click: Click): Promise<void> {
+async function showSides(services: Services, click: Click): Promise<void> {
   const chosen = await chooseSides(services, click);
   if (chosen === undefined) return;
 
   const { view } = chosen;
-  const roster = rosterOfView(view);
-  const tools = await loadTools();
-  const sides = await withAllAssigned(roster, chosen.sides);
-  if (sides === undefined) return;
-
-  const { leaveBatchSize: batchSize, leavePauseSeconds: pauseSeconds } = readSettings();
-  const { plan, sets, obstacle } = tools.requestForceLeave(
-    { roster, view, report: services.statuses.clusterOf(view.info.id)?.report },
-    sides,
-    {
-      batchSize,
-      pauseSeconds,
-    },
-  );
-  const ready = sets.filter(({ targets }) => targets.length > 0);
-
-  const cluster = testClusterAround(services, view);
-  if (cluster !== undefined && sides.rest !== undefined && ready.length > 0) {
-    const names = ready.flatMap(({ targets }) => targets.map(({ name }) => name));
-    return offerToApply(cluster, view, names, t`Force-leave ${names.join(", ")}?`);
-  }
-
-  if (obstacle !== "") throw needsRunbook(obstacle, view);
-  const [refused] = sets.flatMap((set) => set.refused);
-  if (ready.length === 0 && refused !== undefined) throw new Error(refusalText(refused.name, refused));
-
-  // The script to run first is opened last, so that it is in front.
-  for (const file of ready.flatMap((set) => tools.forceLeaveFiles(plan, set)).reverse())
-    await openDocument(file);
-}
-
-async function offerLine(services: Services, { view, id }: MemberRef): Promise<void> {
-  const leave = (await loadTools()).leaveOne({ view, id }, services.statuses.clusterOf(view.info.id));
-  if (!leave.ok) {
-    const { text, kind } = leave.error;
-    const isForRunbook = kind === "runs" || kind === "serverRuns" || kind === "sharedRaft";
-    throw isForRunbook ? needsRunbook(text, view) : new Error(text);
-  }
-
-  const { advice, line } = leave.value;
-  const cluster = testClusterAround(services, view);
-  if (cluster !== undefined)
-    return offerToApply(cluster, view, [memberRow(view, id).name], `${advice} ${line}`);
-
-  if ((await showInformation(`${advice} ${line}`, t`Copy Command`)) === undefined) return;
-  await vscode.env.clipboard.writeText(line);
-  showStatusMessage(t`Copied the force-leave command`);
-}
-
-function testClusterAround({ clusters }: Services, { info }: PoolView): TestCluster | undefined {
-  return info.poolType === "lan" ? clusters.ofPool(info.id) : undefined;
-}
-
-/** A test cluster gets a button. A copied command would go to whichever agent the user's shell names. */
-async function offerToApply(
-  cluster: TestCluster,
-  view: PoolView,
-  names: readonly string[],
-  question: string,
-): Promise<void> {
-  if ((await showInformation(question, t`Apply to Test Cluster`)) === undefined) return;
-  const alive = placesOf(view, "alive").map(({ id }) => memberRow(view, id).name);
-  await cluster.forceLeave(alive, names);
+  const sides = await withAllAssigned(rosterOfView(view), chosen.sides);
+  const session = services.sessions.get(view.info.id);
+  if (sides !== undefined && session !== undefined) await showSheetOfSides(session, sides, "cleanUp");
 }

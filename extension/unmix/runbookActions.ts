@@ -149,7 +149,7 @@ function outdatedText(): string {
 
 const SCHEME = "lanekeeper-runbook";
 
-/** A runbook as a read-only Markdown page that always shows its present state. */
+/** A runbook as a read-only Markdown page that always shows its present state. Its commands are on the dashboard. */
 export class RunbookPages implements vscode.Disposable {
   private readonly changes = new vscode.EventEmitter<vscode.Uri>();
   private readonly subscriptions: vscode.Disposable;
@@ -182,9 +182,8 @@ export class RunbookPages implements vscode.Disposable {
     await this.runbooks.resumed;
     const runbook = this.runbooks.get(id);
     if (runbook === undefined) return t`This runbook was removed.`;
-    const { journal, status, shown, through } = runbook;
-    const commands = shown.map((each) => each.commands);
+    const { journal, status, through } = runbook;
     const { runbookMarkdown } = await loadTools();
-    return runbookMarkdown(journal, status, commands, Date.now(), through);
+    return runbookMarkdown(journal, status, [], Date.now(), through);
   }
 }

@@ -194,9 +194,12 @@ describe.skipIf(isSkipped)("real Consul", () => {
     await page.getByRole("tab", { name: "Members" }).click();
     await page.getByRole("gridcell", { name: "dc1-client-1" }).click({ modifiers: ["Control"] });
     await button("Force-Leave…").click();
-    await look("clean-up", button("Force-Leave dc1-client-1"));
-    await button("Force-Leave dc1-client-1").click();
-    await button("Force-Leave dc2-client-1").click();
+    const apply = (name: string) =>
+      page.locator(".command-group", { hasText: name }).getByText("Apply to Test Cluster");
+    await look("clean-up", apply("dc1-client-1"));
+    await apply("dc1-client-1").click();
+    await apply("dc1-client-1").waitFor({ state: "detached" });
+    await apply("dc2-client-1").click();
     await page.getByRole("gridcell", { name: /left/ }).nth(1).waitFor();
     expect(workbench.violations).toEqual([]);
   });

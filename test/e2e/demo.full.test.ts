@@ -60,7 +60,10 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
     await button("Stop west-client-3").click();
     await button("Force-Leave…").waitFor();
     await workbench.run("Lanekeeper: Force-Leave…");
-    await workbench.notice("consul force-leave west-client-3").getByText("Apply to Test Cluster").click();
+    await dashboard
+      .locator("dialog", { hasText: "consul force-leave west-client-3" })
+      .getByText("Apply to Test Cluster")
+      .click();
     await button("Restore the Config").click();
     await button("Deploy the Config").click();
     await button("Start Runbook…").click();

@@ -87,10 +87,10 @@ export async function walkDemo(
     if (name === last) break;
     await mainButtons.click();
     if (name !== "failed") continue;
-    const notice = workbench.notice("consul force-leave west-client-3");
-    await notice.waitFor();
+    const sheet = dashboard.locator("dialog", { hasText: "consul force-leave west-client-3" });
+    await sheet.waitFor();
     await photograph?.(`${index}-command`);
-    await notice.getByRole("button", { name: "Apply to Test Cluster" }).click();
+    await sheet.getByRole("button", { name: "Apply to Test Cluster" }).click();
   }
 
   expect(workbench.violations).toEqual([]);

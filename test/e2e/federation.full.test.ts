@@ -279,9 +279,10 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.choice("end the federation").click();
     await workbench.choice("All other members").click();
 
-    const preview = await workbench.webview(".rules pre");
+    const preview = await workbench.webview("dialog .plain");
     await workbench.screenshot("federation-rules");
-    expect(await preview.locator(".rules").innerText()).toContain("8302");
+    expect(await preview.locator("dialog").innerText()).toContain("8302");
+    await preview.locator("dialog").getByRole("button", { name: "Close" }).click();
   });
 
   it("has one dashboard with one name, also after those rules", async () => {
@@ -289,7 +290,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     const one = [expect.stringContaining("east, north and west")];
     await expect.poll(tabs, { timeout: PATIENCE_MS }).toEqual(one);
 
-    await (await workbench.webview(".rules pre")).getByRole("tab", { name: "Overview" }).click();
+    await (await workbench.webview(".separate-page")).getByRole("tab", { name: "Overview" }).click();
     await workbench.webview(".drawing");
     await topRows().filter({ hasText: "north and west" }).click();
     page = await workbench.webview(".drawing");

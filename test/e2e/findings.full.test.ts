@@ -61,8 +61,9 @@ it.skipIf(isSkipped)(
     await page.getByTitle("More actions", { exact: true }).click();
     await look("merge");
     await button("Block Traffic…").click();
-    await page.locator(".rules pre").waitFor();
+    await page.locator("dialog .plain").waitFor();
     await look("rules");
+    await page.locator("dialog").getByRole("button", { name: "Close" }).click();
     await button("Start Runbook…").click();
     await workbench.choice("nftables").click();
     await button("Mark as Done").click();

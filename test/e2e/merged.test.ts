@@ -125,7 +125,7 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
   it("shows firewall rules with one click on the link", async () => {
     const dashboard = await workbench.webview(".age");
     await dashboard.locator(".link-label.kind-merge").getByText("Block Traffic…").click();
-    await dashboard.locator(".rules pre", { hasText: `${LOOPBACK}.22.` }).waitFor();
+    await dashboard.locator("dialog .plain", { hasText: `${LOOPBACK}.22.` }).waitFor();
     await workbench.screenshot("mixed-rules");
   });
 });

@@ -75,7 +75,7 @@ export class MergedSerf {
     const { operator } = this;
     const page = await operator.workbench.webview(".banner");
     await operator.click(page.locator(".banner").getByRole("button", { name: "Block Traffic…" }));
-    await page.locator(".rules pre").waitFor();
+    await page.locator("dialog .plain").waitFor();
     await operator.click(page.getByRole("button", { name: "Copy rules.sh" }));
     await page.locator(".now h2", { hasText: "Step 1" }).waitFor();
   }

@@ -78,7 +78,7 @@ async function apply(host: string, format = firewallOf(host)) {
     .locator("pre")
     .first()
     .filter({
-      hasText: { nftables: "nft insert", iptables: "-I INPUT", ufw: "ufw prepend", firewalld: "" }[format],
+      hasText: { nftables: "ip saddr", iptables: "-I INPUT", ufw: "ufw prepend", firewalld: "" }[format],
     })
     .waitFor({ state: "attached" });
   if (!(await group.locator("pre").first().isVisible())) await group.locator("summary").first().click();
@@ -139,7 +139,7 @@ describe.skipIf(isSkipped)("one click gives the rules for this problem", { timeo
 
     let last = "";
     setInterval(() => {
-      void Promise.all([headline().allInnerTexts(), sheet().locator(".path-mark").allInnerTexts()]).then(
+      void Promise.all([headline().allInnerTexts(), sheet().locator(".sheet-mark").allInnerTexts()]).then(
         (texts) => {
           if (texts.join(" | ") !== last) note((last = texts.join(" | ")));
         },

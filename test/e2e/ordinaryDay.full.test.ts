@@ -155,11 +155,12 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
     await page.locator(".link-state").click();
     await page.getByTitle("More actions for this link").click();
     await page.getByRole("button", { name: "Block Traffic on" }).click();
-    page = await workbench.webview(".rules pre");
+    page = await workbench.webview("dialog .plain");
     await page
-      .locator(".rules")
+      .locator("dialog")
       .getByRole("button", { name: /^Copy / })
       .click();
+    await page.locator("dialog").getByRole("button", { name: "Close" }).click();
     await page.getByRole("tab", { name: "Overview" }).click();
 
     page = await workbench.webview(".banner");

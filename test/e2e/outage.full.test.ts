@@ -186,9 +186,10 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await page.locator(".link-state").click();
     await page.getByTitle("More actions for this link").click();
     await page.getByRole("button", { name: "Block Traffic on fra ↔ ams" }).click();
-    const preview = await workbench.webview(".rules pre");
+    const preview = await workbench.webview("dialog .plain");
     await workbench.screenshot("outage-1-rules");
-    expect(await preview.locator(".rules").innerText()).toMatch(/federation.*8302/s);
+    expect(await preview.locator("dialog").innerText()).toMatch(/federation.*8302/s);
+    await preview.locator("dialog").getByRole("button", { name: "Close" }).click();
     await preview.getByRole("tab", { name: "Overview" }).click();
     page = await workbench.webview(".drawing");
   });

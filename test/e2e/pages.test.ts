@@ -315,18 +315,23 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
   it("previews who is blocked from whom, in the format that was chosen last", async () => {
     const page = await open("a", [snapshot(merged), { kind: "page", page: "separate" }], "light");
     await page.setViewportSize(NARROW);
-    const rules = page.getByRole("region", { name: "Firewall rules" });
+    const rules = page.getByRole("dialog");
     const show = () => page.getByRole("button", { name: "Block Traffic…", exact: true }).click();
     await show();
     await rules
       .getByText(/dc2.*Drops tcp\+udp to port 8301 from 10\.1\./)
       .last()
       .waitFor();
-    await rules.getByLabel("Firewall format").selectOption("ufw");
-    await rules.locator("pre", { hasText: /revision \w+, ufw/ }).waitFor();
+    const formats = rules.getByLabel("Firewall");
+    expect(await formats.innerText()).not.toContain("not tested");
+    await rules.getByRole("button", { name: "More" }).click();
+    expect(await formats.innerText()).toContain("not tested");
+
+    await formats.selectOption("ufw");
+    await rules.locator(".plain", { hasText: "-A ufw-before-input" }).waitFor();
     await rules.getByRole("button", { name: "Close" }).click();
     await show();
-    await rules.locator("pre", { hasText: /revision \w+, ufw/ }).waitFor();
+    await rules.locator(".plain", { hasText: "-A ufw-before-input" }).waitFor();
     await look(page, "rules");
   });
 

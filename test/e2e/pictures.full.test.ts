@@ -80,7 +80,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.row("Merged pools").first().waitFor();
     await workbench.screenshot("readme-dashboard");
     await dashboard.locator(".link-label.kind-merge").getByText("Block Traffic…").click();
-    await dashboard.locator(".rules pre").waitFor();
+    await dashboard.locator("dialog .plain").waitFor();
     await workbench.screenshot("readme-rules");
   });
 

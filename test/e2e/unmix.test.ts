@@ -99,7 +99,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
     await page.getByRole("button", { name: "Observe a Pool" }).click();
     await enterAddress(workbench, `${LOOPBACK}.31.1:7946`);
     await workbench.notice("Likely merged").getByRole("button", { name: "Block Traffic…" }).click();
-    const preview = await workbench.webview(".rules pre");
+    const preview = await workbench.webview("dialog .plain");
     await preview.getByText(`Drops tcp+udp to port 7946 from ${LOOPBACK}.32.1`).waitFor();
     await workbench.screenshot("remedies-preview");
     await preview.getByText("Save in Workspace").click();
@@ -147,7 +147,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
     const row = workbench.row(/^dc2other datacenter.*2 members/).first();
     await row.hover();
     await row.locator(".action-label[aria-label^='Block Traffic']").click();
-    await (await workbench.webview(".rules pre")).getByText("Open rules.sh").click();
+    await (await workbench.webview("dialog .plain")).getByText("Open rules.sh").click();
     await workbench.page.locator(".tab", { hasText: "rules.sh" }).waitFor();
     await workbench.page.locator(".codelens-decoration", { hasText: "Verify Isolation" }).waitFor();
     await eventually("the rules in the editor", async () =>
@@ -160,7 +160,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
     await workbench.screenshot("remedies-rules");
   });
 
-  it("writes no force-leave commands while the members are still alive, and says why", async () => {
+  it("writes no force-leave commands ahead of the runbook, and leads to its step", async () => {
     const row = workbench.row(/^dc2other datacenter.*2 members/).first();
     await row.click({ button: "right" });
     const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave…" });
@@ -169,9 +169,11 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
       await item.click({ timeout: 1_000 }).catch(() => undefined);
       return (await item.count()) === 0;
     });
-    await workbench.notice("2 members can't be force-left: they are still alive.").waitFor();
+    const page = await workbench.webview("dialog:has-text('This cluster has an open runbook')");
+    expect(await page.locator("dialog pre").count()).toBe(0);
     await workbench.screenshot("remedies-force-leave");
-    await workbench.run("Notifications: Clear All Notifications");
+    await page.locator("dialog").getByRole("button", { name: "Show the Step" }).click();
+    await page.locator(".now h2", { hasText: "Isolate" }).waitFor();
   });
 });
 
@@ -203,9 +205,10 @@ describe.skipIf(isSkipped)("members that are selected in the dashboard", () => {
     await sideA.fill("*-web-1");
     await workbench.choice("dc1-web-1, dc2-web-1 | ").click();
     await workbench.choice("All other members").click();
-    const dashboard = await workbench.webview(".rules pre:has-text('side A, *-web-1')");
-    await dashboard.getByLabel("Firewall format").selectOption("iptables");
-    await dashboard.locator("pre", { hasText: /revision \w+, iptables/ }).waitFor();
+    const dashboard = await workbench.webview("dialog .plain:has-text('the hosts of *-web-1')");
+    await dashboard.getByLabel("Firewall").selectOption("iptables");
+    await dashboard.locator("dialog .plain", { hasText: "-j DROP" }).waitFor();
+    await dashboard.locator("dialog").getByRole("button", { name: "Close" }).click();
     await dashboard.getByRole("tab", { name: "Members" }).click();
     await (await workbench.webview(".bulk")).getByRole("button", { name: "Clear Selection" }).click();
   });
@@ -262,7 +265,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
     await workbench.page.locator(".statusbar-item", { hasText: "Separating 4/9" }).click();
     const dashboard = await workbench.webview(".age");
     await dashboard.locator("h2", { hasText: ": Isolate" }).waitFor();
-    await dashboard.getByRole("button", { name: "Copy sh rules.sh check; sh rules.sh apply" }).click();
+    await dashboard.getByRole("button", { name: "Copy: sh rules.sh check" }).click();
     await expect
       .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
       .toBe("sh rules.sh check\nsh rules.sh apply");
@@ -333,7 +336,7 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
     await workbench.screenshot("unmix-both-sides");
   });
 
-  it("offers one line to copy for a member that has failed", async () => {
+  it("offers one line to copy for a member that has failed, and says when it has worked", async () => {
     await agents.pop()?.stop();
     const row = workbench.row(/^dc2-web-2failed/).first();
     await row.click({ button: "right" });
@@ -346,5 +349,11 @@ describe.skipIf(isSkipped)("a runbook of pools that no longer hear each other", 
     await expect
       .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
       .toBe("serf force-leave dc2-web-2");
+
+    const page = await workbench.webview(".sheet-mark:has-text('Waiting until dc2-web-2')");
+    await workbench.screenshot("force-leave-waiting");
+    await agents.at(-1)?.command("force-leave", "dc2-web-2");
+    await page.locator(".sheet-mark", { hasText: "It has worked" }).waitFor();
+    await workbench.screenshot("force-leave-worked");
   });
 });

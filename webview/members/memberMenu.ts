@@ -1,5 +1,5 @@
 /** Data for VS Code's context menu of a member, which opens by a right click, or by Shift+F10 on the focused one. */
-import type { ChosenMember } from "../../engine/view/separation/commandSheet.ts";
+import { toChosen } from "../../engine/view/cluster/chosenMembers.ts";
 import { rulesOffered } from "../../engine/view/report/memberMarks.ts";
 import { actionsOn, agentName } from "../../engine/view/testCluster/testMembers.ts";
 import { memberName, type MemberId } from "../../engine/view/pool/poolView.ts";
@@ -38,8 +38,4 @@ export function selectionMenu(
 ): string | undefined {
   if (whole === undefined || rows.size < 2) return undefined;
   return JSON.stringify({ selected: [...rows].map((row) => toChosen(whole.placeOf(row))) });
-}
-
-export function toChosen({ view, id }: MemberRef): ChosenMember {
-  return { poolId: view.info.id, member: id };
 }

@@ -1,5 +1,6 @@
 <script lang="ts">
   /** The Members page: who is in the pool, and what is odd about them? */
+  import { toChosen } from "../../engine/view/cluster/chosenMembers.ts";
   import { MediaQuery } from "svelte/reactivity";
   import { innerWidth } from "svelte/reactivity/window";
   import { suspectedMerge } from "../../engine/view/report/report.ts";
@@ -10,7 +11,6 @@
   import { t } from "../l10n.ts";
   import { FIRST_COLUMNS, fitColumns, TABLE_COLUMNS, type ColumnKey } from "../members/columns.ts";
   import MemberDetails from "../members/MemberDetails.svelte";
-  import { toChosen } from "../members/memberMenu.ts";
   import MemberTable from "../members/MemberTable.svelte";
   import { shownIds, sortedBy, sortIds, type Sort } from "../members/order.ts";
   import Toolbar from "../members/Toolbar.svelte";

@@ -3,7 +3,6 @@
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import Result from "../frame/Result.svelte";
   import { t } from "../l10n.ts";
-  import RulesPreview from "../remediation/RulesPreview.svelte";
   import Runbook from "../remediation/Runbook.svelte";
   import WithoutRunbook from "../remediation/WithoutRunbook.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -11,17 +10,12 @@
   let { view }: { view: PoolView | undefined } = $props();
 
   const runbooks = $derived(dashboard.remedy.current.runbooks);
-  const { runbook, rules } = $derived(dashboard.remedy);
+  const { runbook } = $derived(dashboard.remedy);
   const { result } = $derived(dashboard);
 </script>
 
 <div class="separate-page">
   {#if result?.of === "isolation"}<Result {result} />{/if}
-  {#if rules !== undefined && view !== undefined}
-    <div class="card">
-      <RulesPreview {view} subject={rules} onclose={() => (dashboard.remedy.rules = undefined)} />
-    </div>
-  {/if}
   {#if runbook === undefined}
     {#if view !== undefined}<WithoutRunbook {view} />{/if}
   {:else}

@@ -7,31 +7,22 @@
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import Sheet from "./Sheet.svelte";
 
   let { runbook, lines }: { runbook: string; lines: readonly string[] } = $props();
+
+  const groups = $derived(commandBlocks(lines).map((block) => ({ where: block.hosts, lines: block.lines })));
 </script>
 
-<ol class="command-lines">
-  {#each commandBlocks(lines) as block, index (index)}
-    {@const line = block.lines.join("; ")}
-    {#if block.hosts !== ""}<li class="hosts">{block.hosts}</li>{/if}
-    <li>
-      <code>{block.lines.join("\n")}</code>
-      <span class="line-buttons">
-        <Button
-          label={t`Copy`}
-          look="tool"
-          aria-label={t`Copy ${line}`}
-          onclick={() => dashboard.copy(block.lines.join("\n"))}
-        />
-        <Button
-          label={t`Put into Terminal`}
-          look="tool"
-          aria-label={t`Put into terminal: ${line}`}
-          title={t`Types the commands into the terminal that you used last. You press Enter.`}
-          onclick={() => dashboard.send("typeCommand", { runbook, line })}
-        />
-      </span>
-    </li>
-  {/each}
-</ol>
+<Sheet sheet={{ groups }}>
+  {#snippet buttons(group)}
+    {@const line = group.lines.join("; ")}
+    <Button
+      label={t`Put into Terminal`}
+      look="tool"
+      aria-label={t`Put into terminal: ${line}`}
+      title={t`Types the commands into the terminal that you used last. You press Enter.`}
+      onclick={() => dashboard.send("typeCommand", { runbook, line })}
+    />
+  {/snippet}
+</Sheet>

@@ -10,13 +10,14 @@
 
   const obstacle = $derived(whyNoForceLeave(view, members, dashboard));
   const id = $props.id();
+
+  /** Several members may be one side of a merge, and the command then asks for the rest. */
+  function show(): void {
+    const poolId = view.info.id;
+    if (members.length > 1) dashboard.send("forceLeaveCommands", { pool: poolId, members });
+    else dashboard.showSheet({ kind: "cleanUp", members: members.map((member) => ({ poolId, member })) });
+  }
 </script>
 
-<Button
-  label={t`Force-Leave…`}
-  needsPool
-  {obstacle}
-  aria-describedby={id}
-  onclick={() => dashboard.send("forceLeaveCommands", { pool: view.info.id, members })}
-/>
+<Button label={t`Force-Leave…`} needsPool {obstacle} aria-describedby={id} onclick={show} />
 <span {id} class="quiet remedy">{obstacle}</span>

@@ -12,21 +12,19 @@
   import { forbidsOpening } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
   import Dialog from "../controls/Dialog.svelte";
-  import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import SheetBody from "./SheetBody.svelte";
+  import { LatestReply } from "./latestReply.svelte.ts";
+  import Sheet from "./Sheet.svelte";
 
   let { path, onclose }: { path: ClosedPath | undefined; onclose: () => void } = $props();
-
-  const SIGNS = { closed: "◌", recovering: "◌", unknown: "?", open: "✓" } as const;
 
   let format = $state<AllowFormat>();
   let isForAll = $state(false);
   /** No member can be asked to try TCP, so this machine's own connection is the only sign that it is open. */
   let admitsThisMachine = $derived(path?.traffic === "tcp");
-  let sheet = $state.raw<PortsSheet>();
-  let error = $state("");
+  const reply = new LatestReply<PortsSheet>();
+  const sheet = $derived(reply.value);
 
   const { whole, report, remedy } = $derived(dashboard);
   const hasCluster = $derived(whole !== undefined);
@@ -44,11 +42,8 @@
   });
   $effect(() => void load(request, isForbidden));
 
-  async function load(asked: typeof request, wasForbidden: boolean): Promise<void> {
-    const reply = await dashboard.ask("allowRules", asked).catch((cause: unknown) => cause as Error);
-    if (asked !== request || wasForbidden !== isForbidden) return;
-    sheet = reply instanceof Error ? undefined : reply;
-    error = reply instanceof Error ? reply.message : "";
+  function load(asked: typeof request, _isForbidden: boolean): Promise<void> {
+    return reply.take(dashboard.ask("allowRules", asked));
   }
 </script>
 
@@ -57,35 +52,32 @@
   isWide
   {onclose}
 >
-  {#if error !== ""}<p class="outage" role="alert">{error}</p>{/if}
+  {#if reply.error !== ""}<p class="outage" role="alert">{reply.error}</p>{/if}
   {#if sheet !== undefined && !hasRules}
-    <p><Sentence text={sheet.summary} /></p>
+    <Sheet {sheet} />
   {:else if sheet !== undefined}
-    {#if mark !== undefined}
-      <p class="path-mark is-{mark.state}" role="status">{SIGNS[mark.state]} {mark.text}</p>
-    {/if}
-    <div class="sheet-choices">
-      <label>
-        {t`Firewall`}
-        <select bind:value={() => format ?? sheet?.format, (chosen) => (format = chosen)}>
-          {#each ALLOW_FORMATS as each (each)}<option>{each}</option>{/each}
-        </select>
-      </label>
-      {#if sheet.ownAddress && !request.only?.to.includes(HERE)}
+    <Sheet sheet={request.only ? { ...sheet, summary: "" } : sheet} {mark}>
+      {#snippet choices()}
         <label>
-          <input type="checkbox" bind:checked={admitsThisMachine} />
-          {t`Admit this machine too (${sheet.ownAddress})`}
+          {t`Firewall`}
+          <select bind:value={() => format ?? sheet?.format, (chosen) => (format = chosen)}>
+            {#each ALLOW_FORMATS as each (each)}<option>{each}</option>{/each}
+          </select>
         </label>
-      {/if}
-      {#if path !== undefined}
-        <Button
-          label={isForAll ? t`Rules for This Problem Only` : t`Rules for the Whole Cluster`}
-          look="link"
-          onclick={() => (isForAll = !isForAll)}
-        />
-      {/if}
-    </div>
-    {#if !request.only}<p><Sentence text={sheet.summary} /></p>{/if}
-    <SheetBody {sheet} />
+        {#if sheet.ownAddress && !request.only?.to.includes(HERE)}
+          <label>
+            <input type="checkbox" bind:checked={admitsThisMachine} />
+            {t`Admit this machine too (${sheet.ownAddress})`}
+          </label>
+        {/if}
+        {#if path !== undefined}
+          <Button
+            label={isForAll ? t`Rules for This Problem Only` : t`Rules for the Whole Cluster`}
+            look="link"
+            onclick={() => (isForAll = !isForAll)}
+          />
+        {/if}
+      {/snippet}
+    </Sheet>
   {/if}
 </Dialog>

@@ -6,7 +6,7 @@ import {
   type RunbookView,
 } from "../../engine/view/separation/runbookPage.ts";
 import type { MemberId } from "../../engine/view/pool/poolView.ts";
-import type { RulesSubject, SheetSubject } from "../protocol.ts";
+import type { SheetSubject } from "../protocol.ts";
 import { keepState, keptState } from "../vscodeApi.ts";
 
 /** The filter that all pages share. */
@@ -104,8 +104,6 @@ export class PictureState {
 /** The runbooks of this pool, and which of them the page shows. */
 export class RemedyState {
   current = $state.raw<Remediation>(NO_REMEDIATION);
-  /** The sides whose firewall rules the Separate page previews. */
-  rules = $state.raw<RulesSubject | undefined>();
   sheet = $state.raw<SheetSubject | undefined>();
   private chosenId = $state(keptState().runbook ?? "");
 

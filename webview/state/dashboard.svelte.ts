@@ -191,14 +191,12 @@ class Dashboard {
     this.send("copy", { text });
   }
 
-  /** `rules`: for the Separate page, which otherwise begins with the runbook's current step. */
-  goTo(page: Page, rules?: RulesSubject): void {
+  goTo(page: Page): void {
     // After the rules of the WAN pool, the way back leads to the cluster's own picture.
     const main = this.ownStatus?.partOf;
     if (main !== undefined && page === "overview") return this.send("openPool", { pool: main, page });
 
     this.page = page;
-    this.remedy.rules = rules;
     keepState({ page });
   }
 
@@ -207,8 +205,8 @@ class Dashboard {
     this.goTo("members");
   }
 
-  showRules(subject: RulesSubject): void {
-    this.goTo("separate", subject);
+  showRules(sides: RulesSubject): void {
+    this.showSheet({ kind: "block", ...sides });
   }
 
   showSheet(subject: SheetSubject): void {
@@ -248,7 +246,6 @@ class Dashboard {
     // Members get new ids when their pool is observed again.
     if (push.kind === "detached" || (push.kind === "snapshot" && push.hasNewIds)) {
       this.selection.restore([]);
-      remedy.rules = undefined;
       remedy.sheet = undefined;
     }
     if (pool.view !== undefined && pool.isLive)
@@ -265,7 +262,8 @@ class Dashboard {
     } else if (push.kind === "playback" || push.kind === "detached") moment.finishRequest();
     else if (push.kind === "page") {
       if (push.runbook !== undefined) remedy.choose(push.runbook);
-      this.goTo(push.page, push.rules);
+      remedy.sheet = undefined;
+      this.goTo(push.page);
     } else if (push.kind === "pools") this.takePools(push.pools);
     else if (push.kind === "poolChanges")
       this.takePools(this.pools.map((status, at) => ({ ...status, ...push.changes[at] })));

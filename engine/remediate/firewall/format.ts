@@ -1,5 +1,6 @@
 /** A firewall format turns a policy into files that the user applies. Lanekeeper never runs them. */
 import { t, type Message } from "../../base/message.ts";
+import type { CommandGroup, PlainLines } from "../../view/separation/commandSheet.ts";
 import type { Policy } from "./policy.ts";
 
 export const FIREWALL_FORMAT_IDS = [
@@ -23,6 +24,13 @@ export interface RuleFile {
   /** VS Code's name of the language. */
   readonly languageId: "shellscript" | "yaml" | "terraform" | "plaintext" | "markdown";
   readonly text: string;
+  /** For a script: the rules or commands that it applies. */
+  readonly plain?: readonly PlainLines[];
+}
+
+/** The file as a sheet shows it. */
+export function groupOfFile({ name, text, plain }: RuleFile, where = ""): CommandGroup {
+  return { where, file: name, lines: text.split("\n"), ...(plain && { plain }) };
 }
 
 export interface FirewallFormat {

@@ -15,7 +15,7 @@ import type {
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 import type { MemberId, PoolView } from "../../view/pool/poolView.ts";
 import { buildPolicy } from "./buildPolicy.ts";
-import { setWarnings, stepsToApply, type FirewallFormat } from "./format.ts";
+import { groupOfFile, setWarnings, stepsToApply, type FirewallFormat } from "./format.ts";
 import { FIREWALL_FORMATS } from "./formats/index.ts";
 import { lineText } from "./plainText.ts";
 import type { Policy, PolicyOptions } from "./policy.ts";
@@ -86,11 +86,9 @@ export function previewRules(
   return { preview, policy };
 }
 
-function firstFile(policy: Policy, format: FirewallFormat): Pick<RulesView, "file"> {
-  const files = format.render(policy);
-  const [file] = files;
-  const bare = files.find(({ name }) => name === "rules.txt");
-  return file === undefined ? {} : { file: { name: file.name, text: file.text, bare: (bare ?? file).text } };
+function firstFile(policy: Policy, format: FirewallFormat): Pick<RulesView, "group"> {
+  const [file] = format.render(policy);
+  return file === undefined ? {} : { group: groupOfFile(file) };
 }
 
 function cautionOf(view: PoolView): string {

@@ -1,6 +1,6 @@
 /**
  * Routine cleanup of failed members, for `lanekeeper force-leave --failed` and the dashboard. It takes a cluster and
- * Lanekeeper's health report on it. It returns the commands to show (a `CommandSheet`): one force-leave for each failed
+ * Lanekeeper's health report on it. It returns the commands to show (a `LeaveSheet`): one force-leave for each failed
  * client, grouped by the agent on which to run it.
  *
  *     In fra, on srv-1 (10.1.0.4)
@@ -20,13 +20,14 @@ import {
   refusedSheet,
   type ChosenMember,
   type CommandGroup,
-  type CommandSheet,
+  type LeaveSheet,
 } from "../../view/separation/commandSheet.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import { isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isAboutHealth } from "../../view/kinds/findingKinds.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
+import { placesOfChosen, toChosen } from "../../view/cluster/chosenMembers.ts";
 import { factsOfMember } from "../../view/report/leaveFacts.ts";
 import {
   refusalWords,
@@ -39,10 +40,11 @@ import { divisionAt, rowsNamedBy } from "../../view/report/places.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
 import { roleOf } from "../../view/members/role.ts";
 import { isKnownClient } from "../../view/cluster/survey.ts";
-import { clusterCommand, type TestClusterInfo } from "../../view/pool/testClusterInfo.ts";
+import { clusterCommand } from "../../view/pool/testClusterInfo.ts";
 import { agentName } from "../../view/testCluster/testMembers.ts";
 import {
   idsWith,
+  isReadFromMemory,
   memberName,
   stateCode,
   stateOf,
@@ -65,7 +67,7 @@ export function cleanUpSheet(
   whole: WholeCluster,
   report: Report,
   chosen?: readonly ChosenMember[],
-): CommandSheet {
+): LeaveSheet {
   const refusal = refusalOf(whole, report);
   if (refusal !== undefined) return refusedSheet(refusal);
 
@@ -97,17 +99,18 @@ export function cleanUpSheet(
   const { testCluster } = whole.own.info;
   const groups = [...groupBy(removable, (row) => shownDatacenter(whole.view, row))]
     .sort(([a], [b]) => compareNames(a, b))
-    .flatMap(([datacenter, own]) =>
-      testCluster === undefined
-        ? commandsIn(datacenter, own, whole)
-        : commandsInTest(testCluster, datacenter, own, whole),
-    );
+    .flatMap(([datacenter, own]) => {
+      if (testCluster === undefined) return commandsIn(datacenter, own, whole);
+      const places = own.flatMap((row) => placesToAsk(row, whole).slice(0, 1));
+      return commandsInTest(places, t`In ${lineText(datacenter)}`);
+    });
 
   const prune = t`They are then listed as left, which is harmless. Add \`-prune\` after \`force-leave\` only if a name must vanish at once, or is stuck at leaving.`;
   return {
     summary: summaryOf(removable.length, rows.length, testCluster !== undefined),
     warnings: [...aboutFresh(removable, whole), ...warnings],
     groups,
+    removes: removable.map((row) => toChosen(whole.placeOf(row))),
     notes: [
       ...(groups.length > 0 && testCluster === undefined ? [prune] : []),
       ...(chosen === undefined ? aboutUnread(whole, report) : []),
@@ -123,7 +126,7 @@ function leftOutText(names: readonly string[], leftOut: LeftOut): string {
 }
 
 /** A warning about the members that failed within the last ten minutes, because they may only be restarting. */
-function aboutFresh(rows: readonly MemberId[], { view, pools }: WholeCluster): string[] {
+export function aboutFresh(rows: readonly MemberId[], { view, pools }: WholeCluster): string[] {
   const nowMs = pools[0]?.nowMs ?? view.atMs;
   const fresh = rows.filter((row) => (seenForMs(view, row, nowMs) ?? Infinity) < NEWS_MS);
   const names = fresh.map((row) => lineText(memberName(view, row))).sort(compareNames);
@@ -173,23 +176,23 @@ function notYet({ kind, sentence }: Problem, wait: string): string {
 
 /**
  * The members that are failed in some pool. If srv-1 lists web-7 as failed and srv-2 as alive, web-7 is included. A
- * member whose state in that pool is left is not.
+ * member whose state in that pool is left is not. An agent that has failed itself doesn't count: cut off, it lists all
+ * others as failed.
  */
 function failedRows(whole: WholeCluster): MemberId[] {
   const isFailed = ({ view, id }: MemberRef): boolean =>
     stateAt({ view, id }) === "failed" ||
     (stateAt({ view, id }) !== "left" &&
-      view.reporters.some(({ states }) => stateOf(states[id]) === "failed"));
+      view.reporters.some(
+        ({ member, states }) =>
+          stateOf(states[id]) === "failed" &&
+          (member === undefined || stateAt({ view, id: member }) !== "failed"),
+      ));
   return [...Array(whole.view.count).keys()].filter((row) => whole.placesOf(row).some(isFailed));
 }
 
 function chosenRows(whole: WholeCluster, chosen: readonly ChosenMember[]): MemberId[] {
-  const rows = chosen.flatMap(({ poolId, member: id }) => {
-    const view = [...whole.pools.map((pool) => pool.view), ...whole.forwarded].find(
-      ({ info }) => info.id === poolId,
-    );
-    return view === undefined || id >= view.count ? [] : (whole.rowOf({ view, id }) ?? []);
-  });
+  const rows = placesOfChosen(whole, chosen).flatMap((place) => whole.rowOf(place) ?? []);
   return [...new Set(rows)];
 }
 
@@ -265,21 +268,22 @@ function commandsIn(datacenter: string, rows: readonly MemberId[], whole: WholeC
 
 /**
  * A test cluster, which Lanekeeper runs on this machine, gets one `lanekeeper cluster force-leave` line instead. `consul
- * force-leave` would go to whichever agent the user's shell is set up for, which may be a real one.
+ * force-leave` would go to whichever agent the user's shell is set up for, which may be a real one. No terminal
+ * reaches the editor's built-in members, so their lines are only for reading, and the editor applies them.
+ *
+ * Empty for any other pool.
  */
-function commandsInTest(
-  cluster: TestClusterInfo,
-  datacenter: string,
-  rows: readonly MemberId[],
-  whole: WholeCluster,
-): CommandGroup[] {
-  const [lister] = rows.flatMap((row) => placesToAsk(row, whole)).flatMap(membersThatList);
-  if (lister === undefined) return [];
+export function commandsInTest(places: readonly MemberRef[], where = ""): CommandGroup[] {
+  const [lister] = places.flatMap(membersThatList);
+  const view = places[0]?.view;
+  if (lister === undefined || view?.info.testCluster === undefined) return [];
 
   const agent = agentName(lister);
-  const members = rows.map((row) => memberName(whole.view, row)).sort(compareNames);
-  const line = clusterCommand(cluster, "force-leave", ...[agent, ...members].map(quoteIfNeeded));
-  return [{ where: t`In ${lineText(datacenter)}`, lines: [line], forceLeave: { agent, members } }];
+  const members = places.map((place) => memberName(place.view, place.id)).sort(compareNames);
+  const lines = isReadFromMemory(view)
+    ? members.map((name) => forceLeaveLine({ ...view.info, partition: "" }, name))
+    : [clusterCommand(view.info.testCluster, "force-leave", ...[agent, ...members].map(quoteIfNeeded))];
+  return [{ where, lines, forceLeave: { agent, members } }];
 }
 
 /** Notes on why there may be more failed members than were found: no client was asked, or ACLs hide members. */

@@ -43,7 +43,12 @@ export function forceLeaveFiles(
   name = `force-leave-${set.on}`,
 ): readonly [script: RuleFile, bare: RuleFile] {
   return [
-    { name: `${name}.sh`, languageId: "shellscript", text: forceLeaveScript(plan, set, style) },
+    {
+      name: `${name}.sh`,
+      languageId: "shellscript",
+      text: forceLeaveScript(plan, set, style),
+      plain: [{ place: "", lines: plainLines(plan, set) }],
+    },
     { name: `${name}.txt`, languageId: "plaintext", text: bareForceLeave(plan, set) },
   ];
 }
@@ -56,10 +61,14 @@ export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): st
         ? CLEAN_UP
         : `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${commentText(set.sideName)}. Run them on one of its agents, once it shows each name as failed or left.`,
     ]),
-    ...set.targets.map(({ name, prune }) =>
-      forceLeaveLine({ ...plan, kind: set.kind }, name).replace(" force-leave", prune ? "$& -prune" : "$&"),
-    ),
+    ...plainLines(plan, set),
   ].join("\n")}\n`;
+}
+
+function plainLines(plan: Omit<LeavePlan, "sets">, { kind, targets }: LeaveSet): string[] {
+  return targets.map(({ name, prune }) =>
+    forceLeaveLine({ ...plan, kind }, name).replace(" force-leave", prune ? "$& -prune" : "$&"),
+  );
 }
 
 function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {

@@ -2,8 +2,7 @@
  * A "sheet" is a list of shell commands for the user to run, grouped by the host on which they run. For example: "In
  * fra, on fra-1 (10.1.0.4)", followed by `consul force-leave web-7`.
  *
- * `engine/remediate` makes sheets for removing failed members and for opening firewall ports. A terminal and the
- * dashboard show the same sheet.
+ * `engine/remediate` makes all firewall rules and force-leaves in this form, and `Sheet.svelte` shows them.
  */
 import type { ClosedPath } from "../kinds/closedPath.ts";
 
@@ -20,9 +19,12 @@ export interface CommandSheet {
 export interface CommandGroup {
   /** Such as `In fra, on fra-1 (10.1.0.4)`. */
   readonly where: string;
+  /** What Copy gives. */
   readonly lines: readonly string[];
-  /** How many lines at the end of `lines` change nothing, and only check the result. */
-  readonly checkLength?: number;
+  /** If `lines` are a script: what it applies, without the checks around it. */
+  readonly plain?: readonly PlainLines[];
+  /** The name under which `lines` are to be saved, such as `rules.sh`. Without it, they are pasted into a shell. */
+  readonly file?: string;
   readonly undo?: readonly string[];
   /**
    * The force-leave that `lines` describe, as data. A dashboard that controls a local test cluster can carry it out
@@ -33,6 +35,13 @@ export interface CommandGroup {
   readonly isFallback?: true;
 }
 
+/** Rules or commands as a reviewer reads them, and as a config file takes them. */
+export interface PlainLines {
+  /** Where they belong, such as `For /etc/ufw/before.rules`; "" if the group says it. */
+  readonly place: string;
+  readonly lines: readonly string[];
+}
+
 /** The member that the user has picked on a page or in a menu: the id of its pool, and its id in that pool's view. */
 export interface ChosenMember {
   readonly poolId: string;
@@ -41,6 +50,14 @@ export interface ChosenMember {
 
 export function refusedSheet(why: string): CommandSheet {
   return { summary: why, warnings: [], groups: [], notes: [] };
+}
+
+/** A sheet with force-leaves. */
+export interface LeaveSheet extends CommandSheet {
+  /** The members that its commands remove, if one sheet can tell when that has worked. */
+  readonly removes?: readonly ChosenMember[];
+  /** It has no commands because a runbook must separate two sides first. */
+  readonly needsRunbook?: boolean;
 }
 
 /** The firewalls for which Lanekeeper can write rules that open ports. */

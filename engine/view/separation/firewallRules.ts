@@ -2,11 +2,12 @@
  * The data for the dashboard's preview of firewall rules that separate two gossip pools which have joined by mistake.
  * The two groups of members are the "sides", `a` and `b`.
  *
- * `remediate/firewall/rulesView.ts` makes the preview, and `RulesPreview.svelte` shows it. If safe rules can't be
+ * `remediate/firewall/rulesView.ts` makes the preview, and `BlockSheet.svelte` shows it. If safe rules can't be
  * written yet, the preview has a question instead of a file, such as "Choose the side of web-7". The page then asks for
  * a new preview with the user's answer.
  */
 import type { MemberId } from "../pool/poolView.ts";
+import type { CommandGroup } from "./commandSheet.ts";
 
 /** What is blocked between the two sides: the gossip ports, the servers' RPC port too, or whole addresses. */
 export const RULE_SCOPES = ["gossip", "rpc", "everything"] as const;
@@ -22,7 +23,7 @@ export interface RulesAnswers {
 
 export interface RulesView {
   readonly sides: readonly [RulesSide, RulesSide];
-  /** The id of the format that `file` is in. */
+  /** The id of the format that `group` is in. */
   readonly format: string;
   /** The firewall formats that the user can choose from. */
   readonly formats: readonly { readonly id: string; readonly title: string; readonly isTested: boolean }[];
@@ -32,8 +33,8 @@ export interface RulesView {
    */
   readonly caution: string;
   readonly warnings: readonly string[];
-  /** The file to apply; absent if there is a `refusal`. `bare` has only the rules, without the script around them. */
-  readonly file?: { readonly name: string; readonly text: string; readonly bare: string };
+  /** The file to apply; absent if there is a `refusal`. */
+  readonly group?: CommandGroup;
   /** How to apply the file, in order. */
   readonly steps: readonly string[];
   readonly refusal?: RulesQuestion;

@@ -12,6 +12,7 @@
  * All texts are safe to print, including names that came from the network.
  */
 import type { SavedBlock } from "../kinds/closedPath.ts";
+import type { CommandGroup } from "./commandSheet.ts";
 import type { JoinLines } from "./mergedPool.ts";
 
 /** All that the dashboard shows about separating one pool. */
@@ -193,6 +194,8 @@ export interface CommandsView {
   readonly title: string;
   readonly where: string;
   readonly files: readonly string[];
+  /** The first of `files`, if it is a script around plain rules or commands. */
+  readonly script?: CommandGroup | undefined;
   readonly lines: readonly string[];
   /** Lines to run only after a check. Never copied together with `lines`. */
   readonly afterwards?: { readonly check: string; readonly lines: readonly string[] } | undefined;

@@ -167,7 +167,7 @@ export class Operator {
     const card = page.locator(".runbook .finished");
     this.steps.push(await card.innerText());
     await read(this.steps.at(-1) ?? "");
-    const items = await card.locator(".command-lines .hosts, .command-lines code").allTextContents();
+    const items = await card.locator(".command-group .hosts, .command-group pre").allTextContents();
     const lines = items.flatMap((text, at) => (at % 2 === 0 ? [`# ${text}`] : text.split("\n")));
     await this.runOnHosts([lines], "", new Map());
   }
@@ -192,8 +192,8 @@ export class Operator {
     const section = page.getByRole("region", { name: title || "Commands", exact: true });
     const saved = files.length === 0 ? new Map<string, string>() : await this.saveFiles(section, files);
     if (saved === undefined) return false;
-    for (const { lines } of parts.flatMap(commandBlocks)) {
-      const copy = section.getByRole("button", { name: `Copy ${lines.join("; ")}`, exact: true }).first();
+    for (const [at, { lines }] of parts.flatMap(commandBlocks).entries()) {
+      const copy = section.locator(".command-box:not(.has-script) .copy").nth(at);
       if (!(await succeeds(copy.click({ timeout: 5_000 })))) return false;
       const block = lines.join("\n");
       const hasBlock = (text: string): string | undefined => (text.includes(block) ? text : undefined);
@@ -250,10 +250,10 @@ function readStep(page: Frame): Promise<StepOnPage | undefined> {
     const all = (within: ParentNode, selector: string) => [...within.querySelectorAll<HTMLElement>(selector)];
     const texts = (within: ParentNode, selector: string) =>
       all(within, selector).map((element) => element.textContent.trim());
-    const linesOf = (item: HTMLElement): string[] =>
-      item.classList.contains("hosts")
-        ? [`# ${item.textContent.trim()}`]
-        : texts(item, "code").join("").split("\n");
+    const linesOf = (group: HTMLElement): string[] => [
+      ...texts(group, ".hosts").map((hosts) => `# ${hosts}`),
+      ...texts(group, "pre").join("").split("\n"),
+    ];
     return {
       title: texts(document, ".now h2").join(""),
       text: all(document, ".now")[0]?.innerText ?? "",
@@ -263,7 +263,9 @@ function readStep(page: Frame): Promise<StepOnPage | undefined> {
         title: texts(section, "h3").join(""),
         where: texts(section, ".where").join(""),
         files: texts(section, ".file"),
-        parts: all(section, ".command-lines").map((list) => all(list, "li").flatMap(linesOf)),
+        parts: all(section, ".command-sheet:not(:has(.has-script))").map((sheet) =>
+          all(sheet, ".command-group").flatMap(linesOf),
+        ),
       })),
     };
   });

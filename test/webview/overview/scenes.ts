@@ -48,6 +48,19 @@ export function poolOf(
   };
 }
 
+/** With a port and the tag `dc`, which rules and commands read. */
+export function withTags(view: PoolView): PoolView {
+  const { columns, strings } = view;
+  columns.port.fill(8301);
+  const tagSets = Array.from(columns.tags, (set, id) => [
+    ...(view.tagSets[set] ?? []),
+    strings.length,
+    columns.datacenter[id] ?? 0,
+  ]);
+  columns.tags.set([...tagSets.keys()]);
+  return { ...view, strings: [...strings, "dc"], tagSets };
+}
+
 /** `east-c1 east-c2 …` */
 export function numbered(prefix: string, count: number): string {
   return Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`).join(" ");

@@ -12,7 +12,7 @@ import { FIREWALL_FORMATS, firewallFormatOf } from "../../../remediate/firewall/
 import { previewRules, requestedSides } from "../../../remediate/firewall/rulesView.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { portsSheet } from "../../../remediate/firewall/allow/liveSheet.ts";
-import { cleanUpSheet } from "../../../remediate/forceLeave/cleanUp.ts";
+import { membersSheet } from "../../../remediate/forceLeave/leaveSheets.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import type { ReadCluster } from "../../input/readCluster.ts";
 import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
@@ -126,7 +126,7 @@ function commandHandlers(poolOf: PageHandlersOptions["poolOf"], read: () => Read
     },
     cleanUpCommands: ({ members }) => {
       const { whole, report } = read();
-      return Promise.resolve(cleanUpSheet(whole, report, members));
+      return Promise.resolve(membersSheet(whole, report, members));
     },
     allowRules: async (asked) => {
       if (await hasOpenRunbook())

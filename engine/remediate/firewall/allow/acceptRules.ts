@@ -9,8 +9,8 @@
  * Invariant: they fail if the host has another firewall that drops by default, and lacks them. A packet must pass all.
  */
 import { formatAddress, formatCidr } from "../../../base/address.ts";
-import { msg, term, type Message } from "../../../base/message.ts";
-import type { AllowFormat } from "../../../view/separation/commandSheet.ts";
+import { msg, t, term, type Message } from "../../../base/message.ts";
+import type { AllowFormat, PlainLines } from "../../../view/separation/commandSheet.ts";
 import { familyOf } from "../cidrs.ts";
 import { fingerprint } from "../plainText.ts";
 import type { Opening } from "./openings.ts";
@@ -18,12 +18,12 @@ import { findUfwObstacle } from "./ufwSkips.ts";
 
 export interface AcceptRules {
   readonly lines: readonly string[];
-  readonly checkLength: number;
+  readonly plain: readonly PlainLines[];
   readonly undo: readonly string[];
 }
 
 /** One format's lines for a `RuleSet`. `isApplied` is a command that fails if the host doesn't use that firewall. */
-interface Written extends Pick<AcceptRules, "lines" | "undo"> {
+interface Written extends Pick<AcceptRules, "lines" | "plain" | "undo"> {
   readonly isApplied: string;
   /** Lines that look for what else keeps this firewall from taking the rules. */
   readonly check?: readonly string[];
@@ -47,7 +47,7 @@ const FORMATS: Readonly<Record<AllowFormat, (set: RuleSet) => Written>> = {
 };
 
 export const HOW_LONG_RULES_LAST: Readonly<Record<AllowFormat, Message>> = {
-  nftables: msg`The rules last until a reload or reboot. To keep them, add them to the host's nftables.conf.`,
+  nftables: msg`The rules last until a reload or reboot. To keep them, put the accept rules into the input chain of the host's nftables.conf.`,
   iptables: msg`The rules last until a reload or reboot. To keep them, save them as you do the host's other rules.`,
   ufw: msg`ufw keeps the rules after a reboot.`,
   firewalld: msg`The rules last until a reload or reboot. To keep them, run them again with ${term("`--permanent`")}.`,
@@ -79,7 +79,7 @@ export function acceptRules(
   ];
   return {
     lines: [...written.flatMap(({ lines }) => lines), ...check],
-    checkLength: check.length,
+    plain: written.flatMap(({ plain }) => plain),
     undo: written.flatMap(({ undo }) => undo),
   };
 }
@@ -163,6 +163,7 @@ function nftables({ family, tag, rules, calledPorts }: RuleSet): Written {
       `nft list chain "$chain" | grep -q ${tag} && continue`,
       ...matches.map((match) => `nft insert rule "$chain" '${match} accept comment "${tag}"'`),
     ]),
+    plain: [{ place: t`At the top of the input chain`, lines: matches.map((match) => `${match} accept`) }],
     isApplied: `nft list ruleset 2>&1 | grep -q ${tag}`,
     undo: inEachChain([
       `nft -a list chain "$chain" | awk '/${tag}/ { print $NF }' | xargs -r -n 1 nft delete rule "$chain" handle`,
@@ -191,6 +192,12 @@ function iptables({ family, tag, rules, calledPorts }: RuleSet): Written {
       ...matches.map((match) => `  ${program} -w -I INPUT ${match} ${accept}`),
       "fi",
     ],
+    plain: [
+      {
+        place: t`In the table filter of ${program}`,
+        lines: matches.map((match) => `-I INPUT ${match} -j ACCEPT`),
+      },
+    ],
     isApplied: `${program} -w -S INPUT | grep -q ${tag}`,
     check: [
       `${canList} 2>&1 || ! nft list chain ${ipFor(family)} filter INPUT >/dev/null 2>&1 || other=nftables`,
@@ -215,13 +222,14 @@ function ufw({ family, tag, rules }: RuleSet): Written {
     from.map((range) => [range, protocol, port] as const),
   );
   const allows = admitted.map(
-    ([range, protocol, port]) => `allow from ${range} to any port ${port} proto ${protocol} comment ${tag}`,
+    ([range, protocol, port]) => `allow from ${range} to any port ${port} proto ${protocol}`,
   );
   return {
-    lines: allows.map((allow) => `ufw prepend ${allow}`),
+    lines: allows.map((allow) => `ufw prepend ${allow} comment ${tag}`),
+    plain: [{ place: "", lines: allows.map((allow) => `ufw prepend ${allow}`) }],
     isApplied: usesUfw(family),
     check: findUfwObstacle(iptablesFor(family), `${family === 4 ? "ufw" : "ufw6"}-user-input`, admitted),
-    undo: allows.map((allow) => `ufw delete ${allow}`),
+    undo: allows.map((allow) => `ufw delete ${allow} comment ${tag}`),
   };
 }
 
@@ -234,6 +242,7 @@ function firewalld(set: RuleSet): Written {
   ];
   return {
     lines: inEachZone("add"),
+    plain: [{ place: t`Rich rules, for each zone in use`, lines: richRules(set) }],
     isApplied: "firewall-cmd -q --state",
     undo: inEachZone("remove"),
   };

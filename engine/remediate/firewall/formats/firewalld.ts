@@ -92,17 +92,19 @@ function restoreBlock(policy: Policy, target: RuleTarget, family: 4 | 6): string
   ];
 }
 
-function bareParts(policy: Policy): Pick<HostParts, "bare" | "bareUndo"> {
+function bareParts(policy: Policy): Pick<HostParts, "plain" | "bare" | "bareUndo"> {
   const chain = chainName(policy);
+  const bare = (target: RuleTarget): string[] =>
+    familiesOf(policy).flatMap((family) => [
+      direct("add-chain", family, chain),
+      ...dropMatches(policy, target, family).map((match) =>
+        direct("add-rule", family, `${chain} 0 ${match}`),
+      ),
+      direct("add-rule", family, `PREROUTING 0 -j ${chain}`),
+    ]);
   return {
-    bare: (target) =>
-      familiesOf(policy).flatMap((family) => [
-        direct("add-chain", family, chain),
-        ...dropMatches(policy, target, family).map((match) =>
-          direct("add-rule", family, `${chain} 0 ${match}`),
-        ),
-        direct("add-rule", family, `PREROUTING 0 -j ${chain}`),
-      ]),
+    plain: (target) => [{ place: "firewalld", lines: bare(target) }],
+    bare,
     bareUndo: familiesOf(policy).flatMap((family) => [
       direct("remove-rule", family, `PREROUTING 0 -j ${chain}`),
       direct("remove-rules", family, chain),

@@ -4,10 +4,12 @@
  * nothing that `apply` left behind. POSIX sh, so that it runs where bash is not.
  */
 import { formatCidr } from "../../../base/address.ts";
+import { t } from "../../../base/message.ts";
+import type { PlainLines } from "../../../view/separation/commandSheet.ts";
 import { familyOf } from "../cidrs.ts";
 import type { RuleFile } from "../format.ts";
 import { shellWord } from "../../../base/shell.ts";
-import { comments } from "../plainText.ts";
+import { comments, lineText } from "../plainText.ts";
 import type { Policy, DropRule, RuleTarget } from "../policy.ts";
 import { caseOf, fn, header, wordList } from "./header.ts";
 import { hostFrame } from "./hostFrame.ts";
@@ -28,6 +30,8 @@ export interface HostParts {
   readonly names: readonly string[];
   /** Functions and variables of the rules themselves. */
   readonly rules: readonly string[];
+  /** The rules of a target as its firewall's own config has them. `place` is such as `/etc/ufw/before.rules`. */
+  readonly plain: (target: RuleTarget) => readonly PlainLines[];
   /** For `rules.txt`: the plain commands that load the same rules on a target, and those that remove them. */
   readonly bare: (target: RuleTarget) => readonly string[];
   readonly bareUndo: readonly string[];
@@ -56,10 +60,31 @@ const FLUSHES_MAX = 128;
 
 export function hostFiles(policy: Policy, parts: HostParts): RuleFile[] {
   return [
-    { name: "rules.sh", languageId: "shellscript", text: rulesScript(policy, parts) },
-    { name: "undo.sh", languageId: "shellscript", text: undoScript(policy, parts) },
+    {
+      name: "rules.sh",
+      languageId: "shellscript",
+      text: rulesScript(policy, parts),
+      plain: plainRules(policy, parts),
+    },
+    {
+      name: "undo.sh",
+      languageId: "shellscript",
+      text: undoScript(policy, parts),
+      plain: [{ place: "", lines: parts.bareUndo }],
+    },
     { name: "rules.txt", languageId: "plaintext", text: bareRules(policy, parts) },
   ];
+}
+
+function plainRules({ a, b }: Policy, parts: HostParts): PlainLines[] {
+  const hosts = {
+    A: t`the hosts of ${lineText(a.name, 40)}`,
+    B: t`the hosts of ${lineText(b.name, 40)}`,
+    R: t`the routers`,
+  };
+  return parts.targets.flatMap((target) =>
+    parts.plain(target).map((each) => ({ ...each, place: t`For ${each.place} on ${hosts[target.key]}` })),
+  );
 }
 
 function bareRules({ id, revision, a, b }: Policy, parts: HostParts): string {

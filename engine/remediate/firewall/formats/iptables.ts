@@ -107,18 +107,29 @@ function manyRules(policy: Policy, targets: readonly RuleTarget[]): string[] {
 }
 
 /** Naming the chain in a restore empties it; with `--noflush`, the rest of `raw` stays as it is. */
-function restoreBlock(policy: Policy, target: RuleTarget, family: 4 | 6): string[] {
+function restoreBlock(
+  policy: Policy,
+  target: RuleTarget,
+  family: 4 | 6,
+  more: readonly string[] = [],
+): string[] {
   return [
     "*raw",
     `:${chainName(policy)} - [0:0]`,
     ...dropMatches(policy, target, family).map((match) => `-A ${chainName(policy)} ${match}`),
+    ...more,
     "COMMIT",
   ];
 }
 
-function bareParts(policy: Policy): Pick<HostParts, "bare" | "bareUndo"> {
+function bareParts(policy: Policy): Pick<HostParts, "plain" | "bare" | "bareUndo"> {
   const chain = chainName(policy);
   return {
+    plain: (target) =>
+      familiesOf(policy).map((family) => ({
+        place: `${PROGRAMS[family]}-restore`,
+        lines: restoreBlock(policy, target, family, [`-I PREROUTING 1 -j ${chain}`]),
+      })),
     bare: (target) =>
       familiesOf(policy).flatMap((family) => [
         ...withInput(`${PROGRAMS[family]}-restore --noflush`, restoreBlock(policy, target, family)),

@@ -45,6 +45,7 @@ function files(policy: Policy, title: string, targets: readonly RuleTarget[]): R
     ],
     names: [`table='lanekeeper_${policy.id}'`],
     rules: targets.flatMap((target) => heredoc(`rules_${target.key}`, ruleset(policy, target))),
+    plain: (target) => [{ place: "nftables.conf", lines: plainTable(policy, target) }],
     bare: (target) => withInput("nft -f -", ruleset(policy, target)),
     bareUndo: [`nft delete table inet lanekeeper_${policy.id}`],
     dryRun: ['"rules_$side" | nft -c -f -'],
@@ -76,12 +77,27 @@ function ruleset(policy: Policy, { key, statements }: RuleTarget): string[] {
     `${table} {}`,
     `delete ${table}`,
     `${table} {`,
-    "  chain unmix {",
-    "    type filter hook prerouting priority -300; policy accept;",
-    ...statements.map((statement) => `    ${rule(policy, statement, isRouter)}`),
-    "  }",
+    ...chain(statements.map((statement) => rule(policy, statement, isRouter))),
     ...[...sets.values()].flat(),
     "}",
+  ];
+}
+
+/** The same table with the addresses in its rules, and without what only the script needs: counters and tags. */
+function plainTable(policy: Policy, { key, statements }: RuleTarget): string[] {
+  const inline = (ranges: readonly Cidr[]): string => `{ ${ranges.map(formatCidr).join(", ")} }`;
+  const rules = statements.map(
+    (each) => `${match(each, inline(each.from), key === "R" ? inline(each.to) : "")} drop`,
+  );
+  return [`table inet lanekeeper_${policy.id} {`, ...chain(rules), "}"];
+}
+
+function chain(rules: readonly string[]): string[] {
+  return [
+    "  chain unmix {",
+    "    type filter hook prerouting priority -300; policy accept;",
+    ...rules.map((each) => `    ${each}`),
+    "  }",
   ];
 }
 
@@ -101,17 +117,17 @@ function addressSet(name: string, family: 4 | 6, ranges: readonly Cidr[]): strin
 }
 
 function rule(policy: Policy, statement: DropRule, namesTarget: boolean): string {
-  const { number, family, traffic } = statement;
   const { source, target } = setNames(statement);
+  const tag = `lanekeeper ${tagText(policy.a.name, 24)}-${tagText(policy.b.name, 24)} ${statement.number} rev=${policy.revision}`;
+  return `${match(statement, `@${source}`, namesTarget ? `@${target}` : "")} counter drop comment "${tag}"`;
+}
+
+/** `from` and `to` are sets of addresses. `to` is "" for any. */
+function match({ family, traffic }: DropRule, from: string, to: string): string {
   const ip = family === 4 ? "ip" : "ip6";
-  const words = [
-    `${ip} saddr @${source}`,
-    ...(namesTarget ? [`${ip} daddr @${target}`] : []),
-    ...trafficMatch(traffic),
-    "counter drop",
-  ];
-  const tag = `lanekeeper ${tagText(policy.a.name, 24)}-${tagText(policy.b.name, 24)} ${number} rev=${policy.revision}`;
-  return `${words.join(" ")} comment "${tag}"`;
+  return [`${ip} saddr ${from}`, ...(to === "" ? [] : [`${ip} daddr ${to}`]), ...trafficMatch(traffic)].join(
+    " ",
+  );
 }
 
 /** A single protocol is matched by its name; `th`, the transport header, matches both at once. */

@@ -2,7 +2,7 @@
  * ufw: a marked block in before.rules and before6.rules, ahead of the first rule of ufw-before-input. ufw's
  * own `deny` rules come after its stateful accept, where a drop never ends existing flows.
  */
-import { msg } from "../../../base/message.ts";
+import { msg, t } from "../../../base/message.ts";
 import type { FirewallFormat } from "../format.ts";
 import { hostTargets, type Policy, type RuleTarget } from "../policy.ts";
 import { hostFiles, type HostParts } from "./hostScript.ts";
@@ -91,8 +91,13 @@ function block(policy: Policy, target: RuleTarget, family: 4 | 6): string[] {
   return dropMatches(policy, target, family).map((match) => `-A ${CHAINS[family]} ${match}`);
 }
 
-function bareParts(policy: Policy): Pick<HostParts, "bare" | "bareUndo"> {
+function bareParts(policy: Policy): Pick<HostParts, "plain" | "bare" | "bareUndo"> {
   return {
+    plain: (target) =>
+      familiesOf(policy).map((family) => ({
+        place: t`the top of ${CHAINS[family]} in /etc/ufw/${FILES[family]}`,
+        lines: block(policy, target, family),
+      })),
     bare: (target) => [
       ...familiesOf(policy).flatMap((family) => [
         `# Put these lines into /etc/ufw/${FILES[family]}, before its first -A ${CHAINS[family]}:`,

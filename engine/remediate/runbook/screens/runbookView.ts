@@ -8,6 +8,7 @@
  * (the target), and each such pair gives one `IsolationRow`.
  */
 import { joinMessages, t, textOf } from "../../../base/message.ts";
+import { groupOfFile } from "../../firewall/format.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import {
   PAIRS_MAX,
@@ -163,6 +164,7 @@ function actionViews({ journal, status, seen, shown }: RunbookViewInput, nowMs: 
 
 function commandsView(runbookCase: RunbookCase, { action, commands }: AllowedCommands): CommandsView {
   const { id, title, where, files, lines, afterwards, notes } = commands;
+  const [first] = files;
   return {
     id,
     action: actionKey(action),
@@ -170,6 +172,7 @@ function commandsView(runbookCase: RunbookCase, { action, commands }: AllowedCom
     title,
     where,
     files: files.map(({ name }) => name),
+    script: first?.plain && lines.length > 0 ? groupOfFile(first) : undefined,
     lines,
     afterwards,
     notes: notes.map((note) => textOf(note)),

@@ -4,20 +4,10 @@ import { nftables } from "../../../../engine/remediate/firewall/formats/nftables
 import { previewRules, requestedSides } from "../../../../engine/remediate/firewall/rulesView.ts";
 import type { RuleScope, RulesAnswers, RulesView } from "../../../../engine/view/separation/firewallRules.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
-import { poolOf, withMerge } from "../../../webview/overview/scenes.ts";
+import { poolOf, withMerge, withTags } from "../../../webview/overview/scenes.ts";
 
 function merged(datacenters: Readonly<Record<string, string>>): PoolView {
-  const view = poolOf("lan", datacenters);
-  const { columns, strings } = view;
-  columns.port.fill(8301);
-  // Rules read the datacenter from the tags.
-  const tagSets = Array.from(columns.tags, (set, id) => [
-    ...(view.tagSets[set] ?? []),
-    strings.length,
-    columns.datacenter[id] ?? 0,
-  ]);
-  columns.tags.set([...tagSets.keys()]);
-  return withMerge({ ...view, strings: [...strings, "dc"], tagSets }, "east", "west", /^west/);
+  return withMerge(withTags(poolOf("lan", datacenters)), "east", "west", /^west/);
 }
 
 function preview(view: PoolView, answers: RulesAnswers = {}, scope: RuleScope = "gossip"): RulesView {
@@ -25,17 +15,23 @@ function preview(view: PoolView, answers: RulesAnswers = {}, scope: RuleScope = 
   return previewRules(view, sides, { format: nftables, scope, ...answers }, CAREFUL).preview;
 }
 
-it("says what each side drops, and has the bare rules and how to apply them", () => {
+it("says what each side drops, and has the plain rules and how to apply them", () => {
   const view = merged({ east: "east-c1 east-c2", west: "west-c1" });
   const findings = view.findings.map((finding) => ({ ...finding, mayCut: true as const }));
-  const { sides, file, caution, steps } = preview({ ...view, findings });
+  const { sides, group, caution, steps } = preview({ ...view, findings });
   expect(sides).toEqual([
     { name: "east", count: 2, members: "east-c1, east-c2", drops: ["tcp+udp to port 8301 from 10.1.0.2/32"] },
     { name: "west", count: 1, members: "west-c1", drops: ["tcp+udp to port 8301 from 10.1.0.0/31"] },
   ]);
-  expect(file?.bare.match(/ip saddr @side_._ipv4 .* counter drop /g)).toHaveLength(2);
-  expect(file?.bare).not.toContain("#!/bin/sh");
-  expect(file?.text).toContain("#!/bin/sh");
+  expect(group?.plain?.map(({ place }) => place)).toEqual([
+    "For nftables.conf on the hosts of east",
+    "For nftables.conf on the hosts of west",
+  ]);
+  expect(group?.plain?.map(({ lines }) => lines.filter((line) => line.endsWith("drop")))).toEqual([
+    ["    ip saddr { 10.1.0.2/32 } meta l4proto { tcp, udp } th dport { 8301 } drop"],
+    ["    ip saddr { 10.1.0.0/31 } meta l4proto { tcp, udp } th dport { 8301 } drop"],
+  ]);
+  expect(group?.lines[0]).toBe("#!/bin/sh");
   expect(steps.join().match(/(?<=sh rules\.sh )\w+/g)).toEqual([
     "check",
     "apply",
@@ -49,14 +45,14 @@ it("says what each side drops, and has the bare rules and how to apply them", ()
 it("has no rules until each further datacenter has a side", () => {
   const view = merged({ east: "east-c1", west: "west-c1", north: "north-c1", south: "south-c1" });
   const first = preview(view);
-  expect(first.file).toBeUndefined();
+  expect(first.group).toBeUndefined();
   expect(first.refusal?.answers.map(({ label }) => label)).toEqual(["east", "west", "Neither Side"]);
   const north = first.refusal?.answers[0]?.placed ?? [];
   const second = preview(view, { placed: north });
   expect(second.refusal?.text).toContain("south-c1");
   const last = preview(view, { placed: [...north, ...(second.refusal?.answers[1]?.placed ?? [])] });
   expect(last.sides.map(({ members }) => members)).toEqual(["east-c1, north-c1", "south-c1, west-c1"]);
-  expect(last.file?.name).toBe("rules.sh");
+  expect(last.group?.file).toBe("rules.sh");
 });
 
 it("warns while the other side has servers and Raft wasn't read", () => {
@@ -77,10 +73,10 @@ it("has no rules for servers of one datacenter until the user has checked Raft",
       { format: nftables, scope: "gossip", ...answers },
       CAREFUL,
     ).preview;
-  const { file, refusal } = ask();
-  expect(file).toBeUndefined();
+  const { group, refusal } = ask();
+  expect(group).toBeUndefined();
   expect(refusal?.text).toContain("Copy Raft's folder");
-  expect(ask(refusal?.answers[0]).file?.name).toBe("rules.sh");
+  expect(ask(refusal?.answers[0]).group?.file).toBe("rules.sh");
 });
 
 it("names two groups of one datacenter, and asks for the side of a member in neither", () => {

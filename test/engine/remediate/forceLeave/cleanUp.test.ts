@@ -111,6 +111,20 @@ it("names the member that is cut off as its reason, and still serves another dat
   expect(warnings.join()).toMatch(/Left out: .*east-c2.*Don't force-leave them yet\. east-c3 runs, but/);
 });
 
+it("names no healthy member because a failed one has listed it as failed", () => {
+  const pool = askedAt(east("east-c2:failed"), "east-s1");
+  const states = Uint8Array.from(["failed", "failed", "alive"] as const, stateCode);
+  const cutOff = {
+    ...(pool.reporters[0] ?? expect.fail()),
+    member: 2,
+    states,
+    answeredAtMs: pool.atMs - 600_000,
+  };
+  expect(sheetOf([{ ...pool, reporters: [...pool.reporters, cutOff] }]).warnings.join()).not.toMatch(
+    /Left out: east-[sc]1/,
+  );
+});
+
 it("sets a fresh failure apart from the leftovers", () => {
   const pool = askedAt(east("old:failed fresh:failed"), "east-s1");
   pool.columns.stateSinceMs[2] = 0;
