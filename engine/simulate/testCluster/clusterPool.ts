@@ -22,14 +22,13 @@ import { MessageTally, noTraffic, type NodeTraffic } from "../../protocol/wire/t
 import type { FaultNote } from "../../view/pool/event.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
 import { complaintsIn } from "./complaints.ts";
-import { noteProbedLink } from "./probedLinks.ts";
+import { LinkWatch } from "./linkWatch.ts";
+import { MemberPings } from "./memberPings.ts";
 import type { RunningNode, Runtime } from "./runtime.ts";
 
 /** Limits for the number of reporting members, and for the rows of all their tables together. */
 const REPORTERS_MAX = 48;
 const REPORTER_ROWS_MAX = 20_000;
-/** The timeout of an indirect ping in runtime ms; with a paused helper it would never end. */
-const PING_MS_MAX = 5_000;
 /** Changes within this many runtime ms are read together. */
 const READ_WITHIN_MS = 100;
 /** Added for each member, since larger tables take longer to read. */
@@ -48,8 +47,7 @@ export class TestClusterPool extends FedPool implements PoolSource {
   /** The message counts of members that have stopped. */
   private readonly gone = new MessageTally();
   private readonly goneTraffic = noTraffic();
-  /** The callbacks of pending pings, by helper and target. */
-  private readonly pings = new Map<string, (answer: ProbeAnswer) => void>();
+  private readonly pings: MemberPings;
   private readonly stale = new Set<RunningNode>();
   /** Each with the function that cancels its timeout. */
   private readonly paused = new Map<RunningNode, () => void>();
@@ -64,10 +62,11 @@ export class TestClusterPool extends FedPool implements PoolSource {
     readonly key: string,
     info: PoolInfo,
     private readonly runtime: Runtime,
-    security: PacketSecurity,
+    private readonly security: PacketSecurity,
     private readonly hidesAccusers: boolean,
   ) {
     super(new Observer(info), { now: () => runtime.now, wallMs: () => runtime.wallMs });
+    this.pings = new MemberPings(runtime);
     this.tap = new WireTap({
       security,
       epochMs: () => runtime.wallMs - runtime.now,
@@ -135,6 +134,20 @@ export class TestClusterPool extends FedPool implements PoolSource {
     this.read();
   }
 
+  /** Starts trying the links between datacenters. That adds pings, so a run that nobody watches goes without. */
+  watchLinks(): void {
+    if (this.info.poolType !== "wan") return;
+    new LinkWatch(this.runtime, {
+      security: this.security,
+      pings: this.pings,
+      awake: () => this.running.filter((member) => !this.paused.has(member)),
+      onTrials: (trials) => {
+        this.observer.findings.handleLinks(this.runtime.wallMs, trials);
+        this.notify();
+      },
+    }).start();
+  }
+
   handle(member: RunningNode, event: SerfEvent): void {
     switch (event.kind) {
       case "memberJoined":
@@ -179,16 +192,7 @@ export class TestClusterPool extends FedPool implements PoolSource {
     const address = swim.member(probe.member)?.address ?? members.find(probe.member) ?? probe.lastAt?.member;
     if (address === undefined)
       return Promise.resolve({ kind: "notAsked", reason: t`${probe.helper} doesn't know ${probe.member}` });
-    const key = `${probe.helper}\0${probe.member}`;
-    return new Promise((resolve) => {
-      const cancelTimer = this.runtime.after(PING_MS_MAX, () => this.pings.get(key)?.({ kind: "silent" }));
-      this.pings.set(key, (answer) => {
-        cancelTimer();
-        this.pings.delete(key);
-        resolve(answer);
-      });
-      helper.command({ kind: "ping", node: probe.member, address });
-    });
+    return new Promise((resolve) => this.pings.send(helper, probe.member, address, resolve));
   }
 
   wireMessages(request: WireRequest): WireAnswer {
@@ -234,13 +238,7 @@ export class TestClusterPool extends FedPool implements PoolSource {
   }
 
   private handleSwim(member: RunningNode, event: SwimEvent): void {
-    if (event.kind === "pingFinished") {
-      const { name, rttMs } = event;
-      const answer: ProbeAnswer = rttMs === undefined ? { kind: "notReached" } : { kind: "reached", rttMs };
-      return this.pings.get(`${member.node.name}\0${name}`)?.(answer);
-    }
-
-    if (noteProbedLink(this.observer.viewBuilder, member.node.name, event)) this.notify();
+    if (event.kind === "pingFinished") return this.pings.finished(member, event.name, event.rttMs);
 
     // A connection from before a fault was undone times out long after it.
     if (

@@ -55,7 +55,10 @@ export class ClusterRun {
 
   static async start(spec: ClusterSpec): Promise<Result<ClusterRun, string>> {
     const engine = spec.runs === "sockets" ? await startOnSockets(spec) : startSimulated(spec);
-    return engine.ok ? ok(new ClusterRun(engine.value)) : engine;
+    if (!engine.ok) return engine;
+
+    for (const pool of engine.value.cluster.pools.values()) pool.watchLinks();
+    return ok(new ClusterRun(engine.value));
   }
 
   get cluster(): Cluster {

@@ -23,6 +23,8 @@ export interface LinksTried {
   readonly trials: readonly LinkTrial[];
 }
 
+type Listener = Pick<Outbox<LinksTried>, "event">;
+
 /** A link that has lost a ping is tried thoroughly for this many of its turns. */
 const LOSSY_TURNS = 30;
 /** So many trials in a row get all pings. A server that has just stopped can spoil the first. */
@@ -94,7 +96,7 @@ export class LinkRounds {
   constructor(readonly servers: WanServers) {}
 
   /** Undefined if this ping belongs to the guest's own round. Otherwise, call `ended` for it. */
-  next(now: Instant, out: Outbox<LinksTried>): LinkPing | undefined {
+  next(now: Instant, out: Listener): LinkPing | undefined {
     const plan = this.servers.plan(now);
     this.renew(plan);
 
@@ -105,7 +107,7 @@ export class LinkRounds {
     return ping;
   }
 
-  ended(now: Instant, ping: LinkPing, result: TrialPing["result"], out: Outbox<LinksTried>): void {
+  ended(now: Instant, ping: LinkPing, result: TrialPing["result"], out: Listener): void {
     this.servers.pinged((ping.helper ?? ping.target).name, result !== "silent");
     const plan = this.servers.plan(now);
     for (const link of this.links.values()) {
@@ -142,7 +144,7 @@ export class LinkRounds {
   }
 
   /** Each event has the pool examined again, so a trial that ends like the one before it makes none. */
-  private tell(out: Outbox<LinksTried>): void {
+  private tell(out: Listener): void {
     const trials = [...this.links.keys()].sort().flatMap((key) => this.links.get(key)?.latest ?? []);
     const told = trials.map((trial) => [keyOf(trial.ends), passes(trial), fails(trial), isCut(trial)]).join();
     if (told !== this.told) out.event({ kind: "linksTried", trials });
