@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../engine/base/terminal.ts";
-import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
+import { summaryDocument } from "../../../engine/cli/commands/observe/healthSummary.ts";
 import type { MeantPool } from "../../../engine/view/separation/declaredPools.ts";
 import { Playback } from "../incidents/playback.ts";
 import { poolJson } from "../../../engine/cli/poolOutput.ts";
@@ -207,8 +207,10 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
         ...unchecked,
       });
       expect(isAlarmSent(view)).toBe(truth === "merged");
-      const summary = toTerminal(new HealthSummary(view).document(view, reportOn(view), ""));
-      expect(summary.includes("No unhealthy member")).toBe(truth === "well");
+      const summary = toTerminal(
+        summaryDocument({ durationMs: 0, ended: [], open: [], count: 0 }, view, reportOn(view)),
+      );
+      expect(summary.includes("No incident")).toBe(truth === "well");
     }),
     { numRuns: 300, seed: 56 },
   );

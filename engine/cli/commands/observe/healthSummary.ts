@@ -1,60 +1,52 @@
-/**
- * The summary that `observe` prints when it ends: the health findings that last, and those that have ended.
- */
-import { rows, title, type Document } from "../../../base/document.ts";
-import { joinMessages, t, textOf } from "../../../base/message.ts";
-import { durationText } from "../../../view/text/formatting.ts";
-import { isAboutHealth } from "../../../view/kinds/findingKinds.ts";
+/** The summary that `observe` prints when it ends: each incident once, and the problem that lasts, with its step. */
+import { detail, paragraph, title, type Document } from "../../../base/document.ts";
+import { joinMessages, msg, t } from "../../../base/message.ts";
+import type { Incident, IncidentEvent } from "../../../incidents/incident.ts";
+import { endSentence } from "../../../incidents/words.ts";
+import { clockText, durationText } from "../../../view/text/formatting.ts";
 import { isRingView } from "../../../view/members/ringRoles.ts";
-import { memberName, stateOf, type FindingRow, type PoolView } from "../../../view/pool/poolView.ts";
+import { stateOf, type PoolView } from "../../../view/pool/poolView.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
-import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import type { Report } from "../../../view/report/report.ts";
+import { problemBlocks, stepBlocks } from "../../../view/report/reportDocument.ts";
 
-/** Of a long session, the latest findings are kept. */
-const FINDINGS_MAX = 20;
+export type Ending = IncidentEvent & { readonly kind: "ended" };
 
-export class HealthSummary {
-  private readonly seen = new Map<string, FindingRow>();
-  private readonly startedAtMs: number;
+/** What happened to one cluster while it was watched. */
+export interface Watched {
+  readonly durationMs: number;
+  /** Only the latest, if `count` is larger. */
+  readonly ended: readonly Ending[];
+  readonly open: readonly Incident[];
+  readonly count: number;
+}
 
-  constructor(first: PoolView) {
-    this.startedAtMs = first.atMs;
-    this.update(first);
-  }
+/** `pool` is "" if it is the only one. `words` give the arguments with which the pool can be checked. */
+export function summaryDocument(
+  { durationMs, ended, open, count }: Watched,
+  last: PoolView,
+  report: Report,
+  { pool = "", words }: { readonly pool?: string; readonly words?: PoolWords } = {},
+): Document {
+  const duration = durationText(durationMs);
+  const isWell = report.problems.length === 0;
+  const withoutIncidents = isWell
+    ? joinMessages([msg`No incident in ${duration}.`, coverage(last, words)])
+    : msg`After ${duration}:`;
+  const answer = count > 0 ? msg`${count}{One incident|# incidents} in ${duration}:` : withoutIncidents;
 
-  update({ findings }: PoolView): void {
-    for (const finding of findings.filter(isAboutHealth)) {
-      this.seen.delete(finding.id);
-      this.seen.set(finding.id, finding);
-    }
-    for (const id of [...this.seen.keys()].slice(0, -FINDINGS_MAX)) this.seen.delete(id);
-  }
+  const lines = [
+    ...ended.map((end) => [end.incident.startedAtMs, endSentence(end)] as const),
+    ...open.map(({ startedAtMs, label }) => [startedAtMs, msg`Still open: ${label}`] as const),
+  ].sort(([a], [b]) => a - b);
 
-  /** `words` give the arguments with which the pool can be checked. */
-  document(last: PoolView, { problems }: Report, pool: string, words?: PoolWords): Document {
-    const lasting = last.findings.filter(isAboutHealth);
-    const ended = [...this.seen.values()].filter(({ id }) => !lasting.some((each) => each.id === id));
-    const duration = durationText(last.atMs - this.startedAtMs);
-    const count = lasting.length + ended.length;
-    const sickNames = new Set(lasting.flatMap(({ members }) => members.map((id) => memberName(last, id))));
-    const otherReasons = problems
-      .filter(({ live }) => !lasting.some(({ id }) => id === live?.finding.id))
-      .filter(
-        ({ finding, names }) =>
-          finding !== undefined || names.length === 0 || !names.every((name) => sickNames.has(name)),
-      )
-      .map(({ kind, sentence }) =>
-        kind === "question" ? t`${sentence} If they are, say so with --one-pool.` : sentence,
-      );
-    const withoutFindings =
-      problems.length === 0 ? t`No unhealthy member found in ${duration}.` : t`After ${duration}:`;
-    const headline =
-      count > 0 ? t`${count}{One health finding|# health findings} in ${duration}.` : withoutFindings;
-    const answer = textOf(joinMessages([headline, ...otherReasons, count > 0 ? "" : coverage(last, words)]));
-    const endings = rows(ended.map(({ sentence }) => [t`Ended`, sentence]));
-    return [[title(pool === "" ? answer : `${pool}: ${answer}`), endings], ...findingParts(lasting)];
-  }
+  return [
+    [
+      title(joinMessages([pool, answer], ": ")),
+      detail(...lines.map(([atMs, text]) => joinMessages([clockText(atMs), text], "  "))),
+    ],
+    ...(isWell ? [] : [[...problemBlocks(report), ...stepBlocks(report.step)], paragraph(...report.further)]),
+  ];
 }
 
 /** A caveat if some members answered no ping, since a blocked port shows only in pings. APIs and rings get no pings. */

@@ -1,6 +1,8 @@
 /** One run of `observe`. It gives each pool of the watch its printer, metrics and recording, once that pool answers. */
 import { t } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
+import { findingParts } from "../../../diagnose/steps/findingText.ts";
+import { findingsIn } from "../../../view/report/report.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import type { ApiFlags } from "../../../io/network/access/apiAccess.ts";
 import type { PoolAccess } from "../../../io/network/access/clusterAccess.ts";
@@ -16,10 +18,12 @@ import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, warn } from "../../terminal.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterReports } from "./clusterReports.ts";
+import { summaryDocument } from "./healthSummary.ts";
 import type { PoolMetrics } from "./poolMetrics.ts";
 import {
   ComparisonPrinter,
   PoolPrinter,
+  printBelow,
   printFirst,
   type PoolPrintOptions,
   type PrintedPool,
@@ -114,7 +118,7 @@ export class ObserveRun {
 
   /** Returns the worst exit code of all pools. */
   end(): number {
-    for (const printer of this.printers) printer.printSummary();
+    for (const session of this.cluster.named) this.printSummary(session);
     this.incidents?.end();
     this.recording?.stop();
 
@@ -124,6 +128,19 @@ export class ObserveRun {
       this.codes.push(attach === "member" && yesJoin === undefined ? 2 : 1);
     if (this.recording?.hasFailed() === true) this.codes.push(2);
     return WORST_FIRST.find((code) => this.codes.includes(code)) ?? 0;
+  }
+
+  /** Further addresses of a cluster have no summary, so the first one speaks for all. */
+  private printSummary(session: LocalSession): void {
+    const { incidents, reports } = this;
+    const report = reports.all().get(session)?.report;
+    if (incidents === undefined || report === undefined || this.options.output !== "text") return;
+
+    const names = { pool: this.hasSeveralTables ? this.titleOf(session) : "", words: this.wordsOf(session) };
+    printBelow([
+      ...summaryDocument(incidents.watched(session), reports.viewOf(session), report, names),
+      ...(this.options.verbose === true ? findingParts(findingsIn(report)) : []),
+    ]);
   }
 
   private follow(session: LocalSession): void {
@@ -192,7 +209,7 @@ export class ObserveRun {
     };
   }
 
-  private get hasSeveralTables(): boolean {
+  get hasSeveralTables(): boolean {
     return this.cluster.named.filter((named) => this.reports.mainOf(named) === named).length > 1;
   }
 

@@ -1,4 +1,4 @@
-/** What `observe` prints about one pool: its members, then a line for each change, and a summary at the end. */
+/** What `observe` prints about one pool: its members, then a line for each change. */
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { paragraph, type Document } from "../../../base/document.ts";
 import { jsonText } from "../../../base/json.ts";
@@ -9,24 +9,16 @@ import type { RecordedUpdate, UpdateSink } from "../../../observe/recording/upda
 import { ownDatacenter } from "../../../view/members/datacenters.ts";
 import type { ViewDelta } from "../../../view/pool/delta.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
-import { eventSentence } from "../../../view/text/eventWords.ts";
 import { isMerge } from "../../../view/kinds/findingKinds.ts";
 import { clockText } from "../../../view/text/formatting.ts";
 import type { IncidentEvent } from "../../../incidents/incident.ts";
 import { opensIncident } from "../../../incidents/track.ts";
 import { incidentSentence } from "../../../incidents/words.ts";
-import { leadershipIn } from "../../../view/members/poolFacts.ts";
+import { isAnswering, leadershipIn } from "../../../view/members/poolFacts.ts";
 import { publicKindOf } from "../../../view/kinds/publicNames.ts";
 import { isCompared, liveAmong } from "../../../view/report/places.ts";
 import { outcomeOf, verdictLine } from "../../../view/report/released.ts";
-import {
-  findingsIn,
-  hasMerge,
-  hasProblem,
-  knownMergesIn,
-  shareOf,
-  type Report,
-} from "../../../view/report/report.ts";
+import { findingsIn, hasMerge, hasProblem, knownMergesIn, type Report } from "../../../view/report/report.ts";
 import { reportDocument, verboseParts } from "../../../view/report/reportDocument.ts";
 import { hasLostMembers } from "../../../view/separation/knownMerge.ts";
 import { isRingView } from "../../../view/members/ringRoles.ts";
@@ -47,7 +39,7 @@ import {
 import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { problemText, streams, terminalOf, warn } from "../../terminal.ts";
 import type { ReportedCluster } from "./clusterReports.ts";
-import { HealthSummary } from "./healthSummary.ts";
+import { changeLine, Changes, incidentText, leaderChange, type Change } from "./watchText.ts";
 
 export interface PoolPrintOptions {
   readonly output: "json" | "text";
@@ -72,8 +64,8 @@ export interface PrintedPool {
 }
 
 export class PoolPrinter implements UpdateSink {
-  private readonly summary: HealthSummary;
-  private readonly showLeaders: (delta: ViewDelta) => void;
+  private readonly changes: Changes;
+  private readonly leaders: Map<string, string | undefined>;
   private lastPlan: string;
   private isOutOfReach = false;
   /** The ids of the findings whose start was printed here. */
@@ -84,8 +76,8 @@ export class PoolPrinter implements UpdateSink {
     private readonly options: PoolPrintOptions,
   ) {
     const first = this.view();
-    this.summary = new HealthSummary(first);
-    this.showLeaders = leaderChanges(first, (datacenter) => this.tellsLeaderOf(datacenter));
+    this.changes = new Changes(first);
+    this.leaders = new Map(first.servers?.map(({ cluster, leader }) => [cluster, leader]));
     this.lastPlan = planCommand(first, pool);
   }
 
@@ -94,25 +86,26 @@ export class PoolPrinter implements UpdateSink {
     if (update.kind === "events") this.printEvents(update.events);
   }
 
-  printSummary(): void {
-    const { title, words, cluster } = this.pool;
-    if (this.options.output !== "text") return;
-
-    // Further addresses of the cluster have no summary, so the first one speaks for all.
-    const view = this.view();
-    const { whole, report } = cluster();
-    const shown = view.info.id === whole.own.info.id ? report : shareOf(report, view);
-    printBelow(this.summary.document(view, shown, title, words));
-  }
-
   private handleDelta(delta: ViewDelta): void {
     const outOfReach = delta.problems?.find(({ kind }) => kind === "tunnelOnly");
     if (outOfReach !== undefined && !this.isOutOfReach) warn(problemText(outOfReach));
     this.isOutOfReach ||= outOfReach !== undefined;
 
-    this.showLeaders(delta);
+    this.printLeaders(delta);
     // The events that announce these findings follow at once, and are printed first.
     if (delta.findings !== undefined) queueMicrotask(() => this.followFindings());
+  }
+
+  /** In a pipe this goes to standard error, because scripts read the events on stdout. */
+  private printLeaders({ servers = [], atMs }: ViewDelta): void {
+    const changed = servers.filter(
+      ({ cluster, leader }) =>
+        leader !== undefined && leader !== this.leaders.get(cluster) && this.tellsLeaderOf(cluster),
+    );
+    for (const { cluster, leader } of changed) this.leaders.set(cluster, leader);
+
+    if (isForPeople(this.options)) this.printChanges(changed.map((each) => leaderChange(each, atMs)));
+    else for (const sentence of leaderSentences(changed)) warn(`${clockText(atMs)}  ${textOf(sentence)}`);
   }
 
   /** Several pools may know a datacenter's leader. Its own LAN pool has the name. */
@@ -122,17 +115,35 @@ export class PoolPrinter implements UpdateSink {
     return (lan?.view ?? own).info.id === this.pool.view().info.id;
   }
 
-  private printEvents(events: readonly PoolEvent[]): void {
-    const { title } = this.pool;
+  /** Whether a LAN pool that answers has this datacenter's members too, so that the WAN pool would repeat it. */
+  private isToldByLan(datacenter: string): boolean {
+    const { pools } = this.pool.cluster().whole;
+    return (
+      this.pool.view().info.poolType === "wan" &&
+      pools.some(
+        ({ view }) => view.info.poolType === "lan" && isAnswering(view) && ownDatacenter(view) === datacenter,
+      )
+    );
+  }
+
+  private printChanges(changes: readonly Change[]): void {
+    for (const change of changes) print(changeLine(change, this.pool.isCompared ? this.pool.title : ""));
+  }
+
+  private printEvents(all: readonly PoolEvent[]): void {
     const { output } = this.options;
-    const view = events.some(({ finding }) => finding !== undefined) ? this.view() : undefined;
+    const events = all.filter((event) => output === "json" || this.isToBePrinted(event));
 
-    for (const event of events) {
-      const finding = view?.findings.find(({ id }) => id === event.finding);
-      if (output === "text" && !this.isToBePrinted(event)) continue;
-
-      if (output === "text" && streams().stdout.isTTY === true) printForPeople(event, title, finding);
-      else print(eventText(event, output, title, view && finding && namedFinding(view, finding)));
+    if (isForPeople(this.options))
+      this.printChanges(
+        this.changes.of(events, this.pool.view()).filter(({ place }) => !this.isToldByLan(place)),
+      );
+    else {
+      const view = events.some(({ finding }) => finding !== undefined) ? this.view() : undefined;
+      for (const event of events) {
+        const finding = view?.findings.find(({ id }) => id === event.finding);
+        print(eventText(event, output, this.pool.title, view && finding && namedFinding(view, finding)));
+      }
     }
 
     if (this.pool.isCompared && events.some(({ kind }) => kind === "memberJoined")) this.followFindings();
@@ -156,7 +167,6 @@ export class PoolPrinter implements UpdateSink {
 
   private followFindings(): void {
     const view = this.view();
-    this.summary.update(view);
 
     // While the sides part, the detectors see fewer and fewer members. The command that was printed still has all of them.
     const merges = knownMergesIn(this.pool.cluster().report);
@@ -165,7 +175,9 @@ export class PoolPrinter implements UpdateSink {
     // The command is printed again when the sides change. In a ring, `--from` changes with every restart.
     const plan = this.options.output === "text" ? planCommand(view, this.pool) : "";
     const comparable = isRingView(view) ? plan.replace(/--from \S+/, "") : plan;
-    if (plan !== "" && comparable !== this.lastPlan) print(plan);
+    const isInIncident =
+      isForPeople(this.options) && this.lastPlan === "" && hasMerge(this.pool.cluster().report);
+    if (plan !== "" && comparable !== this.lastPlan && !isInIncident) print(plan);
     this.lastPlan = comparable;
   }
 
@@ -184,13 +196,19 @@ export class PoolPrinter implements UpdateSink {
 export function printIncident(
   event: IncidentEvent,
   report: Report,
-  pool: string,
-  { output }: PoolPrintOptions,
+  pool: Pick<PrintedPool, "title" | "isCompared">,
+  options: PoolPrintOptions,
 ): void {
+  const { output } = options;
   const { incident } = event;
   const problem = "problem" in event ? event.problem : undefined;
   const isBlind = incident.topic === "blind";
   if ((isBlind && event.kind === "changed") || (problem?.live && isCompared(problem.live))) return;
+
+  if (isForPeople(options)) {
+    const start = `${clockText(Date.now())}  ${pool.isCompared ? `${escapeControlChars(pool.title)}  ` : ""}`;
+    return print(incidentText(event, report, start, terminalOf(streams().stdout)));
+  }
 
   const line = {
     atMs: Date.now(),
@@ -200,14 +218,13 @@ export function printIncident(
     incarnation: 0,
     detail: incidentSentence(event, report),
   } as const;
-  if (output === "json") return print(eventText(line, output, pool));
+  if (output === "json") return print(eventText(line, output, pool.title));
 
-  if (streams().stdout.isTTY === true) return printForPeople(line, pool, problem?.live?.finding);
   print(
     eventText(
       { ...line, kind: releasedKindOf(event) },
       output,
-      pool,
+      pool.title,
       problem?.live && namedFinding(problem.live.view, problem.live.finding),
     ),
   );
@@ -219,23 +236,8 @@ function releasedKindOf({ kind, incident: { topic } }: IncidentEvent): PoolEvent
   return topic === "merge" ? "mixFound" : "healthFound";
 }
 
-/** Returns a handler that prints leader changes. It uses standard error, because scripts read the events on stdout. */
-function leaderChanges(first: PoolView, isTold: (datacenter: string) => boolean): (delta: ViewDelta) => void {
-  const leaders = new Map(first.servers?.map(({ cluster, leader }) => [cluster, leader]));
-  return ({ servers = [], atMs }) => {
-    const changed = servers.filter(
-      ({ cluster, leader }) => leader !== undefined && leader !== leaders.get(cluster) && isTold(cluster),
-    );
-    for (const { cluster, leader } of changed) leaders.set(cluster, leader);
-    for (const sentence of leaderSentences(changed)) warn(`${clockText(atMs)}  ${textOf(sentence)}`);
-  };
-}
-
-/** Prints an event for a terminal. A pipe gets `eventText` instead, which scripts rely on. */
-function printForPeople(event: PoolEvent, pool: string, finding: FindingRow | undefined): void {
-  const start = `${clockText(event.atMs)}  ${pool === "" ? "" : `${pool}  `}`;
-  if (finding === undefined) return print(escapeControlChars(start + eventSentence(event)));
-  printBelow([[paragraph(start.trimEnd()), ...findingParts([finding]).flat()]]);
+function isForPeople({ output }: PoolPrintOptions): boolean {
+  return output === "text" && streams().stdout.isTTY === true;
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
@@ -327,7 +329,7 @@ function printReport({ title, words, isCompared, cluster }: PrintedPool, options
   ]);
 }
 
-function printBelow(document: Document): void {
+export function printBelow(document: Document): void {
   streams().stdout.write(`\n${toTerminal(document, terminalOf(streams().stdout))}`);
 }
 

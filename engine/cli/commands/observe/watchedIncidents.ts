@@ -13,21 +13,30 @@ import { warn } from "../../terminal.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterIdentity } from "./clusterIdentity.ts";
 import type { ClusterReports } from "./clusterReports.ts";
+import type { Ending, Watched } from "./healthSummary.ts";
 import { printIncident, type PoolPrintOptions } from "./poolPrinter.ts";
 import { Webhooks } from "./webhooks.ts";
 
 const LOOK_MS = 1_000;
+/** Of a long watch, the summary has the latest incidents. */
+const ENDED_MAX = 20;
 
 interface Naming {
   /** A pool's name in alarms, and in front of its lines. */
   nameOf(session: LocalSession): string;
   titleOf(session: LocalSession): string;
+  readonly hasSeveralTables: boolean;
 }
 
 export class WatchedIncidents {
   private readonly timer = setInterval(() => this.renew(), LOOK_MS).unref();
   private readonly webhooks: Webhooks;
   private readonly identities = new Map<string, ClusterIdentity>();
+  private readonly startedAtMs = Date.now();
+  private readonly past = new Map<
+    LocalSession,
+    { readonly ended: readonly Ending[]; readonly count: number }
+  >();
 
   constructor(
     private readonly cluster: WatchedCluster,
@@ -53,6 +62,17 @@ export class WatchedIncidents {
     clearInterval(this.timer);
   }
 
+  watched(main: LocalSession): Watched {
+    const { ended = [], count = 0 } = this.past.get(main) ?? {};
+    const { open } = this.trackingOf(main);
+    return { durationMs: Date.now() - this.startedAtMs, ended, open, count: count + open.length };
+  }
+
+  private remember(main: LocalSession, ending: Ending): void {
+    const { ended = [], count = 0 } = this.past.get(main) ?? {};
+    this.past.set(main, { ended: [...ended, ending].slice(-ENDED_MAX), count: count + 1 });
+  }
+
   private follow(main: LocalSession): void {
     const { cluster, reports, naming, webhooks } = this;
     const report = reports.toTrack(main);
@@ -69,7 +89,13 @@ export class WatchedIncidents {
       // A guest speaks for the APIs that were named with it.
       const session =
         sessions.find((each) => !cluster.named.includes(each) && each.view?.info.id === shownBy) ?? main;
-      printIncident(event, report, naming.titleOf(session), this.options);
+      printIncident(
+        event,
+        report,
+        { title: naming.titleOf(session), isCompared: naming.hasSeveralTables },
+        this.options,
+      );
+      if (event.kind === "ended") this.remember(main, event);
       webhooks.handle(event, report, { owner: identity.owner, pool: naming.nameOf(session), atMs });
     }
     for (const incident of tracking.open) webhooks.reword(incident, report, identity.owner);
