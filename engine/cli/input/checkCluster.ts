@@ -24,6 +24,7 @@ import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, streams, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
 import type { LocalSession } from "./localSession.ts";
+import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
 export interface CheckPoolOptions extends PoolAccess {
@@ -79,7 +80,7 @@ export async function checkCluster(
   };
 
   const background = backgroundOf(startTracking("", options.accept));
-  const cluster = await openWithApis(access.value, options);
+  const cluster = await whileReading(access.value, () => openWithApis(access.value, options));
   try {
     const readBeside = () => cluster && readSessions(cluster);
     const reading = readBeside();
@@ -199,5 +200,5 @@ function firstLookPrinter(background: Background): (look: FirstLook) => void {
 
 function onProgress(sent: number): void {
   resumeProgress();
-  showProgress(t`Checking, for up to two minutes: ${sent}{1 request|# requests} sent`);
+  showProgress(t`Pinging the members, for up to two minutes: ${sent}{1 request|# requests} sent`);
 }

@@ -7,6 +7,7 @@ import type { PingRun } from "../../observe/check/checkRun.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
 import { serversOf, wanAddressesOf } from "../../view/cluster/linkedPools.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, warn } from "../terminal.ts";
 
 /** Some may be down. */
@@ -30,6 +31,9 @@ export async function checkLinks(check: LinkCheck, stopped: Promise<void>): Prom
   const addresses = addressesOf(check).filter(contactable(host, options.cidr)).slice(0, SEEDS_MAX);
   const request = addresses[0] && (gossip ?? (await gossipBesideApi(addresses[0], check)));
   if (request === undefined || request.via !== undefined) return undefined;
+
+  resumeProgress();
+  showProgress(t`Waiting for pings between the datacenters`);
 
   const { checkPool } = await import("../../io/network/checkPool.ts");
   const seeds = addresses.map(({ ip, port }) => ({ host: ip, port }));

@@ -20,6 +20,7 @@ import { WanLeaves } from "../../../observe/check/wanLeaves.ts";
 import type { CheckPoolOptions } from "../../input/checkCluster.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
+import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { exitWith, problemText, streams, warn } from "../../terminal.ts";
 
@@ -98,16 +99,18 @@ async function checkOnce(
   signal: AbortSignal,
 ): Promise<Result<StopAnswer, string>> {
   // Only its own Raft is read, and the WAN list for merges. No request goes to another datacenter or region.
-  const cluster = await WatchedCluster.open(access, {
-    isOnePool: onePool,
-    wantsFederation: () => true,
-    attach: (request) =>
-      attachPool({
-        ...request,
-        watch: request.watch === "listOnly" ? "listOnly" : undefined,
-        intervalMs: READ_EVERY_MS,
-      }),
-  });
+  const cluster = await whileReading(access, () =>
+    WatchedCluster.open(access, {
+      isOnePool: onePool,
+      wantsFederation: () => true,
+      attach: (request) =>
+        attachPool({
+          ...request,
+          watch: request.watch === "listOnly" ? "listOnly" : undefined,
+          intervalMs: READ_EVERY_MS,
+        }),
+    }),
+  );
 
   try {
     const [session] = cluster.named;

@@ -8,6 +8,7 @@ import { parseClusterAccess } from "../../../io/network/access/clusterAccess.ts"
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
+import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { exitWith, streams, warn } from "../../terminal.ts";
 import { alarmReceivers, sendTestAlarm } from "./alarmReceiver.ts";
@@ -72,15 +73,17 @@ async function observe(
 
   const isJoining = options.attach === "member";
   const hasGuest = given.some(({ api }) => api === undefined);
-  const cluster = await WatchedCluster.open(access.value, {
-    wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
-    accepted: options.accept,
-    requiresWan: options.federation === true,
-    otherClients: options.federation === true ? "counted" : undefined,
-    isOnePool: options.onePool === true,
-    keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
-    ...(isJoining && { attach: (request) => joinPool(request, options) }),
-  });
+  const cluster = await whileReading(access.value, () =>
+    WatchedCluster.open(access.value, {
+      wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
+      accepted: options.accept,
+      requiresWan: options.federation === true,
+      otherClients: options.federation === true ? "counted" : undefined,
+      isOnePool: options.onePool === true,
+      keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
+      ...(isJoining && { attach: (request) => joinPool(request, options) }),
+    }),
+  );
 
   try {
     for (const note of cluster.notes) warn(note);
