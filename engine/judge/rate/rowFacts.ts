@@ -48,8 +48,13 @@ export interface Fact extends RowLine {
   readonly beside?: Message;
 }
 
-/** The caller's own words for how to check a row, and the failed members that the headline names. */
-type Given = Hints & { readonly inHeadline: readonly string[] };
+/** The caller's own words for how to check a row, and what the problems mean for the Members row. */
+interface Given extends Hints {
+  /** The failed members that the headline names. */
+  readonly inHeadline: readonly string[];
+  /** A member that lacks the gossip key is still listed as alive for a while. */
+  readonly isListStale: boolean;
+}
 
 export const FACTS: Readonly<Record<Check, (survey: Survey, given: Given) => RowFacts>> = {
   members,
@@ -103,7 +108,7 @@ function clauses(...parts: readonly Message[]): Message {
 const LEFTOVERS_NAMED_MAX = 10;
 
 /** The Members row: `40 alive; web-7 and web-9 failed`. */
-function members(survey: Survey, { inHeadline }: Given): RowFacts {
+function members(survey: Survey, given: Given): RowFacts {
   const { kind, alive, remote, rings, acceptedLeftovers = [] } = survey;
   const down = survey.down.filter(({ cluster }) => !remote.includes(cluster));
   // If there is a new failure, the leftovers are counted, but not named.
@@ -112,7 +117,7 @@ function members(survey: Survey, { inHeadline }: Given): RowFacts {
   const failed = namesIn(named, "failed");
   const suspect = namesIn(down, "suspect");
   const facts = clauses(
-    aliveAndFailed(alive, failed, inHeadline),
+    aliveAndFailed(alive, failed, given),
     suspect.length === 0 ? "" : msg`${listed(suspect)} suspected`,
     named.length === down.length ? "" : msg`${down.length - named.length} failed earlier`,
     acceptedLeftovers.length === 0
@@ -143,11 +148,16 @@ function members(survey: Survey, { inHeadline }: Given): RowFacts {
   });
 }
 
-function aliveAndFailed(alive: number, failed: readonly string[], inHeadline: readonly string[]): Message {
-  if (failed.length === 0) return msg`${alive} alive`;
+function aliveAndFailed(
+  count: number,
+  failed: readonly string[],
+  { inHeadline, isListStale }: Given,
+): Message {
+  const alive = isListStale ? msg`${count} still listed as alive` : msg`${count} alive`;
+  if (failed.length === 0) return alive;
   return failed.every((name) => inHeadline.includes(name))
-    ? msg`${alive} alive, ${failed.length} failed`
-    : msg`${alive} alive; ${listed(failed)} failed`;
+    ? msg`${alive}, ${failed.length} failed`
+    : msg`${alive}; ${listed(failed)} failed`;
 }
 
 /**

@@ -29,7 +29,11 @@ export function rowsOf(
   without: readonly Check[],
 ): CheckRow[] {
   const isSilent = hasProblem({ problems }, "silent");
-  const given = { ...hints, inHeadline: namesInHeadline(problems) };
+  const given = {
+    ...hints,
+    inHeadline: namesInHeadline(problems),
+    isListStale: hasProblem({ problems }, "missingKey"),
+  };
 
   return CHECKS.flatMap((check) => {
     const own = problems.filter((problem) => problem.check === check);
