@@ -23,6 +23,7 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, streams, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
+import { expiredCertificates } from "./expiredCertificates.ts";
 import type { LocalSession } from "./localSession.ts";
 import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
@@ -85,6 +86,7 @@ export async function checkCluster(
     const readBeside = () => cluster && readSessions(cluster);
     const reading = readBeside();
     for (const note of cluster === undefined ? [] : notesOn(cluster, reading?.whole)) warn(note);
+    for (const note of await expiredCertificates(cluster?.named ?? [])) warn(note);
 
     // There is no gossip address, or none answers.
     if (reading?.whole?.own.info.attach === "api") {

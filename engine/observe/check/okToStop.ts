@@ -118,22 +118,26 @@ export function withCertificates(
   answer: StopAnswer,
   states: ReadonlyMap<Member, CertificateState>,
 ): StopAnswer {
-  const namesIn = (wanted: CertificateState): string[] =>
-    [...states].flatMap(([{ name }, state]) => (state === wanted ? name : []));
-
-  const expired = namesIn("expired");
-  if (expired.length > 0)
-    return no(
-      msg`The ${expired.length}{certificate|certificates} of ${listed(expired)} ${expired.length}{has|have} expired, so new connections there fail. Renew ${expired.length}{it|them} first.`,
-    );
+  const expired = expiredSentence(states);
+  if (expired !== undefined) return no(expired);
   if (answer.remaining?.mustElect !== true) return answer;
 
-  const untested = namesIn("untested");
+  const untested = namesWith("untested", states);
   const notTested =
     untested.length === 0
       ? msg`The links between the other voters, which the election needs, weren't tested.`
       : msg`The links between the other voters, which the election needs, weren't tested, and neither ${untested.length}{was the certificate|were the certificates} of ${listed(untested)}.`;
   return { ...answer, reason: joinMessages([answer.reason, notTested]) };
+}
+
+export function expiredSentence(states: ReadonlyMap<Member, CertificateState>): Message | undefined {
+  const expired = namesWith("expired", states);
+  if (expired.length === 0) return undefined;
+  return msg`The ${expired.length}{certificate|certificates} of ${listed(expired)} ${expired.length}{has|have} expired, so new connections there fail. Renew ${expired.length}{it|them} first.`;
+}
+
+function namesWith(wanted: CertificateState, states: ReadonlyMap<Member, CertificateState>): string[] {
+  return [...states].flatMap(([{ name }, state]) => (state === wanted ? name : []));
 }
 
 function byVotes(asked: Asked): StopAnswer {

@@ -1,5 +1,5 @@
 /**
- * Looks at the certificate that a server shows on a new connection to its RPC port, for `--ok-to-stop`. Connections
+ * Looks at the certificate that a server shows on a new connection to its RPC port, for `check-pool`. Connections
  * outlive certificates: a follower whose certificate has expired keeps following, but can't take part in an election.
  *
  * It sends the byte that selects TLS, shakes hands, and hangs up. No request follows.
