@@ -1,6 +1,6 @@
 /** Checks one cluster from all that the user gave: it reads the APIs, and pings the members behind gossip addresses. */
 import type { Address } from "../../base/address.ts";
-import { t, textOf } from "../../base/message.ts";
+import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import {
@@ -21,7 +21,7 @@ import { countsServers } from "../../view/kinds/findingKinds.ts";
 import { memberRow, type MemberRow, type PoolProblem } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
-import { problemText, streams, warn } from "../terminal.ts";
+import { problemText, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
 import { expiredCertificates } from "./expiredCertificates.ts";
 import type { LocalSession } from "./localSession.ts";
@@ -97,7 +97,7 @@ export async function checkCluster(
     if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
     const known = { missingServers: missingIn(reading?.whole), readRaft: () => cluster && raftIn(cluster) };
-    const onListed = options.output === "text" ? firstLookPrinter(background) : undefined;
+    const { onListed, onProgress } = pingProgress(background);
     const { checkPool } = await loadPings();
     const run = await checkPool({ ...pings, ...known, onProgress }, stopped, onListed);
     if (!run.ok) return fail(problemText(run.error));
@@ -186,21 +186,17 @@ function notesOn({ named, notes }: WatchedCluster, whole: WholeCluster | undefin
   return [...notes, ...problems.map(problemText)];
 }
 
-/** Prints each trouble once, as soon as it is known. */
-function firstLookPrinter(background: Background): (look: FirstLook) => void {
-  const shown = new Set<string>();
-  return ({ poolSize, examined }) => {
-    const troubles = makeReport({ examined, background })
-      .problems.filter(({ tone }) => tone !== "doubt")
-      .map(({ sentence }) => sentence);
-    const size = streams().stderr.isTTY === true ? [t`${poolSize}{1 member is|# members are} listed.`] : [];
-    const news = [...size, ...troubles].map((each) => textOf(each)).filter((text) => !shown.has(text));
-    for (const text of news) shown.add(text);
-    if (news.length > 0) warn(t`before the pings: ${news.join(" ")}`);
+/** The pings can take two minutes, so their progress line has the trouble that the member list shows already. */
+function pingProgress(background: Background) {
+  let soFar = "";
+  return {
+    onListed: ({ examined }: FirstLook): void => {
+      const trouble = makeReport({ examined, background }).problems.find(({ tone }) => tone !== "doubt");
+      soFar = trouble === undefined ? "" : t` So far: ${trouble.label}`;
+    },
+    onProgress: (sent: number): void => {
+      resumeProgress();
+      showProgress(t`Pinging, for up to two minutes: ${sent} sent.${soFar}`);
+    },
   };
-}
-
-function onProgress(sent: number): void {
-  resumeProgress();
-  showProgress(t`Pinging the members, for up to two minutes: ${sent}{1 request|# requests} sent`);
 }
