@@ -206,6 +206,8 @@ export function printIncident(
   if ((isBlind && event.kind === "changed") || (problem?.live && isCompared(problem.live))) return;
 
   if (isForPeople(options)) {
+    // That a source is silent has its own line, and an incident stays open until it is seen to end.
+    if (event.kind === "unread") return;
     const start = `${clockText(Date.now())}  ${pool.isCompared ? `${escapeControlChars(pool.title)}  ` : ""}`;
     return print(incidentText(event, report, start, terminalOf(streams().stdout)));
   }
