@@ -20,6 +20,7 @@ import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../
 import { CLI } from "../../view/text/commandWords.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import type { Omission, RowLine } from "../../view/report/report.ts";
+import { withoutDatacenter } from "../../view/kinds/subject.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
 import {
   areAllNamed,
@@ -312,7 +313,7 @@ function wan(survey: Survey, how: Hints): RowFacts {
 /** What we read in one datacenter says nothing about the link between two others. */
 function untriedLinks({ kind, clusters, remote, poolTypes, links }: Survey, status: Mark): Omission[] {
   if (links !== undefined && links.passing + links.failing > 0)
-    return links.all > 1 ? [{ what: msg`requests on every link` }] : [];
+    return links.all > 1 ? [{ what: msg`WAN requests` }] : [];
 
   const others = clusters.length + remote.length - 1;
   if (status !== "ok" || !hasWanPool(kind)) return [];
@@ -339,7 +340,7 @@ function wanServers(
     return {
       ...others,
       status,
-      omissions: [{ what: survey.links?.passing ? msg`the WAN's servers` : SUBJECTS.wan, how }],
+      omissions: [{ what: survey.links?.passing ? msg`remote servers` : SUBJECTS.wan, how }],
     };
   }
   if (remote.length === 0 && clusters.length <= 1 && acceptedDatacenters.length > 0)
@@ -376,8 +377,10 @@ function remoteServers(each: Leadership, survey: Survey): RowFacts {
   });
 
   if (leader === undefined) return row(line("unchecked", ""), { what: msg`remote leaders` });
-  if (leader !== "" && isOnlyNamed(each)) return row(line("unchecked", msg`led by ${leader}, unconfirmed`));
-  return row(line(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`));
+
+  const name = withoutDatacenter(leader, [each.cluster]);
+  if (leader !== "" && isOnlyNamed(each)) return row(line("unchecked", msg`led by ${name}, unconfirmed`));
+  return row(line(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${name}`));
 }
 
 /**

@@ -71,7 +71,7 @@ function serve(layout: Layout): Promise<string> {
 const PARTITION = { env: { CONSUL_PARTITION: "pay" } };
 
 it.each([
-  ["mesh gateways between overlapping networks", { datacenters: ["fra", "ams"] }, "ams (3 of 3 servers"],
+  ["mesh gateways between overlapping networks", { datacenters: ["fra", "ams"] }, "ams  3 of 3 servers"],
   [
     "redundancy zones",
     { size: 6, voters: 3, lanTags: { wan_join_port: "8302", build: "1.21.4+ent:" } },
@@ -87,7 +87,7 @@ it.each([
 
 it("judges an admin partition by itself, and says so", async () => {
   const { code, out, err } = await runBuilt(["check-pool", await serve({})], PARTITION);
-  expect(out).toMatch(/This partition of fra is healthy.*other admin partitions weren't read/s);
+  expect(out).toMatch(/This partition of fra is healthy.*Not checked: other admin partitions/s);
   expect(err).toContain("partition pay");
   expect(code).toBe(0);
 });
