@@ -189,11 +189,10 @@ export function withLinkRun(run: CheckRun, { scope, cost }: CheckRun): CheckRun 
 
 /** What the lists show before any ping is answered. It is never an all-clear. */
 export function firstLook(results: Results): FirstLook {
-  return { poolSize: results.members.length, examined: toExamined(examineResults(results)) };
+  return { examined: toExamined(examineResults(results)) };
 }
 
 export interface FirstLook {
-  readonly poolSize: number;
   readonly examined: Examined;
 }
 

@@ -11,7 +11,7 @@
  */
 import { groupBy } from "../../../base/collections.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
-import { marked, type Block } from "../../../base/document.ts";
+import { marked, type Block, type Mark } from "../../../base/document.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../../base/message.ts";
 import { toTerminal, type Terminal } from "../../../base/terminal.ts";
 import type { IncidentEvent } from "../../../incidents/incident.ts";
@@ -135,15 +135,7 @@ export function incidentText(
 }
 
 function incidentBlocks(event: IncidentEvent, report: Report): Block[] {
-  if (!("problem" in event)) {
-    const isOver = event.kind === "ended" && event.isUnlisted !== true && event.isAccepted !== true;
-    return [
-      marked(
-        isOver ? "ok" : event.kind === "eased" ? "warning" : "unchecked",
-        incidentSentence(event, report),
-      ),
-    ];
-  }
+  if (!("problem" in event)) return [marked(markOf(event), incidentSentence(event, report))];
 
   const { problem } = event;
   const headline =
@@ -155,4 +147,12 @@ function incidentBlocks(event: IncidentEvent, report: Report): Block[] {
     ...headline,
     ...stepBlocks(event.kind === "changed" ? advice.filter(({ caution }) => caution) : advice),
   ];
+}
+
+/** An incident that ends because it was accepted, or its members are no longer listed, hasn't recovered. */
+function markOf(event: IncidentEvent): Mark {
+  if (event.kind === "eased") return "warning";
+  return event.kind === "ended" && event.isUnlisted !== true && event.isAccepted !== true
+    ? "ok"
+    : "unchecked";
 }

@@ -41,7 +41,7 @@ describe("the URLs of all Alertmanagers", () => {
     const printed = (): string => write.mock.calls.map(([text]) => String(text)).join("");
     const shown = vi.waitFor(() => expect(printed()).toContain("is missing"), 60_000);
     await runObserve(urls, { poolType: "lan", cidr: [], output: "text" }, shown);
-    expect(printed()).toMatch(/After .*: Peer \S+ is missing/);
+    expect(printed()).toMatch(/After .*:\n+\[FAIL\] Peer \S+ is missing/);
   });
 
   it("go into a step's commands only if they answer", async () => {
