@@ -10,13 +10,13 @@ import type { PoolWords } from "../../input/accessArguments.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { problemBlocks, stepBlocks } from "../../../view/report/reportDocument.ts";
 
-export type Ending = IncidentEvent & { readonly kind: "ended" };
+export type IncidentEnd = IncidentEvent & { readonly kind: "ended" };
 
 /** What happened to one cluster while it was watched. */
 export interface Watched {
   readonly durationMs: number;
   /** Only the latest, if `count` is larger. */
-  readonly ended: readonly Ending[];
+  readonly ended: readonly IncidentEnd[];
   readonly open: readonly Incident[];
   readonly count: number;
 }

@@ -39,7 +39,7 @@ import {
 import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { problemText, streams, terminalOf, warn } from "../../terminal.ts";
 import type { ReportedCluster } from "./clusterReports.ts";
-import { changeLine, Changes, incidentText, leaderChange, type Change } from "./watchText.ts";
+import { changeLine, Changes, incidentText, leaderChange, type PlacedChange } from "./watchText.ts";
 
 export interface PoolPrintOptions {
   readonly output: "json" | "text";
@@ -126,7 +126,7 @@ export class PoolPrinter implements UpdateSink {
     );
   }
 
-  private printChanges(changes: readonly Change[]): void {
+  private printChanges(changes: readonly PlacedChange[]): void {
     for (const change of changes) print(changeLine(change, this.pool.isCompared ? this.pool.title : ""));
   }
 

@@ -27,7 +27,7 @@ import { problemBlocks, stepBlocks } from "../../../view/report/reportDocument.t
 import { eventSentence } from "../../../view/text/eventWords.ts";
 import { clockText } from "../../../view/text/formatting.ts";
 
-export interface Change {
+export interface PlacedChange {
   readonly atMs: number;
   /** The datacenter; "" in a pool that has none. */
   readonly place: string;
@@ -35,7 +35,7 @@ export interface Change {
 }
 
 /** `title` names the cluster, if several are watched. */
-export function changeLine({ atMs, place, sentence }: Change, title = ""): string {
+export function changeLine({ atMs, place, sentence }: PlacedChange, title = ""): string {
   return escapeControlChars(textOf(joinMessages([clockText(atMs), title || place, sentence], "  ")));
 }
 
@@ -51,7 +51,7 @@ export class Changes {
       if (isGone(stateOf(first.columns.state[id]))) this.gone.add(memberName(first, id));
   }
 
-  of(events: readonly PoolEvent[], view: PoolView): Change[] {
+  of(events: readonly PoolEvent[], view: PoolView): PlacedChange[] {
     const placed = events
       .filter(({ sequel }) => sequel !== "confirms")
       .map((event) => ({ event, isBack: this.isReturn(event), ...whoAndWhere(event.member, view) }));
@@ -115,7 +115,10 @@ function sentenceFor(event: PoolEvent, names: readonly string[], isBack: boolean
   return isBack ? msg`${who} ${count}{is|are} back` : joinMessages([sentences[state], event.detail], ", ");
 }
 
-export function leaderChange({ cluster, leader = "", mayHaveLeader }: Leadership, atMs: number): Change {
+export function leaderChange(
+  { cluster, leader = "", mayHaveLeader }: Leadership,
+  atMs: number,
+): PlacedChange {
   const none = mayHaveLeader ? msg`no server that answered knows a leader` : msg`there is no leader`;
   const sentence = leader === "" ? none : msg`${withoutDatacenter(leader, [cluster])} leads`;
   return { atMs, place: cluster, sentence };

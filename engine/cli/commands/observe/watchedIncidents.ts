@@ -13,7 +13,7 @@ import { warn } from "../../terminal.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterIdentity } from "./clusterIdentity.ts";
 import type { ClusterReports } from "./clusterReports.ts";
-import type { Ending, Watched } from "./healthSummary.ts";
+import type { IncidentEnd, Watched } from "./healthSummary.ts";
 import { printIncident, type PoolPrintOptions } from "./poolPrinter.ts";
 import { Webhooks } from "./webhooks.ts";
 
@@ -35,7 +35,7 @@ export class WatchedIncidents {
   private readonly startedAtMs = Date.now();
   private readonly past = new Map<
     LocalSession,
-    { readonly ended: readonly Ending[]; readonly count: number }
+    { readonly ended: readonly IncidentEnd[]; readonly count: number }
   >();
 
   constructor(
@@ -68,7 +68,7 @@ export class WatchedIncidents {
     return { durationMs: Date.now() - this.startedAtMs, ended, open, count: count + open.length };
   }
 
-  private remember(main: LocalSession, ending: Ending): void {
+  private remember(main: LocalSession, ending: IncidentEnd): void {
     const { ended = [], count = 0 } = this.past.get(main) ?? {};
     this.past.set(main, { ended: [...ended, ending].slice(-ENDED_MAX), count: count + 1 });
   }
