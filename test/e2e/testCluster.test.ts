@@ -63,7 +63,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.choice("dc1-client-3 is stopped").waitFor();
     // A look elsewhere leaves the question open.
     const dashboard = await workbench.webview(".age");
-    await dashboard.locator(".head h1").click();
+    await dashboard.locator(".recent h2").click();
     await workbench.choice("dc1-client-3 is stopped").click();
     await workbench
       .row(/is (stopped|cut off)/)
