@@ -6,6 +6,7 @@
  *     failed         web-7 has failed                 failed   failed
  *     failed         web-7 runs, but is cut off       warned   cut off
  *     failed         web-7 is a leftover              known    leftover
+ *     failed         its datacenter is cut off        unknown  unreachable
  *     alive          nothing about web-7              (no mark)
  *
  * A "leftover" is a client that failed long ago, or at an unknown time, and is still listed. A "row" is a member's id
@@ -17,11 +18,11 @@ import { shownDatacenter } from "../members/datacenters.ts";
 import { countsServers, hasTwoSides, titleOf } from "../kinds/findingKinds.ts";
 import { wholeText } from "../text/formatting.ts";
 import { isDown, STATE_NAMES } from "../members/memberStates.ts";
-import { hasCrashed, opposingReporters } from "../members/poolFacts.ts";
+import { hasCrashed, isRaftOnly, opposingReporters } from "../members/poolFacts.ts";
 import { isKind } from "../kinds/problemKinds.ts";
 import { hostOf } from "../members/ringRoles.ts";
 import { isForeign } from "../members/role.ts";
-import { whereIs } from "../kinds/subject.ts";
+import { datacentersIn, whereIs } from "../kinds/subject.ts";
 import {
   shownName,
   stateCode,
@@ -113,6 +114,7 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
     report.accepted.flatMap(({ problems }) => problems),
     whole,
   );
+  const unseen = isOld ? new Map<MemberId, MemberMark>() : unseenMembers(whole, report);
 
   const markOf = (row: MemberId): MemberMark | undefined => {
     const state = hasCrashed(view, row) ? "failed" : stateOf(view.columns.state[row]);
@@ -139,8 +141,40 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
   const marks = new Map<MemberId, MemberMark>();
   for (let row = 0; row < view.count; row += 1) {
     const isWell = view.columns.state[row] === ALIVE && !isOld && !named.has(row);
-    const mark = isWell ? undefined : markOf(row);
+    const mark = unseen.get(row) ?? (isWell ? undefined : markOf(row));
     if (mark !== undefined) marks.set(row, mark);
+  }
+  return marks;
+}
+
+/**
+ * The members whose listed state can't be taken at its word, while other parts of the cluster answer:
+ * - Their LAN pool has fallen silent. The WAN pool may still list them as alive, but notices a failure minutes late.
+ * - Their datacenter is cut off. Its servers are listed as failed whether they run or not, and what runs there serves
+ *   nobody outside. That doesn't hold for the datacenter from which we look.
+ */
+function unseenMembers(whole: WholeCluster, { problems, survey }: Report): Map<MemberId, MemberMark> {
+  const marks = new Map<MemberId, MemberMark>();
+  const lans = whole.pools.filter(({ view }) => view.info.poolType === "lan" && !isRaftOnly(view));
+  const cuts = problems.filter(({ kind, tone }) => kind === "datacenterCut" && tone !== "recovering");
+  if (cuts.length === 0 && !lans.some(({ isStale }) => isStale)) return marks;
+
+  const home = survey.home ?? survey.clusters;
+  const cutOff = cuts.flatMap(({ subject }) => datacentersIn(subject)).filter((name) => !home.includes(name));
+  const behindCuts = problemsByRow(cuts, whole);
+
+  for (let row = 0; row < whole.view.count; row += 1) {
+    const state = stateOf(whole.view.columns.state[row]);
+    const own = lans.filter((pool) => whole.placesOf(row).some(({ view }) => view === pool.view));
+    const isRead = own.some(({ isStale }) => !isStale);
+    const isCutOff = state === "alive" && cutOff.includes(shownDatacenter(whole.view, row));
+
+    if (isRead) {
+      if (isCutOff) marks.set(row, { look: "unknown", word: t`cut off` });
+    } else if (isCutOff || (isDown(state) && behindCuts.has(row)))
+      marks.set(row, { look: "unknown", word: t`unreachable` });
+    else if (state === "alive" && own.length > 0)
+      marks.set(row, { look: "unknown", word: stateWord("unknown") });
   }
   return marks;
 }

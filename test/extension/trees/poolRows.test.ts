@@ -96,11 +96,11 @@ it("begins a datacenter's row with its news, and ends it with its leftovers", ()
   );
 });
 
-it("begins with the report's words if no member of the datacenter is marked", () => {
+it("begins with what can't be reached in a datacenter that is cut off", () => {
   const subject = { kind: "datacenter", name: "b" } as const;
   const wan = withFinding(poolOf("wan", { a: "a-s1", b: "b-s1" }), "wanUnreachable", /b-s1/, { subject });
   const row = below(topOf(poolOf("lan", { a: "a-s1" }), wan)).find(({ label }) => label === "b");
-  expect(row?.description).toBe("b unreachable · 1 of 1 server · only servers seen");
+  expect(row?.description).toBe("1 unreachable · 1 of 1 server · only servers seen");
 });
 
 it("adds a row for each suspicion of the last minute, or one for many, and changes no other", () => {

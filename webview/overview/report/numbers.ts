@@ -76,15 +76,20 @@ function judged({ rows }: Report, checks: readonly Check[], ...more: readonly To
 /** `92 alive (1 flapping, 3 out of reach over the WAN) · 1 failed · 5 leftovers` */
 export function members(whole: WholeCluster, report: Report): ShownNumber {
   const { view, isOld } = whole;
-  const { alive, failed } = countStates(view);
   const { members: marks, wan } = memberMarks(whole, report);
+  // A hollow member is counted by its mark, although it may still be listed as alive.
+  const isHollow = (row: MemberId): boolean => !isOld && marks.get(row)?.look === "unknown";
+  const isListedAlive = (id: MemberId): boolean => stateAt({ view, id }) === "alive";
+  const { alive: listed, failed } = countStates(view);
+  const alive = listed - [...marks.keys()].filter((row) => isHollow(row) && isListedAlive(row)).length;
+
   // Another check may have marked a member: a dead server is a problem of Servers.
   const tones = new Set([...marks.values()].map(({ look }) => LOOK_TONES[look] ?? "well"));
   const count = { title: t`Members`, value: wholeText(alive), ...judged(report, ["members"], ...tones) };
   if (isOld)
     return { ...count, title: t`Members, last known`, detail: t`alive · ${wholeText(failed)} failed` };
 
-  const isAlive = (id: MemberId): boolean => stateAt({ view, id }) === "alive";
+  const isAlive = (row: MemberId): boolean => isListedAlive(row) && !isHollow(row);
   const countsOf = (areAlive: boolean): string[] =>
     markCounts([...marks].flatMap(([row, mark]) => (isAlive(row) === areAlive ? mark : [])));
 

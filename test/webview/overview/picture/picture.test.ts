@@ -119,6 +119,32 @@ describe("a federation", () => {
     expect(dots).toContain("west-s1: server, alive");
   });
 
+  it("has nothing green or failed in a datacenter that is cut off, whether its own pool is read or not", () => {
+    const subject = { kind: "datacenter", name: "west" } as const;
+    const wan = poolOf("wan", { east: "east-s1", west: "west-s1:failed west-s2" });
+    const cut = withFinding(wan, "wanUnreachable", /west/, { subject });
+    const west = poolOf("lan", { west: "west-s1 west-s2 west-c1:failed" });
+
+    expect(read(EAST, cut).cards).toEqual([
+      "east: 1 of 1 server · 2 clients",
+      "west: unreachable · 2 members",
+    ]);
+    expect(read(EAST, west, cut).dots.slice(3)).toEqual([
+      "west-s1: server, cut off",
+      "west-s2: server, cut off",
+      "west-c1: failed 6 s",
+    ]);
+  });
+
+  it("has no green server in a LAN pool that has fallen silent, though the WAN pool still lists it", () => {
+    expect(read({ view: EAST, isFailing: true }, WAN).dots).toEqual([
+      "east-s1: server, unknown",
+      "east-c1: unknown",
+      "east-c2: unknown",
+      "west-s1: server, alive",
+    ]);
+  });
+
   it("says who misses whom on a link, and which end wasn't asked", () => {
     const wan = askedAt(poolOf("wan", { east: "east-s1", west: "west-s1:failed west-s2" }), "east-s1.east");
     expect(read(EAST, wan).picture.links.flatMap((link) => linkDetails(link).accounts)).toEqual([
