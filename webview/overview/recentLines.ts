@@ -13,6 +13,8 @@ import { listed } from "../../engine/base/message.ts";
 import type { Lead } from "../../engine/incidents/lead.ts";
 import { entryText, type StoryEntry } from "../../engine/incidents/story.ts";
 import { endingText, RECENT_MS, type RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
+import { fullName } from "../../engine/view/kinds/subject.ts";
+import { shownDatacenter } from "../../engine/view/members/datacenters.ts";
 import type { EventLog } from "../../engine/view/pool/event.ts";
 import { memberName, shownName, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
 import { escapeControlChars } from "../../engine/view/text/formatting.ts";
@@ -51,6 +53,8 @@ interface Episode {
   readonly atMs: number;
   readonly outcome: keyof typeof OUTCOME_KINDS;
   readonly bars: readonly Bar[];
+  /** It happened only in the WAN pool, to a server that is alive in its LAN pool. */
+  readonly isOverWan: boolean;
   /** Undefined if none was seen, as through an API. */
   readonly suspicion?: RecentSuspicion;
 }
@@ -112,20 +116,25 @@ function ofEntry(entry: StoryEntry, nowMs: number): RecentLine[] {
 function episodesOf({ view, log, suspicions }: Happenings, nowMs: number): Episode[] {
   const lanes = new Map(swimlanesOf(log, nowMs).map((lane) => [lane.member, lane]));
   const ids = memberIds(view, log);
+  // The log has what only the WAN pool saw under a name such as srv-1.fra.
+  const wanNameOf = (row: MemberId): string => fullName(memberName(view, row), shownDatacenter(view, row));
+  const wanIds = new Map([...(view.wanRows ?? [])].map((row) => [wanNameOf(row), row]));
 
   const suspected = suspicions.map((suspicion): Episode => {
-    const { name, row, outcome, lastMs, fromMs = lastMs } = suspicion;
-    const bars = barsOf(lanes.get(memberName(view, row))?.spans ?? []);
+    const { name, row, outcome, isOverWan, lastMs, fromMs = lastMs } = suspicion;
+    const bars = barsOf(lanes.get(isOverWan ? wanNameOf(row) : memberName(view, row))?.spans ?? []);
     const own: Bar = { kind: "degraded", fromMs, toMs: outcome === "open" ? nowMs : lastMs };
-    return { name, id: row, atMs: fromMs, outcome, suspicion, bars: [own, ...bars] };
+    return { name, id: row, atMs: fromMs, outcome, isOverWan, suspicion, bars: [own, ...bars] };
   });
 
   const told = new Set(suspicions.map(({ row }) => row));
   const others = [...lanes.values()].flatMap(({ member, spans }) => {
-    const id = ids.get(member);
+    const id = ids.get(member) ?? wanIds.get(member);
     const change = lastChangeIn(spans);
     if (change === undefined || change.atMs < nowMs - RECENT_MS || told.has(id ?? -1)) return [];
-    return { ...change, id, name: id === undefined ? escapeControlChars(member) : shownName(view, id) };
+
+    const name = id === undefined ? escapeControlChars(member) : shownName(view, id);
+    return { ...change, id, name, isOverWan: id !== undefined && !ids.has(member) };
   });
   return [...suspected, ...others];
 }
@@ -163,8 +172,8 @@ function barsOf(spans: Swimlane["spans"]): Bar[] {
 }
 
 function alike(episodes: readonly Episode[]): Episode[][] {
-  const keyOf = ({ outcome, suspicion }: Episode): string =>
-    [outcome, suspicion?.isOverWan, suspicion?.fromMs === undefined].join();
+  const keyOf = ({ outcome, isOverWan, suspicion }: Episode): string =>
+    [outcome, isOverWan, suspicion?.fromMs === undefined].join();
 
   const runs: Episode[][] = [];
   for (const same of groupBy(episodes, keyOf).values()) {
@@ -183,12 +192,13 @@ function ofEpisodes(episodes: readonly Episode[]): RecentLine[] {
   if (first === undefined) return [];
 
   const isAlone = episodes.length === 1;
+  const sentence = sentenceOf(first, episodes);
   const suspicions = episodes.flatMap(({ suspicion }) => suspicion ?? []);
   return [
     {
       atMs: first.atMs,
       kind: OUTCOME_KINDS[first.outcome],
-      text: sentenceOf(first, episodes),
+      text: first.isOverWan ? t`${sentence} over the WAN` : sentence,
       detail: first.suspicion?.fromMs === undefined ? "" : endingText(suspicions),
       bars: isAlone ? first.bars : joined(episodes.flatMap(({ bars }) => bars)),
       member: isAlone ? first.id : undefined,
@@ -214,19 +224,16 @@ function sentenceOf({ outcome, suspicion }: Episode, episodes: readonly Episode[
     return outcome === "left" ? t`${names} left` : t`${names} failed`;
   }
 
+  if (suspicion.fromMs === undefined) return t`${names} refuted a suspicion`;
+
+  const isOpen = outcome === "open";
   const accusers = [...new Set(episodes.map((each) => each.suspicion?.accuser))];
   const known = accusers.filter((accuser) => accuser !== undefined);
-  const sentence = (): string => {
-    if (suspicion.fromMs === undefined) return t`${names} refuted a suspicion`;
-    if (known.length < accusers.length)
-      return outcome === "open"
-        ? t`${names} ${length}{is|are} suspected`
-        : t`${names} ${length}{was|were} suspected`;
-    return outcome === "open"
-      ? t`${namesText(known)} ${known.length}{suspects|suspect} ${names}`
-      : t`${namesText(known)} suspected ${names}`;
-  };
-  return suspicion.isOverWan ? t`${sentence()} over the WAN` : sentence();
+  if (known.length < accusers.length)
+    return isOpen ? t`${names} ${length}{is|are} suspected` : t`${names} ${length}{was|were} suspected`;
+  return isOpen
+    ? t`${namesText(known)} ${known.length}{suspects|suspect} ${names}`
+    : t`${namesText(known)} suspected ${names}`;
 }
 
 /** `web-1, web-2 and web-3`, or `12 members`. */

@@ -63,6 +63,19 @@ it("counts many members, and names accusers only if all are known", () => {
   expect(["c5", ""].flatMap(textWith)).toEqual(["c5 and s1 suspected 4 members", "4 members were suspected"]);
 });
 
+it.each([
+  ["-40 s1.a Suspected, -9 s1.a Failed", "s1 was suspected over the WAN"],
+  ["-9 s1.a Failed", "s1 failed over the WAN"],
+])("tells once of what only the WAN pool saw: %s", (events, text) => {
+  const wan = poolOf("wan", { a: "s1:failed" });
+  const whole = wholeOf(view, wan);
+  const logs = { [wan.info.id]: logOf(eventsOf(events), [["s1.a", "alive"]]) };
+  const suspicions = recentSuspicions(whole, (id) => logs[id]);
+
+  const log = whole.log(logOf([], []), logs);
+  expect(recentLines({ view: whole.view, log, story: [], suspicions }, SAMPLE_MS)).toMatchObject([{ text }]);
+});
+
 it("keeps an old incident that goes on, even if there is room for only one line", () => {
   const outage = {
     kind: "incident",

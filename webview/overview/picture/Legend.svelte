@@ -23,8 +23,8 @@
     ...cards.flatMap(({ marks, forgotten }) => [...marks.values(), ...forgotten]),
   ]);
   const servers = $derived(cards.flatMap(({ dots }) => dots.filter(({ isServer }) => isServer)));
-  const hasHalo = $derived(
-    cards.some((card) => [...card.recent.keys()].some((id) => haloOf(card, id) === "over")),
+  const halos = $derived(
+    new Set(cards.flatMap((card) => [...card.recent.keys()].flatMap((id) => haloOf(card, id) ?? []))),
   );
   const leaders = $derived(new Set(servers.flatMap(({ leader }) => leader ?? [])));
 </script>
@@ -33,7 +33,10 @@
   {#each new Map(marks.map(({ word, look }) => [word, look])) as [word, look] (word)}
     <li><Glyph {look} />{word}</li>
   {/each}
-  {#if hasHalo}<li><Glyph look="alive" halo="over" />{t`just suspected`}</li>{/if}
+  {#if halos.has("open") && !marks.some(({ look }) => look === "suspect")}
+    <li><Glyph look="alive" halo="open" />{t`suspected`}</li>
+  {/if}
+  {#if halos.has("over")}<li><Glyph look="alive" halo="over" />{t`just suspected`}</li>{/if}
   {#each new Map(servers.map(({ wan = "well" }) => [wanText(wan), wan])) as [text, wan] (text)}
     {#if text !== ""}<li><span class="is-off-wan kind-{TONE_KINDS[wan]}"></span>{text}</li>{/if}
   {/each}
