@@ -246,6 +246,7 @@ describe("a federation", () => {
   it("of built-in members has a good link only where their probes pass", () => {
     const datacenters = ["a", "b", "c"].map((name) => ({ name, servers: 1, clients: 0 }));
     const { cluster, runtime } = startCluster({ product: "consul", datacenters, seed: 1 });
+    for (const pool of cluster.pools.values()) pool.watchLinks();
     const goodAt = (ms: number) => {
       runtime.run(ms);
       const wan = cluster.pools.get("wan")?.snapshot();
