@@ -373,10 +373,12 @@ function remoteServers(each: Leadership, survey: Survey): RowFacts {
   const line = (status: Mark, leadership: Message): Fact => ({
     status: worstMark([status, running + acceptedIn(each.cluster, survey) < size ? "warning" : "ok"]),
     facts: series([count, isSpareShown ? spare : "", leadership]) || msg`not read`,
-    beside: series([count, leadership]),
+    // The WAN pool is slow to notice dead servers, so "3 of 3" says nothing beside a lost leader.
+    beside: series([leader === "" && running === size ? "" : count, leadership]),
   });
 
-  if (leader === undefined) return row(line("unchecked", ""), { what: msg`remote leaders` });
+  if (leader === undefined)
+    return row(line("unchecked", ""), each.failure === undefined && { what: msg`remote leaders` });
 
   const name = withoutDatacenter(leader, [each.cluster]);
   if (leader !== "" && isOnlyNamed(each)) return row(line("unchecked", msg`led by ${name}, unconfirmed`));

@@ -31,7 +31,7 @@ export function rowsOf(
   const isSilent = hasProblem({ problems }, "silent");
   const given = {
     ...hints,
-    inHeadline: namesInHeadline(problems),
+    inHeadline: namesInHeadline(problems, hints),
     isListStale: hasProblem({ problems }, "missingKey"),
   };
 
@@ -63,9 +63,10 @@ export function rowsOf(
 }
 
 /** The failed members that the headline names, so that the Members row need only count them. */
-function namesInHeadline([first]: readonly Problem[]): readonly string[] {
+function namesInHeadline([first]: readonly Problem[], { isOneLook }: Hints): readonly string[] {
   if (first === undefined) return [];
-  const max = isKind(first, "quorumLost", "serversDown") ? 2 : Number(isKind(first, "failed"));
+  const isNamed = first.kind === "failed" || (first.kind === "leftovers" && isOneLook === true);
+  const max = isKind(first, "quorumLost", "serversDown") ? 2 : Number(isNamed);
   return first.names.length <= max ? first.names : [];
 }
 
@@ -173,7 +174,7 @@ function wordsFor(problem: Problem, { place }: Fact, { sides = [] }: Hints): Mes
   const { kind, names, label, finding } = problem;
   if (kind === "notFollowing" && names.length > 0)
     return msg`${listed(names)} ${names.length}{doesn't|don't} follow`;
-  if (kind === "datacenterCut" && place !== undefined)
+  if (isKind(problem, "datacenterCut", "forwardingFails") && place !== undefined)
     return finding?.certainty === "possible" ? msg`unreachable?` : msg`unreachable`;
   if (isMergeInDoubt(problem)) return msg`one pool or two?`;
   if (!hasNature(problem, "merge") || names.length === 0) return label;
