@@ -10,7 +10,7 @@ const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goe
   ["cluster join", "dc1-client-1 joined"],
   ["observe 127.77.1.1:7946 --once", "have probably merged"],
   ["dashboard", "open this address in a browser", "goes on"],
-  ["check-pool  ", "web-3 failed"],
+  ["check-pool  ", "Client web-3"],
   ["force-leave", "consul force-leave web-3"],
   ["firewall", "8301"],
   ["check-pool 10", "3 members answer and reach each other"],

@@ -129,17 +129,14 @@ export function federatedNews({ federated, remote }: Survey): Message {
   ]);
 }
 
-/** What couldn't be read of the other datacenters, such as "ams (it refuses the token)". */
-export function federatedOmissions({ federated, remote, poolTypes }: Survey): Omission[] {
+/** What couldn't be read of the other datacenters, such as "the votes and clients of ams (it refuses the token)". */
+export function federatedOmissions({ federated, remote }: Survey): Omission[] {
   const all = (federated?.datacenters ?? []).filter(({ name }) => remote.includes(name));
   const hidden = all.filter(({ unread, areClientsRead }) => unread === undefined && !areClientsRead);
 
-  const unread = all.flatMap(({ name, unread: why }) => {
-    if (why === undefined) return [];
-    return poolTypes.includes("wan")
-      ? msg`the votes and clients of ${name} (${UNREAD_WORDS[why]})`
-      : msg`${name} (${UNREAD_WORDS[why]})`;
-  });
+  const unread = all.flatMap(({ name, unread: why }) =>
+    why === undefined ? [] : msg`the votes and clients of ${name} (${UNREAD_WORDS[why]})`,
+  );
   const clients =
     hidden.length === 0 ? [] : [msg`failed clients of ${listed(hidden.map(({ name }) => name))}`];
   return [...unread, ...clients].map((what) => ({ what }));

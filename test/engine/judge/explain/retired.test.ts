@@ -48,7 +48,7 @@ it("hides no failed client", async () => {
   const fra = rebuilt();
   fra.agents.push({ name: "web-1", ip: "10.1.0.11", datacenter: "fra", status: "failed" });
   const { stdout } = await run(fra, "check-pool");
-  expect(stdout).toMatch(/Members +3 alive; web-1 failed\n[^]*Retired: fra-0/);
+  expect(stdout).toMatch(/Client web-1 [^]*Members +3 alive, 1 failed\n[^]*Retired: fra-0/);
 });
 
 it("force-leave prints the same command, with what must follow", async () => {

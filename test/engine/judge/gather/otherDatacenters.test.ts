@@ -101,7 +101,7 @@ it("leaves the servers to the WAN pool where that is read", () => {
 it("says what wasn't read, without a problem", () => {
   const view = told({ unread: "refused", servers: [] });
   expect(textOn(view)).toMatch(
-    /\[ \?\? \] WAN ams led by 10.2.0.1:8300 .*Not checked: ams \(it refuses the token\)/,
+    /\[ \?\? \] WAN ams led by 10.2.0.1:8300 .*Not checked: the votes and clients of ams \(it refuses the token\)/,
   );
   expect(toCheckVerdict(reportOn(view))).toBe("healthy");
   expect(textOn(told({ areClientsRead: false }))).toContain("Not checked: failed clients of ams");
