@@ -37,11 +37,10 @@
   const reply = new LatestReply<RulesView>();
   const rules = $derived(reply.value);
 
-  $effect(() => void load(request, poolKey));
-
-  function load(asked: typeof request, _poolKey: string): Promise<void> {
-    return reply.take(dashboard.ask("previewRules", asked));
-  }
+  reply.follow(
+    () => dashboard.ask("previewRules", request),
+    () => poolKey,
+  );
 
   function choose(change: typeof request): void {
     request = { ...request, ...change };

@@ -26,12 +26,14 @@
   const situation = $derived(
     [mark?.text, isSeparating, ...report.problems.map(({ label }) => textOf(label))].join(),
   );
-  $effect(() => void load(subject, situation));
+  reply.follow(
+    () => dashboard.ask("cleanUpCommands", subject),
+    () => situation,
+  );
 
-  async function load(asked: typeof subject, _situation: string): Promise<void> {
-    await reply.take(dashboard.ask("cleanUpCommands", asked));
-    if (removed.length === 0) removed = reply.value?.removes ?? [];
-  }
+  $effect(() => {
+    if (removed.length === 0 && sheet?.removes?.length) removed = sheet.removes;
+  });
 
   /** The sheet closes when nothing is left to do, and to uncover an error. */
   function apply(forceLeave: Params<"forceLeave">): void {

@@ -40,11 +40,10 @@
     ...(path && !isForAll && { only: path }),
     ...(format && { format }),
   });
-  $effect(() => void load(request, isForbidden));
-
-  function load(asked: typeof request, _isForbidden: boolean): Promise<void> {
-    return reply.take(dashboard.ask("allowRules", asked));
-  }
+  reply.follow(
+    () => dashboard.ask("allowRules", request),
+    () => isForbidden,
+  );
 </script>
 
 <Dialog

@@ -8,6 +8,13 @@
   const { sheet } = $derived(dashboard.remedy);
   const { view } = $derived(dashboard.pool);
 
+  /** The rest is the sheet's request, which may have no other fields. */
+  function withoutKind<T extends { kind: string }>(subject: T): Omit<T, "kind"> {
+    const rest: Omit<T, "kind"> & { kind?: string } = { ...subject };
+    delete rest.kind;
+    return rest;
+  }
+
   function onclose(): void {
     dashboard.remedy.sheet = undefined;
   }
@@ -15,12 +22,12 @@
 
 {#key sheet}
   {#if sheet?.kind === "cleanUp"}
-    {@const { kind: _kind, ...subject } = sheet}
+    {@const subject = withoutKind(sheet)}
     <ForceLeaveSheet {subject} {onclose} />
   {:else if sheet?.kind === "allow"}
     <OpenPortsSheet path={sheet.only} {onclose} />
   {:else if sheet?.kind === "block" && view !== undefined}
-    {@const { kind: _kind, ...subject } = sheet}
+    {@const subject = withoutKind(sheet)}
     <BlockSheet {view} {subject} {onclose} />
   {/if}
 {/key}

@@ -4,7 +4,15 @@ export class LatestReply<T> {
   error = $state("");
   private latest: Promise<T> | undefined;
 
-  async take(request: Promise<T>): Promise<void> {
+  /** Asks now, and again whenever the request or the value of `situation` changes. */
+  follow(ask: () => Promise<T>, situation: () => unknown): void {
+    $effect(() => {
+      situation();
+      void this.take(ask());
+    });
+  }
+
+  private async take(request: Promise<T>): Promise<void> {
     this.latest = request;
     const reply = await request.catch((cause: unknown) => cause as Error);
     if (request !== this.latest) return;
