@@ -164,6 +164,8 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
 
   const other = symptomOf(problem);
   if (isSame(symptom, other)) return true;
+  // A datacenter has one merge of Rafts. Which side's servers it names depends on the sign that shows it.
+  if (symptom.kind === "raft" && other.kind === "raft" && arePlacedAlike(symptom, other)) return true;
   if (isOrWasMerge(problem)) return isOneTrouble(symptom, other) || namesEitherSide(symptom, problem);
   // A different error doesn't prolong this symptom. Nor does any other problem prolong that a source is lost (`blind`).
   if (problem.status === "error" || symptom.topic === "blind") return false;

@@ -189,6 +189,16 @@ it("a merge where minutes count opens while it is only possible", () => {
   expect(play(reportOn(merge(FRA, "fra", { certainty: "possible", brief })))).toEqual(["opened"]);
 });
 
+it("a merge of Rafts isn't over when its finding names the other side's servers instead", () => {
+  const brief = { names: [], step: [{ text: "Copy Raft's folder.", caution: "urgent" }] } as const;
+  const subject = { kind: "sides", datacenters: ["fra"] } as const;
+  const naming = (name: RegExp) =>
+    reportOn(withFinding(FRA, "raft", name, { certainty: "possible", brief, subject }));
+  const playback = new Playback();
+  expect(playback.see(naming(/s1/), 1)).toMatchObject([{ kind: "opened" }]);
+  expect(playback.see(naming(/s2|s3/), 600).filter(({ kind }) => kind === "ended")).toEqual([]);
+});
+
 describe("an incident ends only on evidence", () => {
   const stalled = reportOn(led(outage(FRA, "commitsStalled", "fra")));
 
