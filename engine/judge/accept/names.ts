@@ -84,5 +84,5 @@ export function datacentersOf({ reasons, survey }: Gathered): string[] {
   const cutOff = reasons.flatMap((reason) =>
     isSignOfCut(reason) && reason.subject ? whereIs(reason.subject) : [],
   );
-  return [...survey.clusters, ...survey.remote, ...cutOff];
+  return [...survey.clusters, ...survey.remote, ...cutOff, ...(survey.federated?.unlisted ?? [])];
 }

@@ -18,18 +18,18 @@ import {
 } from "../../view/pool/otherDatacenters.ts";
 import type { Omission } from "../../view/report/report.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
-import { findMember, type PoolView } from "../../view/pool/poolView.ts";
+import { findMember, memberDatacenter, type PoolView } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { stateReason } from "./memberStates.ts";
 import { ofFinding, type Reason } from "../reason.ts";
 
 export function federatedProblems(cluster: WholeCluster): Reason[] {
-  const { datacenters = [], areClientsCounted = false } = cluster.federated ?? {};
+  const { datacenters = [], unlisted = [], areClientsCounted = false } = cluster.federated ?? {};
   // If the WAN pool is read, the servers are judged from it instead. It knows how many there should be, and which have
   // left gracefully.
   const isWanRead = cluster.pools.some(({ view, isStale }) => view.info.poolType === "wan" && !isStale);
 
-  return cluster.forwarded.flatMap((view) => {
+  const ofListed = cluster.forwarded.flatMap((view) => {
     const datacenter = datacenters.find(({ name }) => name === view.info.name);
     if (datacenter === undefined || datacenter.unread !== undefined) return [];
     return [
@@ -37,6 +37,30 @@ export function federatedProblems(cluster: WholeCluster): Reason[] {
       ...(areClientsCounted ? inState("failed", datacenter.failedClients, view, cluster) : []),
     ];
   });
+  return [...ofListed, ...unlisted.flatMap((name) => (isInWan(name, cluster) ? [] : notListed(name)))];
+}
+
+/** A WAN list that has the datacenter's servers, even as left, shows what has become of it. */
+function isInWan(name: string, { pools }: WholeCluster): boolean {
+  return pools.some(
+    ({ view }) =>
+      view.info.poolType === "wan" &&
+      [...Array(view.count).keys()].some((id) => memberDatacenter(view, id) === name),
+  );
+}
+
+function notListed(name: string): Reason {
+  return {
+    kind: "gap",
+    subject: { kind: "datacenter", name },
+    effect: { check: "wan", status: "unchecked" },
+    sentence: msg`Raft has ${name} on record, but the server that answered doesn't list it. A server that restarts forgets a dead datacenter.`,
+    step: [
+      {
+        text: msg`Check whether ${name} runs. If you have removed it, Consul drops its record within an hour.`,
+      },
+    ],
+  };
 }
 
 /** Reports the worst of: servers that are down, servers that have only just failed or left, and too few voters. */

@@ -9,6 +9,11 @@ import type { RaftPeer } from "./raft.ts";
 export interface Federated {
   /** Empty if the agent's servers know of no other datacenter. */
   readonly datacenters: readonly FederatedDatacenter[];
+  /**
+   * The datacenters that Raft has on record, but that no asked server lists. Either they are down and those servers have
+   * restarted since, or they were removed within the last hour.
+   */
+  readonly unlisted?: readonly string[] | undefined;
   /** Whether failed clients in these datacenters count as problems. If not, the report only mentions them. */
   readonly areClientsCounted: boolean;
 }

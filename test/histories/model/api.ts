@@ -42,6 +42,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   "/v1/connect/ca/roots": { by: "leader", answer: bodies.roots },
   "/v1/coordinate/nodes": { by: "leader", answer: bodies.emptyList },
   "/v1/health/state/critical": { by: "leader", answer: bodies.criticalChecks, anonymous: json([]) },
+  "/v1/internal/federation-states": { by: "leader", answer: bodies.federationStates, anonymous: DENIED },
   "/v1/operator/raft/configuration": { by: "leader", answer: bodies.configuration, anonymous: DENIED },
   "/v1/operator/autopilot/health": { by: "leader", answer: bodies.autopilot, anonymous: DENIED },
   "/v1/peerings": { by: "leader", answer: bodies.emptyList, anonymous: DENIED, isGrpc: true },

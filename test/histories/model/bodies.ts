@@ -74,6 +74,10 @@ export const emptyList: Route = () => json([]);
 export const datacenters: Route = (model, server) =>
   json([...model.datacenters.keys()].filter((name) => model.routesTo(name, server).length > 0));
 
+/** The leader drops a datacenter that it doesn't know only once an hour, and no history lasts that long. */
+export const federationStates: Route = (model) =>
+  json([...model.datacenters.keys()].map((Datacenter) => ({ Datacenter })));
+
 export const leader: Route = (model, server) => {
   const known = model.datacenterOf(server).raft.leaderOf(server);
   return json(known === undefined ? "" : addressOf(known));

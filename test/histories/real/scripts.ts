@@ -4,6 +4,8 @@ import { clients, servers, STRAY, type Act, type Cut } from "../acts.ts";
 export interface Script {
   readonly agents: readonly string[];
   readonly asked: readonly string[];
+  /** Routes that only this script reads. */
+  readonly routes?: readonly string[];
   readonly steps: readonly Step[];
 }
 
@@ -20,6 +22,7 @@ const [CLIENT, OTHER_CLIENT, FAR] = ["fra-web-1", "fra-web-2", "ams-srv-1"];
 
 const THREE = { agents: [...servers("fra", 3), CLIENT], asked: [SECOND, CLIENT] };
 const FEDERATION = { agents: [LEADER, CLIENT, FAR], asked: [LEADER, CLIENT] };
+const RECORDED = "/v1/internal/federation-states?stale";
 
 /** Long enough for the WAN pool, which is the last to miss a server. */
 const SETTLED_S = 100;
@@ -95,6 +98,7 @@ export const SCRIPTS: Readonly<Record<string, Script>> = {
   },
   "dead-datacenter-forgotten": {
     ...FEDERATION,
+    routes: [RECORDED],
     steps: [step("crash", [FAR]), restart([LEADER]), step("start", [FAR], 60)],
   },
   "datacenter-cut-off": {
@@ -117,6 +121,7 @@ export const SCRIPTS: Readonly<Record<string, Script>> = {
   },
   "datacenter-force-left": {
     ...FEDERATION,
+    routes: [RECORDED],
     steps: [
       { ...step("crash", [FAR]), isFarByChance: true },
       step("forceLeave", [FAR], 20),
@@ -153,12 +158,16 @@ export interface Question {
 }
 
 /** Another datacenter is asked with and without the token. */
-export function questionsOf({ agents, asked }: Script): Question[] {
+export function questionsOf({ agents, asked, routes = [] }: Script): Question[] {
   const far = agents.includes(FAR)
     ? FORWARDED_ROUTES.map((route) => `${route}${route.includes("?") ? "&" : "?"}dc=ams`)
     : [];
   return asked.flatMap((agent) => [
-    ...[...OWN_ROUTES, ...FORWARDED_ROUTES, ...far].map((route) => ({ agent, route, hasToken: true })),
+    ...[...OWN_ROUTES, ...routes, ...FORWARDED_ROUTES, ...far].map((route) => ({
+      agent,
+      route,
+      hasToken: true,
+    })),
     ...["/v1/catalog/node/none?consistent", ...far].map((route) => ({ agent, route, hasToken: false })),
   ]);
 }

@@ -9,6 +9,8 @@ import type { Peering } from "../../../view/pool/raft.ts";
 import type { ClusterId } from "../../../view/pool/clusterIds.ts";
 
 const KEYS_MAX = 32;
+/** Consul allows only such names, so they are safe in a path and in a command. */
+const SAFE_NAME = /^\w[\w-]{0,63}$/;
 
 export interface ListedPeering extends Peering {
   /** This leader has dialled it, and has never had an answer. */
@@ -28,10 +30,20 @@ export function readPeerings(text: string): Result<readonly ListedPeering[], str
       state === "connecting" && hasTime(field(stream, "LastSend")) && !hasTime(field(stream, "LastReceive"));
     return { name: asText(field(peering, "Name")) ?? "", state, ...(isUnanswered && { isUnanswered }) };
   });
-  // Consul allows only such names, so they are safe in a path and in a command.
-  return peerings.every(({ name }) => /^\w[\w-]{0,63}$/.test(name))
+  return peerings.every(({ name }) => SAFE_NAME.test(name))
     ? ok(peerings)
     : fail(t`the body is no list of peerings`);
+}
+
+/** `/v1/internal/federation-states`: the names of the datacenters, without any that isn't safe in a command. */
+export function readFederationStates(text: string): Result<readonly string[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+
+  const names = asList(json.value)?.map((state) => asText(field(asRecord(state), "Datacenter")) ?? "");
+  return names
+    ? ok(names.filter((name) => SAFE_NAME.test(name)))
+    : fail(t`the body is no list of datacenters`);
 }
 
 /** For "never", older versions have Go's zero time in place of null. */

@@ -19,6 +19,7 @@ import {
   datacentersUnknown,
   fewerThanCounted,
   filteredByHeader,
+  isFailure,
   notInWan,
   onePartition,
   partitionMayBeFiltered,
@@ -58,6 +59,8 @@ export class ConsulAgent implements ApiAgent {
   /** The last answer from /v1/catalog/datacenters. */
   private datacenters: readonly string[] | undefined;
   private readonly everListed = new Set<string>();
+  /** The datacenters that Raft has on record, but that no server has listed. Undefined until Raft was asked. */
+  private unlisted: readonly string[] | undefined;
   private lastRound: { readonly at: Instant; readonly self: string | undefined } | undefined;
 
   /**
@@ -196,9 +199,25 @@ export class ConsulAgent implements ApiAgent {
     this.raft.end();
   }
 
-  private withMesh({ datacenters, ...raft }: RaftFacts, now: Instant): Promise<RaftFacts> {
-    const federated = datacenters && { datacenters, areClientsCounted: this.otherClients === "counted" };
+  private async withMesh({ datacenters, ...raft }: RaftFacts, now: Instant): Promise<RaftFacts> {
+    // The record needs the same permission as Raft's configuration.
+    if (datacenters !== undefined && raft.raft !== undefined) await this.renewUnlisted(now);
+
+    const federated = datacenters && {
+      datacenters,
+      unlisted: this.unlisted?.filter((name) => !datacenters.some((each) => each.name === name)),
+      areClientsCounted: this.otherClients === "counted",
+    };
     return this.mesh.addTo({ ...raft, federated }, now);
+  }
+
+  /** Once none is unlisted, the record isn't read again: a datacenter that comes later shows in the agent's list. */
+  private async renewUnlisted(now: Instant): Promise<void> {
+    if (this.unlisted?.length === 0) return;
+
+    const answer = await this.failed.ask("recorded", now, () => this.http.recordedDatacenters());
+    if (answer.ok) this.unlisted = answer.value.filter((name) => !this.everListed.has(name));
+    else if (!isFailure(answer.error)) this.unlisted ??= [];
   }
 
   private async list(): Promise<

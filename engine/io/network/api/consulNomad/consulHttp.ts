@@ -41,6 +41,7 @@ import { buildOf, isAtLeast } from "../../../../protocol/products/mergeGuards.ts
 import { httpRefusal, isFailure, notConsul } from "../../../../observe/client/connection/apiProblems.ts";
 import { readKeyrings } from "../../../../observe/client/connection/keyringJson.ts";
 import {
+  readFederationStates,
   readKeyIds,
   readPeerings,
   readTrustDomain,
@@ -252,6 +253,14 @@ export class ConsulHttp {
   /** Consul's datacenters, the agent's own among them. A client knows them too. */
   datacenters(): Promise<Result<readonly string[], PoolProblem>> {
     return this.read("/v1/catalog/datacenters", readClusterNames, ASIDE_TIMEOUT_MS);
+  }
+
+  /**
+   * The datacenters that Consul has on record in Raft. Unlike the WAN list, that outlasts a restart. Once an hour, the
+   * primary's leader drops those that it doesn't know. Source: consul leader_federation_state_ae.go.
+   */
+  recordedDatacenters(): Promise<Result<readonly string[], PoolProblem>> {
+    return this.read("/v1/internal/federation-states?stale", readFederationStates, ASIDE_TIMEOUT_MS);
   }
 
   async members(isWan: boolean): Promise<Result<ConsulMemberList, PoolProblem>> {

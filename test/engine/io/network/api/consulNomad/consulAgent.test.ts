@@ -36,6 +36,8 @@ class StandIn {
   others: string[] = [];
   /** One of `others`. Its server has failed, and requests to it hang. */
   dead = "";
+  /** The datacenters that only Raft still has. */
+  recorded: string[] = [];
   primary = "fra";
   settings = {};
   peerings: { Name: string; State: string; Remote?: object }[] = [];
@@ -97,12 +99,13 @@ class StandIn {
       "/v1/operator/raft/configuration": { Servers },
       "/v1/operator/autopilot/health": { Servers },
       "/v1/catalog/datacenters": ["fra", ...this.others],
+      "/v1/internal/federation-states": ["fra", ...this.recorded].map((Datacenter) => ({ Datacenter })),
     };
     return pages[pathname] ?? [];
   }
 }
 
-async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "lan") {
+async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "lan", otherClients?: "named") {
   const api = Object.assign(new StandIn(), layout);
   const base = await serveApi(({ url = "" }, response) => {
     api.requests.push(url);
@@ -113,7 +116,7 @@ async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "l
   });
   const http = new ConsulHttp(new URL(base), api.token, {});
   const others = new OtherServers(http, { seed: { host: http.host, port: 0 }, confirmedCidrs: [] });
-  const agent = new ConsulAgent(http, poolType, poolType === "lan" ? others : "listOnly");
+  const agent = new ConsulAgent(http, poolType, poolType === "lan" ? others : "listOnly", otherClients);
   onTestFinished(() => agent.end());
 
   const observer = new Observer({ ...INFO, poolType });
@@ -198,6 +201,16 @@ it("counts a follower's delay on its own clock, and anew after each good reading
   expect(await after(20, { Healthy: false })).toMatch(/^warning/);
   expect(await after(5, { Healthy: false })).toMatch(/^error: .*doesn't follow the leader.*$/);
   expect((await read()).isUndecided).toBe(false);
+});
+
+it("gives no all-clear while Raft has a datacenter on record that the server has forgotten", async () => {
+  const { api, after, report } = await watch({ recorded: ["ams", "$(x)"] }, "lan", "named");
+  expect(await after(5)).toMatch(/^unchecked: Raft has ams on record[^\n]*$/);
+  expect(report({ kind: "name", name: "ams" }).problems).toEqual([]);
+
+  api.recorded = [];
+  expect(await after(30)).toBe("");
+  expect(api.requests.filter((url) => url.includes("federation-states"))).toHaveLength(2);
 });
 
 it("gives a secondary no all-clear while it knows no server of its primary", async () => {
