@@ -108,6 +108,7 @@ function aheadOfOutageItCauses(problem: Problem, at: number, all: readonly Probl
     live?.view === problem.live?.view &&
     subject.kind !== "link" &&
     kind !== "datacenterCut" &&
+    kind !== "forwardingFails" &&
     (places.length === 0 || datacentersIn(subject).every((name) => places.includes(name)));
   return isSureFinding(problem) && !isEffectInRing(problem) && all.slice(at + 1).some(isItsOutage)
     ? { ...problem, tone: "outage" }
