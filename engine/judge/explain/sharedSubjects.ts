@@ -120,7 +120,9 @@ function isAboutAskedAgent(cause: Reason, effect: Reason): boolean {
 }
 
 function isOnRoute(cause: Reason, { route = [] }: Reason): boolean {
-  if (cause.subject?.kind === "link") return cause.subject.between.includes(route.at(-1) ?? "");
+  const [to = "", from] = [...route].reverse();
+  // A request from fra to the leader of fra crosses no link.
+  if (cause.subject?.kind === "link") return to !== from && cause.subject.between.includes(to);
   return route.includes("") || placesOf(cause).some((place) => route.includes(place));
 }
 
