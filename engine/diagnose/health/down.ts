@@ -1,4 +1,5 @@
 /** The plainest troubles, which one member list shows: servers or a whole network are down. */
+import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf, rpcPortOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/pool/raft.ts";
@@ -146,10 +147,15 @@ function isListOfMinority({ pool }: Tally, { running, down, raft }: Servers): bo
   return down.some(({ name }) => name === raft?.leader);
 }
 
-/** A follower names a dead leader for a few more seconds, so the cut is in doubt until a request reaches the leader. */
-function minorityCutOff(tally: Tally, { running, down, attempts }: Servers): NamedDetection {
+/**
+ * A follower names a dead leader for a few more seconds, so the cut is in doubt until a request reaches the leader: through
+ * the asked agent, or at the leader's own API.
+ */
+function minorityCutOff(tally: Tally, { running, down, attempts, raft }: Servers): NamedDetection {
   const names = sortedNames(running);
-  const isReached = attempts.some(({ proof }) => proof?.outcome === "reached");
+  const isReached =
+    attempts.some(({ proof }) => proof?.outcome === "reached") ||
+    raft?.answers.some(({ apiHost, leader }) => leader && ipOf(leader) === apiHost);
   const evidence = msg`${names.length}{It lists|They list} the other servers as failed, but one of those is the leader.`;
 
   return {
