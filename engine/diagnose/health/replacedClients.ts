@@ -1,7 +1,7 @@
 /** Matches the clients that a watch saw go with those that it saw come. Autoscaling terminates clients without a leave. */
 import { memoize } from "../../base/collections.ts";
 import { NEWS_MS } from "../../view/report/background.ts";
-import { isPresent, isServer } from "../evidence/member.ts";
+import { isClient, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 
 /** Whether we saw the member run, and then fail or leave. A list that is read late may bring along old failures. */
@@ -10,11 +10,14 @@ export function wasSeenToGo(member: HealthMember): boolean {
   return !isPresent(member) && forMs !== undefined && forMs < ageMs;
 }
 
-/** Each new client replaces one that has gone: the latest before it, or else an old one that went soon after it came. */
+/**
+ * Each new client replaces one that has gone: the latest before it, or else an old one that went soon after it came. If
+ * one goes sooner after it than the latest went before it, it replaces that one, and so doesn't shrink an earlier wave.
+ */
 export const replacedClients = memoize((members: readonly HealthMember[]): ReadonlySet<HealthMember> => {
   const clients = members.filter((member) => !isServer(member) && member.agent.isObserver !== true);
   const arrivals = clients.filter(
-    (each) => each.ageMs !== undefined && (isPresent(each) || wasSeenToGo(each)),
+    (each) => each.ageMs !== undefined && (isPresent(each) ? isClient(each) : wasSeenToGo(each)),
   );
   const history = [
     ...clients.filter(wasSeenToGo).map((client) => ({ client, agoMs: client.forMs ?? 0, hasCome: false })),
@@ -24,19 +27,33 @@ export const replacedClients = memoize((members: readonly HealthMember[]): Reado
   const replaced = new Set<HealthMember>();
   const missing: HealthMember[] = [];
   const spareSinceMs: number[] = [];
+  const pairs: { successor: HealthMember; predecessor: HealthMember }[] = [];
   for (const { client, agoMs, hasCome } of history) {
     if (hasCome) {
       const predecessor = missing.pop();
       if (predecessor === undefined) spareSinceMs.push(agoMs);
-      else replaced.add(predecessor);
+      else pairs.push({ successor: client, predecessor });
       continue;
     }
 
     // A client that has only just come itself takes its own spare with it.
     const hasSpare = (spareSinceMs.pop() ?? Infinity) - agoMs <= NEWS_MS;
     const isOld = (client.ageMs ?? Infinity) - agoMs > NEWS_MS;
+    const last = pairs.at(-1);
     if (hasSpare && isOld) replaced.add(client);
-    else missing.push(client);
+    else if (last !== undefined && fitsBetter(client, last.predecessor, last.successor)) {
+      pairs.pop();
+      missing.push(last.predecessor);
+      replaced.add(client);
+    } else missing.push(client);
   }
-  return replaced;
+  return new Set([...replaced, ...pairs.map(({ predecessor }) => predecessor)]);
 });
+
+/** Whether `client` was there before `successor`, and went closer to its arrival than `predecessor` did. */
+function fitsBetter(client: HealthMember, predecessor: HealthMember, { ageMs = 0 }: HealthMember): boolean {
+  const distanceMs = ({ forMs = 0 }: HealthMember): number => Math.abs(forMs - ageMs);
+  return (
+    (client.ageMs ?? Infinity) > ageMs && distanceMs(client) < Math.min(NEWS_MS, distanceMs(predecessor))
+  );
+}
