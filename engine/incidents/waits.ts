@@ -22,14 +22,12 @@ import { arePlacedAlike, isOutage, isWaveKind, type Symptom } from "./symptom.ts
  * - `merge`: two pools that should be separate have joined, or are about to.
  * - `finding`: only briefly, because the diagnosis has already waited out an election or a restart.
  * - `state`: a bare state from a member list, which hasn't had such a wait.
- * - `silence`: no source answers at all.
- * - `lostSource`: one source, or a part of its data, can't be read.
+ * - `lostSource`: a source, or a part of its data, can't be read. A restarted agent needs some seconds to know its tokens.
  */
 export const WAIT_MS = {
   merge: 0,
   finding: 5_000,
   state: 20_000,
-  silence: 15_000,
   lostSource: 25_000,
   /** For a lost source whose cause may be about to be found, so that the two make one incident. */
   cause: 45_000,
@@ -64,9 +62,12 @@ export function followsRepair(
   const isNear = (known: Symptom): boolean =>
     arePlacedAlike(known, symptom) ||
     (known.harms.includes("cut") && isOfWanGossip(problem) && problem.kind !== "notFollowing");
+  // Member lists lag from the moment that a leader is back, even if its followers can't be read yet.
+  const mayBeOver = (state: string): boolean =>
+    state === "good" || (state === "unread" && symptom.topic === "members");
   return incidents.some(({ symptoms }) => {
     const outages = symptoms.filter((known) => isOutage(known) && isNear(known));
-    return outages.length > 0 && outages.every((known) => recoveryOf(known, report) === "good");
+    return outages.length > 0 && outages.every((known) => mayBeOver(recoveryOf(known, report)));
   });
 }
 
@@ -104,7 +105,7 @@ export function waitFor(
 ): number {
   const { kind, status, finding, live } = problem;
   if (topic === "merge" || topic === "nearMerge") return WAIT_MS.merge;
-  if (kind === "silent") return WAIT_MS.silence;
+  if (kind === "silent") return WAIT_MS.lostSource;
   if (status === "unchecked")
     return topic === "blind" && mayHaveCause(problem, report) ? WAIT_MS.cause : WAIT_MS.lostSource;
 
