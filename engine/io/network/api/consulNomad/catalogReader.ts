@@ -26,6 +26,11 @@ export class CatalogReader {
     private readonly failed: FailedRequests,
   ) {}
 
+  /** For a poll that failed. The leader may restart meanwhile, and without Autopilot's term that wouldn't show. */
+  forgetLeader(): void {
+    this.leader = undefined;
+  }
+
   /** `status` and `term` are what the same poll has read about Raft. */
   async read(now: Instant, { status, term }: Pick<RaftReport, "status" | "term">): Promise<CatalogReading> {
     const key = status?.leader ? `${status.leader} ${term}` : undefined;

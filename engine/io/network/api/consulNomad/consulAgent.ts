@@ -93,7 +93,10 @@ export class ConsulAgent implements ApiAgent {
 
   async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
     const { status, list: first } = await this.raft.begin(now, () => this.list());
-    if (!first.ok) return this.raft.readWithoutList(now, status, first.error);
+    if (!first.ok) {
+      this.catalog?.forgetLeader();
+      return this.raft.readWithoutList(now, status, first.error);
+    }
 
     const self = await this.failed.ask("self", now, () => this.http.self());
     const coordinates = self.ok && self.value.disabled.coordinates ? [] : await this.coordinates(now);
