@@ -170,6 +170,8 @@ function afterRow(held: HeldBelief, row: RowReport): Change[] {
 function isBack({ state, forMs }: HeldBelief, { listedBefore, isMentioned }: RowReport): boolean {
   // Refuting a leave intent takes no new incarnation, so only time shows it. Source: serf.go, handleNodeLeaveIntent.
   if (state === "leaving") return forMs > LEAVE_MS_MAX;
+  // We missed its failure. A pool that has forgotten a member takes it back with its old incarnation.
+  if (state === "suspect") return forMs > 2 * DEAD_KEPT_MS;
   if (!isGone(state)) return false;
 
   // A restarted member begins at incarnation 1, and stays there if the pool has forgotten it.

@@ -105,6 +105,8 @@ const TRANSITIONS: [string, HeldBelief, MemberReport, string][] = [
   ["an old leave is no event",            STRANGER,                row("left", 1),                               "left 1"],
   ["a leave takes its time",              held("leaving", 13_000), row("alive", 3),                              ""],
   ["a leave that never ends was refuted", held("leaving", 13_001), row("alive", 3),                              "alive 3 memberJoined"],
+  ["a list may not have the suspicion",   held("suspect", 60_000), row("alive", 3),                              ""],
+  ["but not for over a minute",           held("suspect", 60_001), row("alive", 3),                              "alive 3 memberRefuted"],
   ["an unchanged list revives nobody",    held("failed", 30_000),  row("alive", 3),                              ""],
   ["a list that had the failure does",    held("failed"),          row("alive", 1, { listedBefore: "failed" }),  "alive 1 memberJoined"],
   ["a first list may be behind",          held("failed", 29_999),  row("alive", 1, { listedBefore: "unknown" }), ""],
