@@ -288,8 +288,11 @@ export class LintService implements LintQuestions {
     const findings = [...fresh, ...this.configFindings];
     this.sendFindings(findings);
     const live = fleet.lanes.flatMap((lane) => liveLane(lane, this.livePools, Date.now()) ?? []);
-    const gapPaths = [...gapsOf(this.session.coverage()).map(({ at }) => at.path), ...this.unreadable.keys()];
-    const summary = fleetSummary(fleet, findings, sourceOf, live, known, gapPaths);
+    const gaps = [
+      ...gapsOf(this.session.coverage()).map(({ at, what }) => ({ path: at.path, reason: what })),
+      ...[...this.unreadable.keys()].map((file) => ({ path: file, reason: t`it can't be read` })),
+    ];
+    const summary = fleetSummary(fleet, findings, sourceOf, live, known, gaps);
     this.reply({ kind: "fleet", fleet: summary });
     const hidesUntouchedLines = fresh.length + known < all.length;
     this.watchBase(all.some(isAboutChange) || hidesUntouchedLines);

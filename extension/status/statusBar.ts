@@ -52,9 +52,8 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
 
     const running = recordings.running.list();
     const text = running.length === 0 ? summary.text : `${summary.text} · ${t`recording`}`;
-    const look = LOOKS[summary.tone];
-    const { icon, background } = isAllTest ? { icon: "beaker" } : look;
-    item.text = `$(${icon}) ${text}`;
+    const { icon, background } = LOOKS[summary.tone];
+    item.text = `$(${isAllTest ? "beaker" : icon}) ${text}`;
     item.backgroundColor = background && new vscode.ThemeColor(`statusBarItem.${background}Background`);
     item.tooltip = [
       ...[...pools].sort((a, b) => compareNames(a.name, b.name)).map(poolText),

@@ -54,7 +54,9 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
 
   const labelsOf = (wanted: Tone): string[] =>
     troubled
-      .flatMap(({ pool }) => pool.problems.filter((each) => isShown(each) && each.tone === wanted))
+      .flatMap(({ pool }) =>
+        pool.problems.filter((each) => isShown(each) && each.tone === wanted).filter(namesOthers),
+      )
       .map(({ label }) => textOf(label));
   const downText = (): string => [...new Set(labelsOf(tone))].slice(0, NAMED_MAX).join(" · ");
   const mergeText = (): string => {
@@ -84,6 +86,14 @@ export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean
   // If the settings hide one of the pool's problems, the colour must come from the others only.
   const shownTone = problems.every(isShown) ? worst.pool.tone : toneOf(problems.filter(isShown));
   return { text, tone: shownTone, poolId };
+}
+
+/** False for `queue-1 failed` after `Network down: queue-1`. */
+function namesOthers({ subject }: BriefProblem, at: number, all: readonly BriefProblem[]): boolean {
+  const named = new Set(
+    all.slice(0, at).flatMap((each) => (each.subject.kind === "members" ? each.subject.names : [])),
+  );
+  return at === 0 || subject.kind !== "members" || subject.names.some((name) => !named.has(name));
 }
 
 function isAlike(a: BriefProblem, b: BriefProblem): boolean {

@@ -60,7 +60,10 @@ export function registerClusterCommands(services: Services, dashboards: Dashboar
   onCommand(CLUSTER_COMMANDS.speed, onOne(setSpeed, "simulated"));
   onCommand(CLUSTER_COMMANDS.runUntil, onOne(runUntil, "simulated"));
   onCommand(CLUSTER_COMMANDS.fault, onOne(injectFault, "running"));
-  onCommand(CLUSTER_COMMANDS.clearFaults, onOne(clearFaults, "running"));
+  onCommand(
+    CLUSTER_COMMANDS.clearFaults,
+    onOne((cluster) => cluster.order({ kind: "clearFaults" }), "running"),
+  );
   onCommand(CLUSTER_COMMANDS.attachAgent, onOne(copyAttach, "sockets"));
   onCommand(
     CLUSTER_COMMANDS.terminal,
@@ -151,11 +154,6 @@ async function setSpeed(cluster: TestCluster): Promise<void> {
 async function injectFault(cluster: TestCluster): Promise<void> {
   const fault = await askFault(cluster);
   if (fault !== undefined) await cluster.inject(fault);
-}
-
-/** Undoes the fault of the row, or all faults. */
-async function clearFaults(cluster: TestCluster, row: TreeRow | undefined): Promise<void> {
-  await cluster.order(row?.fault === undefined ? { kind: "clearFaults" } : { kind: "undo", id: row.fault });
 }
 
 async function runUntil(cluster: TestCluster): Promise<void> {

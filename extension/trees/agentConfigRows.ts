@@ -1,176 +1,192 @@
-/** The rows of the *Agent Configs* view. No VS Code here. */
-import {
-  series,
-  type FleetSummary,
-  type LaneConflict,
-  type LaneSummary,
-  type LiveLane,
-} from "../../engine/index.ts";
+/** The rows of the *Agent Configs* view: each pool, and below it its findings and its other files. No VS Code here. */
+import type { FileFindings, FleetSummary, LaneConflict, LaneSummary } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { LINT_ACTIONS } from "../contributions.ts";
 import type { BaseRow } from "./treeRow.ts";
 
-export interface ConfigRow extends BaseRow<"lane" | "live" | "error" | "warning" | "file" | "unnamed"> {
+export interface ConfigRow extends BaseRow<(typeof LOUDEST_FIRST)[number] | "file"> {
   /** Set if the row represents a file. */
   readonly path?: string;
   /** Ids of the two lanes in a conflict: the sides for firewall rules. */
   readonly lanes?: readonly [a: string, b: string];
 }
 
-/** At most this many files are named in a tooltip. */
-const FILES_MAX = 10;
+type ShownFinding = FileFindings["findings"][number];
+type Standing = Pick<ConfigRow, "icon" | "description" | "tooltip">;
+
+const LOUDEST_FIRST = ["error", "warning", "unchecked", "known", "clean"] as const;
 const FILE_START = { span: { start: 0, end: 0 }, line: 1, column: 1, endLine: 1, endColumn: 1 };
 
-/** Lanes that could merge come first, then by product and name; files that name no cluster come last. */
-export function configRows({ lanes, unnamedFiles, live }: FleetSummary): ConfigRow[] {
-  const sorted = [...lanes].sort(
-    (a, b) =>
-      LOUDNESS[worst(b.conflicts) ?? "none"] - LOUDNESS[worst(a.conflicts) ?? "none"] ||
-      a.product.localeCompare(b.product) ||
-      a.name.localeCompare(b.name),
-  );
-  const liveOf = new Map(live.map((lane) => [lane.laneId, lane]));
-  return [
-    ...sorted.map((lane) => laneRow(lane, liveOf.get(lane.id))),
-    ...(unnamedFiles.length === 0 ? [] : [unnamedRow(unnamedFiles)]),
-  ];
-}
+/** The worst pool comes first, and the files that belong to no pool come last. */
+export function configRows(fleet: FleetSummary, linted: Iterable<FileFindings>): ConfigRow[] {
+  const files = new ConfigFiles(fleet, linted);
+  const loudness = ({ icon }: ConfigRow): number => LOUDEST_FIRST.findIndex((each) => each === icon);
+  const pools = fleet.lanes
+    .map((lane) => laneRow(lane, fleet, files))
+    .sort((a, b) => loudness(a) - loudness(b) || a.label.localeCompare(b.label));
 
-/** `14 files, 3 pools, nothing that could merge them`, or the number of findings; `""` without files. */
-export function summaryText(fleet: FleetSummary): string {
-  if (fleet.fileCount === 0) return "";
+  const inPools = new Set(fleet.lanes.flatMap((lane) => lane.files));
+  const others = [...new Set([...fleet.unnamedFiles, ...files.notable])].filter((path) => !inPools.has(path));
+  if (others.length === 0) return pools;
 
-  const { start, join } = fleet.uncheckedFiles;
-  return [
-    answerText(fleet),
-    ...(start === 0 ? [] : [t`Not fully checked whether agents start: ${countText(start, "file")}.`]),
-    ...(join === 0 ? [] : [t`Not fully checked whether agents join: ${countText(join, "file")}.`]),
-  ].join(" ");
-}
-
-function answerText({ lanes, fileCount, findingCount, knownCount, gapCount }: FleetSummary): string {
-  const size = `${countText(fileCount, "file")}, ${countText(lanes.length, "pool")}`;
-  // Findings that the baseline hides are mentioned too, because they can still merge lanes.
-  const known =
-    knownCount === 1 ? t`1 known finding in the baseline.` : t`${knownCount} known findings in the baseline.`;
-
-  if (findingCount > 0) {
-    // Says what was counted: the Problems view also counts notes, so its number can be larger.
-    const listed =
-      findingCount === 1
-        ? t`${size}. One error or warning, listed in Problems.`
-        : t`${size}. ${findingCount} errors and warnings, listed in Problems.`;
-    return knownCount === 0 ? listed : `${listed} ${known}`;
-  }
-
-  if (gapCount > 0) {
-    const partial = t`${size}. Can't tell whether they could merge: ${gapCount}{1 place|# places} could not be worked out. Rehearse the deployment for a list.`;
-    return knownCount === 0 ? partial : `${partial} ${known}`;
-  }
-
-  return knownCount === 0
-    ? t`${size}. Nothing found that could merge them.`
-    : t`${size}. Nothing new. ${known}`;
+  const { icon, description } =
+    files.findingsCount(others) ??
+    ({ icon: "unchecked", description: countText(others.length, "file") } as const);
+  const tooltip = t`No file in the workspace says which pool these files belong to.`;
+  return [...pools, files.group("unnamed", t`Pool unknown`, { icon, description, tooltip }, others.sort())];
 }
 
 export function conflictCount({ lanes }: FleetSummary): number {
   return lanes.reduce((sum, { conflicts }) => sum + conflicts.length, 0);
 }
 
-const LOUDNESS = { error: 2, warning: 1, none: 0 } as const;
+function laneRow(lane: LaneSummary, fleet: FleetSummary, files: ConfigFiles): ConfigRow {
+  const { id, name, product, site } = lane;
+  const hasNamesake = fleet.lanes.some((other) => other.name === name && other.product !== product);
+  const qualifiers = [hasNamesake ? product : "", site].filter((text) => text !== "");
+  const label = qualifiers.length === 0 ? name : `${name} (${qualifiers.join(", ")})`;
 
-function worst(conflicts: readonly LaneConflict[]): "error" | "warning" | undefined {
-  if (conflicts.length === 0) return undefined;
-  return conflicts.some(({ severity }) => severity === "error") ? "error" : "warning";
-}
-
-function laneRow(lane: LaneSummary, live: LiveLane | undefined): ConfigRow {
-  const { id, name, product, site, files, conflicts, keyFingerprints } = lane;
-  // The difference from the live pool comes first, because a narrow view cuts off the end.
-  const description = [
-    ...(live === undefined ? [] : [live.text]),
-    ...(lane.worst === undefined || conflicts.length > 0
-      ? []
-      : [lane.worst === "error" ? t`has errors` : t`has warnings`]),
-    site === "" ? product : `${product}, ${site}`,
-    ...keyFingerprints.map((fingerprint) => t`key ${fingerprint}`),
-  ].join(" · ");
-  const summary = `${name}, ${description}`;
-
-  const children = [
-    ...(live === undefined ? [] : [liveRow(id, live)]),
-    ...conflicts.map((conflict, index) => conflictRow(id, index, conflict)),
+  const standing = files.findingsCount(lane.files) ?? standingOf(lane, fleet, files);
+  const live = fleet.live.find(({ laneId }) => laneId === id);
+  const lines = [
+    `${label}: ${product}`,
+    standing.tooltip ?? standing.description,
+    live?.text ?? [],
+    live?.details ?? [],
   ];
-
-  return {
-    // Change the id when the row gains children, or VS Code would keep it collapsed.
-    id: children.length === 0 ? id : `${id}/open`,
-    label: name,
-    description,
-    icon: lane.worst ?? worst(conflicts) ?? "lane",
-    ariaLabel:
-      conflicts.length === 0
-        ? summary
-        : t`${summary}, could merge with ${conflicts.map(({ otherName }) => otherName).join(", ")}`,
-    contextValue: "lane",
-    tooltip: t`${summary}: ${series(files, FILES_MAX)}`,
-    expansion: children.length === 0 ? undefined : "expanded",
-    children,
-  };
+  const tooltip = [...new Set(lines.flat())].join("\n");
+  return { ...files.group(id, label, { ...standing, tooltip }, lane.files, lane), contextValue: "lane" };
 }
 
-function liveRow(id: string, { text, alive, isMatch, details }: LiveLane): ConfigRow {
-  const description = t`${alive} alive now`;
-  return leaf(`${id}/live`, text, description, isMatch ? "live" : "warning", "live", {
-    tooltip: [text, ...details].join("\n"),
-  });
+/** For a pool without findings. It earns a tick only if nothing is hidden that could merge it. */
+function standingOf({ id, files: paths }: LaneSummary, fleet: FleetSummary, files: ConfigFiles): Standing {
+  const joiner = fleet.lanes.find(({ conflicts }) => conflicts.some(({ otherId }) => otherId === id));
+  if (joiner !== undefined) return { icon: "warning", description: t`${joiner.name} could merge with it` };
+
+  const live = fleet.live.find(({ laneId }) => laneId === id);
+  if (live?.isMatch === false) return { icon: "warning", description: live.text };
+
+  if (paths.some((path) => files.unchecked.has(path)))
+    return { icon: "unchecked", description: t`not fully checked` };
+  if (fleet.gapCount > 0) {
+    const tooltip = t`Can't tell whether another pool could merge with it: ${fleet.gapCount}{1 place|# places} in other files could not be worked out.`;
+    return { icon: "unchecked", description: t`not fully checked`, tooltip };
+  }
+  if (fleet.knownCount > 0) {
+    const tooltip = t`The baseline hides ${countText(fleet.knownCount, "finding")} of this workspace.`;
+    return { icon: "known", description: t`nothing new`, tooltip };
+  }
+
+  const tooltip = t`Nothing found that could merge it, or keep its agents from starting.`;
+  return { icon: "clean", description: live?.text ?? countText(paths.length, "file"), tooltip };
 }
 
-function conflictRow(laneId: string, index: number, conflict: LaneConflict): ConfigRow {
-  const id = `${laneId}/conflict/${index}`;
-  const label = t`could merge with ${conflict.otherName}`;
-  // A tree shows no Markdown.
-  const plainMessage = conflict.message.replaceAll("`", "");
-  return leaf(
+/** What is known of each file, by its path. */
+class ConfigFiles {
+  /** Errors and warnings only. */
+  private readonly findings = new Map<string, readonly ShownFinding[]>();
+  /** Why a file wasn't fully checked. */
+  readonly unchecked: ReadonlyMap<string, string>;
+
+  constructor({ uncheckedFiles }: FleetSummary, linted: Iterable<FileFindings>) {
+    this.unchecked = new Map(uncheckedFiles.map(({ path, reason }) => [path, reason]));
+    for (const { path, findings } of linted) {
+      const loud = findings.filter(({ severity }) => severity === "error" || severity === "warning");
+      if (loud.length > 0) this.findings.set(path, loud);
+    }
+  }
+
+  get notable(): string[] {
+    return [...this.findings.keys(), ...this.unchecked.keys()];
+  }
+
+  /** `2 errors`, or without errors `1 warning`; undefined if these files have neither. */
+  findingsCount(paths: readonly string[]): Standing | undefined {
+    const found = this.findingsIn(paths);
+    const errors = found.filter(({ severity }) => severity === "error").length;
+    if (errors > 0) return { icon: "error", description: t`${errors}{1 error|# errors}` };
+    return found.length === 0
+      ? undefined
+      : { icon: "warning", description: t`${found.length}{1 warning|# warnings}` };
+  }
+
+  group(
+    id: string,
+    label: string,
+    standing: Standing,
+    paths: readonly string[],
+    lane?: LaneSummary,
+  ): ConfigRow {
+    const isOpen = paths.some((path) => this.findings.has(path));
+    return {
+      // VS Code opens a row by itself only if its id is new.
+      id: isOpen ? `${id}/open` : id,
+      label,
+      ...standing,
+      contextValue: "group",
+      expansion: isOpen ? "expanded" : "collapsed",
+      below: () => [
+        ...this.findingsIn(paths).map((finding, at) => findingRow(`${id}/finding/${at}`, finding, lane)),
+        ...paths.filter((path) => !this.findings.has(path)).map((path) => this.fileRow(id, path)),
+      ],
+    };
+  }
+
+  /** Errors first. */
+  private findingsIn(paths: readonly string[]): ShownFinding[] {
+    return paths
+      .flatMap((path) => this.findings.get(path) ?? [])
+      .sort((a, b) => Number(b.severity === "error") - Number(a.severity === "error"));
+  }
+
+  private fileRow(parentId: string, path: string): ConfigRow {
+    const row = {
+      id: `${parentId}/file/${path}`,
+      label: fileName(path),
+      contextValue: "file",
+      click: [LINT_ACTIONS.showPlace, { path, ...FILE_START }],
+    } as const;
+
+    const reason = this.unchecked.get(path);
+    if (reason === undefined)
+      return { ...row, icon: "file", description: path.slice(0, -row.label.length - 1), path, tooltip: path };
+    const tooltip = plain(t`${path} isn't fully checked: ${reason}.`);
+    return { ...row, icon: "unchecked", description: t`not fully checked`, tooltip };
+  }
+}
+
+function findingRow(id: string, finding: ShownFinding, lane: LaneSummary | undefined): ConfigRow {
+  const { path, span, line, column, endLine, endColumn, rule, message, severity } = finding;
+  const row = {
     id,
-    label,
-    t`line ${conflict.here.line}`,
-    conflict.severity === "error" ? "error" : "warning",
-    "conflict",
-    {
-      click: [LINT_ACTIONS.showConflict, conflict],
-      lanes: [laneId, conflict.otherId],
-      tooltip: `${plainMessage}\n${conflict.here.path} · ${conflict.there.path}`,
-    },
-  );
-}
+    label: `${fileName(path)}:${line}`,
+    icon: severity === "error" ? "error" : "warning",
+    tooltip: `${path}:${line}\n${plain(message)}`,
+  } as const;
 
-function fileRow(file: string): ConfigRow {
-  const name = file.slice(file.lastIndexOf("/") + 1);
-  const folder = file.slice(0, Math.max(0, file.length - name.length - 1));
-  return leaf(`unnamed/${file}`, name, folder, "file", "file", {
-    click: [LINT_ACTIONS.showPlace, { path: file, ...FILE_START }],
-    path: file,
-  });
-}
+  const isThis = (each: LaneConflict): boolean =>
+    each.rule === rule && each.here.path === path && each.here.span.start === span.start;
+  const conflict = lane?.conflicts.find(isThis);
+  if (lane === undefined || conflict === undefined) {
+    const click = [LINT_ACTIONS.showPlace, { path, span, line, column, endLine, endColumn }] as const;
+    return { ...row, description: plain(message), contextValue: "finding", click };
+  }
 
-function unnamedRow(files: readonly string[]): ConfigRow {
-  const tooltip = t`No file in the workspace says which cluster these agents belong to.`;
   return {
-    ...leaf("unnamed", t`Pool unknown`, String(files.length), "unnamed", "group", { tooltip }),
-    expansion: "collapsed",
-    children: files.map(fileRow),
+    ...row,
+    description: t`could merge with ${conflict.otherName}`,
+    contextValue: "conflict",
+    click: [LINT_ACTIONS.showConflict, conflict],
+    lanes: [lane.id, conflict.otherId],
   };
 }
 
-function leaf(
-  id: string,
-  label: string,
-  description: string,
-  icon: ConfigRow["icon"],
-  contextValue: string,
-  more: Pick<ConfigRow, "click" | "path" | "tooltip" | "lanes"> = {},
-): ConfigRow {
-  return { id, label, description, icon, contextValue, ...more };
+function fileName(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
+}
+
+/** A tree shows no Markdown. */
+function plain(text: string): string {
+  return text.replaceAll("`", "");
 }

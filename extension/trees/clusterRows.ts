@@ -1,4 +1,4 @@
-/** The row of a test cluster, with its datacenters and faults below it. No VS Code here. */
+/** The row of a test cluster, with its datacenters below it. No VS Code here. */
 import type { ClusterStatus } from "../../engine/index.ts";
 import {
   actionsOn,
@@ -18,6 +18,9 @@ export interface ClusterFacts {
   readonly failure: string | undefined;
   readonly isRunning: boolean;
 }
+
+/** With any other icon, the cluster is in trouble, and shows that instead of its flask. */
+const CALM: readonly RowIcon[] = ["well", "unsure", "note"];
 
 /** `observed`: the row that a real cluster with these pools would have. */
 export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): TreeRow {
@@ -40,37 +43,22 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
   }
   if (status === undefined) return { ...row, contextValue, description: t`starting … · test cluster` };
 
-  const childRow = (key: string, label: string, description: string, icon: RowIcon): TreeRow => ({
-    ...row,
-    label,
-    description,
-    icon,
-    id: `${name}/${key}`,
-    contextValue: icon,
-  });
-  const faults = status.faults.map(({ id, text, expected, untilMs, sinceMs }) => {
-    const seconds = Math.round(((untilMs ?? 0) - sinceMs) / 1_000);
-    const lasting = untilMs === undefined ? "" : t`for ${seconds} s`;
-    return {
-      ...childRow(`fault/${id}`, text, lasting, "fault"),
-      fault: id,
-      tooltip: `${text}\n${expected}`,
-      ariaLabel: text,
-    };
-  });
-
-  const size = t`test cluster · ${countText(status.agents.length, "member")} ${paceOf(status)}`;
-  const description = observed === undefined ? size : `${observed.description} · ${paceOf(status)}`;
+  const size = countText(status.agents.length, "member");
+  const kind = t`test cluster · ${size} ${paceOf(status)}`;
+  const { description = size, icon = "well", tooltip = "", ariaLabel = name } = observed ?? {};
+  // A paused cluster would otherwise look like a calm one.
+  const isUsualPace = status.state !== "paused" && status.speed === 1;
   return {
     ...row,
     contextValue,
-    description,
     id: name,
+    description: isUsualPace ? description : `${description} · ${paceOf(status)}`,
+    icon: CALM.includes(icon) ? "cluster" : icon,
     expansion: "expanded",
     click: [CLUSTER_COMMANDS.dashboard, { cluster: name }],
-    tooltip: [size, ...status.notes].join("\n"),
-    // A fault comes last, or its row would push another member under the pointer that has just caused it.
-    below: () => [...withActions(observed?.below?.() ?? [], name, testMembersOf(status)), ...faults],
+    tooltip: [kind, tooltip, ...status.notes].join("\n"),
+    ariaLabel: `${ariaLabel}, ${kind}`,
+    below: () => withActions(observed?.below?.() ?? [], name, testMembersOf(status)),
   };
 }
 

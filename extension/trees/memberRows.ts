@@ -76,7 +76,7 @@ export function missingRows(whole: WholeCluster, report: Report): TreeRow[] {
   }));
 }
 
-export function isAboutMerge({ finding }: Problem): boolean {
+function isAboutMerge({ finding }: Problem): boolean {
   return finding !== undefined && isMerge(finding);
 }
 

@@ -7,6 +7,7 @@ import {
   isTest,
   memberName,
   offersRules,
+  stateOf,
   statusText,
   worstText,
   type PoolInfo,
@@ -16,20 +17,13 @@ import {
   type WholeCluster,
 } from "../../engine/index.ts";
 import { datacentersOf, type Datacenter } from "../../engine/view/cluster/clusterDatacenters.ts";
-import {
-  clientsText,
-  datacenterParts,
-  datacenterTexts,
-  isServer,
-  ownDatacenter,
-} from "../../engine/view/members/datacenters.ts";
-import { titleOf } from "../../engine/view/kinds/findingKinds.ts";
+import { clientsText, isServer, ownDatacenter } from "../../engine/view/members/datacenters.ts";
+import { isMerge } from "../../engine/view/kinds/findingKinds.ts";
+import { hasLeft } from "../../engine/view/members/memberStates.ts";
 import { isRaftOnly } from "../../engine/view/members/poolFacts.ts";
 import { isKind } from "../../engine/view/kinds/problemKinds.ts";
-import type { RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
 import { linkMark } from "../../engine/view/report/linkMarks.ts";
-import { markCounts, marksAt, memberMarks, type MemberMark } from "../../engine/view/report/memberMarks.ts";
-import { isCompared, problemsAt, unreadIn } from "../../engine/view/report/places.ts";
+import { problemsAt, unreadIn } from "../../engine/view/report/places.ts";
 import {
   hasProblem,
   overallTone,
@@ -38,17 +32,16 @@ import {
   type Report,
 } from "../../engine/view/report/report.ts";
 import { isObserver } from "../../engine/view/members/role.ts";
-import { t, textOf } from "../../webview/l10n.ts";
-import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
+import { t } from "../../webview/l10n.ts";
+import { datacenterText } from "../../webview/words.ts";
 import { COMMANDS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
-import { inTrouble, isAboutMerge, memberRows, missingRows } from "./memberRows.ts";
+import { inTrouble, memberRows, missingRows } from "./memberRows.ts";
+import { datacenterFact, worstMarkText } from "./oneFact.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
-import { suspicionRows } from "./suspicionRows.ts";
 import { openDashboard, plainRow, TONE_ICONS, type TreeRow } from "./treeRow.ts";
 
 /** Limits for the tree only; the dashboard shows the rest. */
-const MERGES_MAX = 5;
 const TROUBLED_CLIENTS_MAX = 5;
 const DATACENTERS_MAX = 100;
 
@@ -66,15 +59,14 @@ export interface PoolFacts {
 export interface MainFacts extends PoolFacts {
   readonly whole: WholeCluster | undefined;
   readonly parts: readonly PoolFacts[];
-  readonly suspicions?: readonly RecentSuspicion[] | undefined;
 }
 
 /** The row of an unobserved pool. It has its own id, or VS Code would keep it collapsed once the pool is observed. */
-export function detachedRow(pool: KnownPool): TreeRow {
+export function detachedRow(pool: KnownPool, hasNamesake = false): TreeRow {
   return {
     id: `${pool.id}/detached`,
     label: pool.name,
-    description: t`not observed · ${seedText(pool)}`,
+    description: hasNamesake ? seedText(pool) : t`not observed`,
     icon: "detached",
     contextValue: "pool.detached",
     poolId: pool.id,
@@ -84,28 +76,32 @@ export function detachedRow(pool: KnownPool): TreeRow {
 }
 
 export function poolRow(facts: MainFacts, report: Report): TreeRow {
-  const { pool, status } = facts;
+  const { pool, view, status } = facts;
+  const label = status?.name ?? pool.name;
+  const isCurrent = view !== undefined && status !== undefined && !hasProblem(status, "silent");
+  const summary = status ? joined(statusText(status), isCurrent ? t`${status.alive} alive` : "") : "";
   return {
     id: pool.id,
-    label: status?.name ?? pool.name,
-    description: joined(summaryOf(facts), pool.environment === "production" ? t`production` : ""),
+    label,
+    description: joined(clusterFact(facts), pool.environment === "production" ? t`production` : ""),
     icon: TONE_ICONS[overallTone(report)],
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,
     click: openDashboard(pool.id),
-    tooltip: [status && statusText(status), ...connectionLines(facts)].join("\n").trim(),
+    tooltip: [summary, ...connectionLines(facts)].join("\n").trim(),
+    ariaLabel: `${label}, ${summary || clusterFact(facts)}`,
     below: () => poolChildren(facts, report),
   };
 }
 
-/** The worst comes first, because a narrow view cuts off the end. */
-function summaryOf(facts: MainFacts): string {
+/** The worst problem, or else how many are alive. The tooltip has all problems. */
+function clusterFact(facts: MainFacts): string {
   const { pool, view, problem, status } = facts;
   if (view === undefined || status === undefined)
     return problem === undefined ? t`asking ${seedText(pool)} …` : t`no answer`;
-  if (status.tone === "outage" || hasProblem(status, "silent")) return worstText(status);
-  return joined(statusText(status), t`${status.alive} alive`, wayOf(facts) === "member" ? t`joined` : "");
+  if (status.problems.some(({ tone }) => tone !== "known")) return worstText(status);
+  return joined(t`${status.alive} alive`, wayOf(facts) === "member" ? t`joined` : "");
 }
 
 function wayOf({ pool, view }: PoolFacts): PoolInfo["attach"] {
@@ -114,7 +110,9 @@ function wayOf({ pool, view }: PoolFacts): PoolInfo["attach"] {
 
 /** A pool that is read along with another can't be edited or detached by itself. */
 function menuOf(facts: PoolFacts): string {
-  return `pool.attached.${isNamed(facts.pool) ? wayOf(facts) : "along"}${facts.recording === undefined ? "" : ".recording"}`;
+  const way = isNamed(facts.pool) ? wayOf(facts) : "along";
+  const merge = facts.view?.findings.some(isMerge) === true ? ".merge" : "";
+  return `pool.attached.${way}${merge}${facts.recording === undefined ? "" : ".recording"}`;
 }
 
 function joined(...parts: readonly string[]): string {
@@ -136,11 +134,6 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
   const pools = [facts, ...parts];
   if (whole === undefined) return [];
 
-  const merges = [...report.problems, ...report.notes]
-    .filter(isAboutMerge)
-    .slice(0, MERGES_MAX)
-    .map((each, at) => mergeRow(whole, each, at));
-
   const all = datacentersOf(whole).slice(0, DATACENTERS_MAX);
   const rows = all[0]?.rows ?? [];
   const partsWithOwnRow = parts.filter(
@@ -151,23 +144,17 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
     ...pools.flatMap(({ pool, recording }) => (recording === undefined ? [] : runningRow(pool, recording))),
   ];
 
-  const suspicions = suspicionRows(whole, facts.suspicions ?? []);
-
   // A test cluster always gets datacenter rows, because its own row has no room for the commands of its pool.
   const hasDatacenterRows =
     all.length > 1 || isTest(whole.own) || rows.some((row) => isServer(whole.view, row));
   if (!hasDatacenterRows)
     return [
-      ...merges,
       ...reading,
       ...missingRows(whole, report),
-      ...suspicions,
       ...memberRows(whole, report, rows, `${facts.pool.id}/members`),
     ];
   const datacenters = all.map((each) => datacenterRow(whole, report, each, pools, all.length === 1));
-  return [...merges, ...linkRows(whole, report), ...datacenters, ...suspicions, ...reading].sort(
-    outagesFirst,
-  );
+  return [...linkRows(whole, report), ...datacenters, ...reading].sort(outagesFirst);
 }
 
 /** A link has a row only while a problem is about it. */
@@ -203,7 +190,7 @@ function datacenterRow(
     key,
     TONE_ICONS[toneOf(problems)],
     datacenterText(name),
-    datacenterSummary(whole, report, datacenter, news),
+    datacenterFact(whole, report, datacenter, news[0]),
   );
   return {
     ...row,
@@ -213,42 +200,10 @@ function datacenterRow(
   };
 }
 
-/** `no leader · 2 failed · 1 of 3 servers · 4 clients`: the news comes first, because a narrow view cuts off the end. */
-function datacenterSummary(
-  whole: WholeCluster,
-  report: Report,
-  datacenter: Datacenter,
-  news: readonly Problem[],
-): string {
-  const { name, view } = datacenter;
-  const foreign = foreignDatacenters(view).has(name) ? t`other datacenter` : "";
-  if (whole.isOld) return joined(t`last known: ${datacenterTexts(datacenter).counts}`, foreign);
-
-  const { members } = memberMarks(whole, report);
-  const marksOf = (ids: readonly number[]): MemberMark[] =>
-    marksAt(
-      members,
-      ids.flatMap((id) => whole.rowOf({ view, id }) ?? []),
-    );
-  const isNews = ({ look }: MemberMark): boolean => look !== "known" && look !== "left";
-  const countMarks = (ids: readonly number[]): string[] =>
-    markCounts(marksOf(ids).filter((mark) => !isNews(mark)));
-  const { size, noLeader, clients } = datacenterParts({ ...datacenter, countMarks });
-
-  // What no member's mark shows, such as a broken link, is told in the report's words.
-  const marked = joined(foreign, noLeader, markCounts(marksOf(datacenter.ids).filter(isNews)).join(", "));
-  const [worst] = news;
-  return joined(marked === "" && worst !== undefined ? textOf(worst.label) : marked, size, clients);
-}
-
-/** A suspicion and a merge have rows of their own. */
+/** A suspicion lasts only seconds, and a merge is about all members. */
 function isWorthOpening(problem: Problem): boolean {
   if (problem.status === "error") return problem.check !== "merges";
   return isKind(problem, "failed", "serverCrashed", "serverLeft", "offWan", "peerMissing");
-}
-
-function countsAt(whole: WholeCluster, report: Report, rows: readonly number[]): string[] {
-  return markCounts(marksAt(memberMarks(whole, report).members, rows));
 }
 
 /** The menu of a datacenter: the pool's if it is a whole LAN pool, or a side's if it is one of several in a pool. */
@@ -287,9 +242,10 @@ function serversAndClients(
   const serverRows = memberRows(whole, report, servers, parent.id);
   const troubled = new Set(inTrouble(whole, report, clients).slice(0, TROUBLED_CLIENTS_MAX));
   const rest = clients.filter((row) => !troubled.has(row));
+  const restCount = rest.filter((row) => !hasLeft(stateOf(whole.view.columns.state[row]))).length;
   const restRow = {
-    ...folded("clients", clientsText(datacenter, rest.length), rest),
-    description: countsAt(whole, report, rest).join(", "),
+    ...folded("clients", clientsText(datacenter, restCount), rest),
+    description: worstMarkText(whole, report, rest),
   };
   const observerRows = memberRows(whole, report, observers, parent.id);
   if (troubled.size === 0) return [...serverRows, restRow, ...observerRows];
@@ -299,7 +255,7 @@ function serversAndClients(
   return [
     ...(areServersWell ? [folded("servers", t`${servers.length}{1 server|# servers}`, servers)] : serverRows),
     ...memberRows(whole, report, [...troubled], parent.id),
-    ...(rest.length === 0 ? [] : [{ ...restRow, label: t`${rest.length} more` }]),
+    ...(restCount === 0 ? memberRows(whole, report, rest, parent.id) : [restRow]),
     ...observerRows,
   ];
 }
@@ -345,25 +301,4 @@ function connectionLines(facts: MainFacts): string[] {
     ...pools.flatMap(({ status }) => status?.unread ?? []),
   ]);
   return [...lines].map((line) => line.replaceAll("`", ""));
-}
-
-/** A tree shows no Markdown, so commands lose their backticks. */
-function mergeRow({ own }: WholeCluster, { live, tone, label, sentence }: Problem, at: number): TreeRow {
-  const icon = TONE_ICONS[tone];
-  const click = openDashboard(own.info.id, { page: "overview" });
-  const tooltip = textOf(sentence).replaceAll("`", "");
-  if (live === undefined)
-    return { ...plainRow(own.info.id, `finding/${at}`, icon, textOf(label), ""), click, tooltip };
-
-  const { view, finding } = live;
-  const key = `finding/${encodeURIComponent(finding.id)}`;
-  const title = textOf(titleOf(finding.kind));
-  const row = {
-    ...plainRow(view.info.id, key, icon, title, CERTAINTY_LABELS[finding.certainty]),
-    click,
-    tooltip,
-  };
-  return isCompared(live)
-    ? row
-    : { ...row, contextValue: offersRules(view, finding) ? "merge" : "merge.noRules" };
 }

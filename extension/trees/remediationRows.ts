@@ -46,9 +46,11 @@ export function runbookRow({ journal, status, isAttached }: RunbookRowFacts): Tr
 /** At most this many members of a side are named. */
 const MEMBERS_MAX = 100;
 
-export function ruleSetRow(set: RuleSetRecord, nowMs: number): TreeRow {
+export function ruleSetRow(set: RuleSetRecord, runbooks: readonly RunbookRowFacts[], nowMs: number): TreeRow {
   const { id, names, firewallFormat, policyId, revision, statements, pool, folder, files } = set;
   const row = { poolId: "", ruleSetId: id, description: "" };
+
+  const progress = progressOf(set, runbooks);
 
   const fileRows = files.map(({ name }): TreeRow => ({
     ...row,
@@ -71,17 +73,27 @@ export function ruleSetRow(set: RuleSetRecord, nowMs: number): TreeRow {
     ...row,
     id: `set/${id}`,
     label: t`Rules ${names.a} | ${names.b}`,
-    description: `${stateText(set, nowMs)} · ${firewallFormat}`,
+    description: `${progress ?? stateText(set, nowMs)} · ${firewallFormat}`,
     icon: (set.isolation?.open ?? 0) > 0 ? "problem" : "rules",
     contextValue: files.some(({ name }) => name === "undo.sh") ? "ruleSet.undo" : "ruleSet",
     expansion: "collapsed",
     tooltip: [
       t`Rule set ${policyId}, revision ${revision}, of ${pool}: ${statements} rules`,
       ...(folder === "" ? [] : [t`saved in ${folder}`]),
-      t`Lanekeeper doesn't know whether these rules are active. Run Verify Isolation to check.`,
+      progress === undefined
+        ? t`Lanekeeper doesn't know whether these rules are active. Run Verify Isolation to check.`
+        : t`Their runbook has recorded that they were ${progress}.`,
     ].join("\n\n"),
     children: [...fileRows, ...sideRows],
   };
+}
+
+/** What the runbook that leads on from these very rules has recorded; undefined before they are in place. */
+function progressOf({ files }: RuleSetRecord, runbooks: readonly RunbookRowFacts[]): string | undefined {
+  const { journal } =
+    runbooks.find((each) => JSON.stringify(each.journal.case.givenRules) === JSON.stringify(files)) ?? {};
+  if (journal?.verified.isolate === undefined) return undefined;
+  return journal.liftedAtMs === undefined ? t`applied` : t`removed`;
 }
 
 /** Shows when the rules were verified, because they may have changed since. */

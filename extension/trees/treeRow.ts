@@ -29,10 +29,9 @@ export interface TreeRow extends BaseRow<RowIcon> {
   readonly poolId: string;
   readonly member?: MemberId;
   readonly memberName?: string;
-  /** Name of a test cluster, of one of its agents, and the id of one of its faults. */
+  /** Name of a test cluster, and of one of its agents. */
   readonly cluster?: string;
   readonly agent?: string;
-  readonly fault?: number;
   readonly runbookId?: string;
   readonly ruleSetId?: string;
 }
@@ -48,11 +47,9 @@ export type RowIcon =
   | "problem"
   | "silent"
   | "unsure"
-  | "suspicion"
   | "merge"
   | "note"
   | "cluster"
-  | "fault"
   | "runbook"
   | "rules"
   | "file"

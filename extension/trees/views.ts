@@ -1,7 +1,6 @@
 /** The side bar's views. Their rows are made in the files beside this one. */
 import * as vscode from "vscode";
 import { compareNames, isTest, testClusterOf } from "../../engine/index.ts";
-import { recentSuspicions } from "../../engine/view/cluster/recentSuspicions.ts";
 import { t } from "../../webview/l10n.ts";
 import { COLOURS, CONTEXTS, VIEWS } from "../contributions.ts";
 import { uriOf } from "../linting/linting.ts";
@@ -10,7 +9,7 @@ import type { JudgedCluster } from "../pools/poolStatuses.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
 import { onSettingsChange, readSettings } from "../workbench/settings.ts";
-import { configRows, conflictCount, summaryText, type ConfigRow } from "./agentConfigRows.ts";
+import { configRows, conflictCount, type ConfigRow } from "./agentConfigRows.ts";
 import { clusterRow } from "./clusterRows.ts";
 import { attentionCount, memberFacts } from "./memberRows.ts";
 import { detachedRow, outagesFirst, poolRow, type PoolFacts } from "./poolRows.ts";
@@ -34,15 +33,13 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     clusters.list().map((each) => clusterRow(each, poolRows(each.name)[0]));
   const remedyRows = (): TreeRow[] => [
     ...runbooks.list().map(runbookRow),
-    ...ruleSets.list().map((set) => ruleSetRow(set, Date.now())),
+    ...ruleSets.list().map((set) => ruleSetRow(set, runbooks.list(), Date.now())),
   ];
   const rows = (): TreeRow[] => [
     ...byName(poolRows()).sort(outagesFirst),
     ...clusterRows(),
     ...remedyRows(),
-    ...byName(
-      sessions.detachedClusters().map((pool) => detachedRow({ ...pool, name: sessions.stored.nameOf(pool) })),
-    ),
+    ...byName(detachedRows(services)),
     ...recordings.open.list().map(recordingRow),
   ];
 
@@ -81,6 +78,12 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
   ];
 }
 
+function detachedRows({ sessions }: Services): TreeRow[] {
+  const pools = sessions.detachedClusters().map((pool) => ({ ...pool, name: sessions.stored.nameOf(pool) }));
+  const hasNamesake = (name: string): boolean => pools.filter((each) => each.name === name).length > 1;
+  return pools.map((pool) => detachedRow(pool, hasNamesake(pool.name)));
+}
+
 /** Also sets the context keys that depend on the same things. */
 function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
   const { sessions, statuses, runbooks, ruleSets } = services;
@@ -101,7 +104,7 @@ function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
   view.badge = badgeOf(count, t`${count}{1 thing needs|# things need} attention`);
 }
 
-function observedRow({ sessions, statuses, recordings }: Services, cluster: JudgedCluster): TreeRow {
+function observedRow({ statuses, recordings }: Services, cluster: JudgedCluster): TreeRow {
   const { main, parts, whole } = cluster;
   const factsOf = ({ pool, problem }: PoolSession): PoolFacts => ({
     pool,
@@ -111,16 +114,13 @@ function observedRow({ sessions, statuses, recordings }: Services, cluster: Judg
     recording: recordings.running.get(pool.id),
     status: statuses.get(pool.id),
   });
-  const suspicions = whole && recentSuspicions(whole, (id) => sessions.get(id)?.mirror.events.log());
-  return poolRow(
-    { ...factsOf(main), whole, parts: parts.map(factsOf), suspicions },
-    statuses.shownReportOf(cluster),
-  );
+  return poolRow({ ...factsOf(main), whole, parts: parts.map(factsOf) }, statuses.shownReportOf(cluster));
 }
 
 /** The lanes that the workspace's configs describe. */
 export function agentConfigsView({ linting }: Services): Tree<ConfigRow> {
-  const rows = (): ConfigRow[] => (linting.fleet === undefined ? [] : configRows(linting.fleet));
+  const rows = (): ConfigRow[] =>
+    linting.fleet === undefined ? [] : configRows(linting.fleet, linting.allFindings());
   // Gives the row the icon and decorations of the file; the label stays as it is.
   const item = ({ path }: ConfigRow): Partial<vscode.TreeItem> => {
     const resourceUri = path === undefined ? undefined : uriOf(path);
@@ -130,7 +130,6 @@ export function agentConfigsView({ linting }: Services): Tree<ConfigRow> {
     const { fleet, state } = linting;
     const count = fleet === undefined ? 0 : conflictCount(fleet);
     view.badge = badgeOf(count, t`${count}{1 way|# ways} in which pools could merge`);
-    view.message = fleet === undefined ? "" : summaryText(fleet);
     setContext(CONTEXTS.lintState, state);
   };
   const source = { rows, item, renew, icons: CONFIG_ICONS, changes: [linting.onFleet] };
@@ -151,17 +150,15 @@ const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
   problem: ["warning", COLOURS.suspect],
   silent: ["warning"],
   unsure: ["question"],
-  suspicion: ["history", COLOURS.suspect],
   merge: ["git-merge", COLOURS.foreign],
   note: ["info"],
   cluster: ["beaker"],
-  fault: ["flame"],
   runbook: ["checklist"],
   rules: ["shield"],
   file: ["file"],
   record: ["record"],
   recording: ["history"],
-  alive: ["pass-filled", COLOURS.alive],
+  alive: ["check", COLOURS.alive],
   suspect: ["question", COLOURS.suspect],
   failed: ["error", COLOURS.failed],
   leaving: ["sign-out", COLOURS.leaving],
@@ -171,10 +168,10 @@ const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
 };
 
 const CONFIG_ICONS: Readonly<Record<ConfigRow["icon"], Icon>> = {
-  lane: ["server-environment"],
-  live: ["broadcast"],
+  clean: ["check", COLOURS.alive],
+  known: ["info"],
   error: ["error", "problemsErrorIcon.foreground"],
   warning: ["warning", "problemsWarningIcon.foreground"],
   file: ["file"],
-  unnamed: ["question"],
+  unchecked: ["question"],
 };

@@ -10,7 +10,6 @@ import {
   sidesOfMembers,
   splitMembers,
   stateOf,
-  type EdgeRow,
   type MemberId,
   type PoolView,
   type SidesRule,
@@ -39,7 +38,7 @@ export interface Clicked {
 export type Click =
   | { readonly kind: "palette" }
   | { readonly kind: "pool"; readonly poolId: string }
-  | { readonly kind: "edge" | "finding" | "dc"; readonly poolId: string; readonly name: string }
+  | { readonly kind: "edge" | "dc"; readonly poolId: string; readonly name: string }
   | {
       readonly kind: "members";
       readonly poolId: string;
@@ -75,7 +74,7 @@ export function parseClick(clicked: Clicked = {}, rows: readonly Clicked[] = sel
   if (member !== undefined) return clickOnMembers(poolId, rows);
   if (members.length > 0) return { kind: "members", poolId, members };
   const [, kind, name = ""] = id.slice(poolId.length).split("/").map(decodeURIComponent);
-  const isNamed = (kind === "edge" || kind === "finding" || kind === "dc") && name !== "";
+  const isNamed = (kind === "edge" || kind === "dc") && name !== "";
   return isNamed ? { kind, poolId, name } : { kind: "pool", poolId };
 }
 
@@ -100,9 +99,8 @@ export function sidesOfClick(view: PoolView, click: Click): SidesRule | undefine
     return ifBothHaveMembers(view, clusterSides([click.datacenters[0]], [click.datacenters[1]]));
   if (click.kind === "dc") return ifBothHaveMembers(view, datacenterAgainstOthers(view, click.name));
   if (click.kind === "members") return ifBothHaveMembers(view, sidesOfMembers(view, click.members));
-  if (click.kind !== "edge" && click.kind !== "finding") return undefined;
-  const edge =
-    click.kind === "edge" ? view.edges.find(({ id }) => id === click.name) : edgeWithAllOf(view, click.name);
+  if (click.kind !== "edge") return undefined;
+  const edge = view.edges.find(({ id }) => id === click.name);
   return edge && ifBothHaveMembers(view, sidesOfEdge(view, edge));
 }
 
@@ -115,15 +113,6 @@ export function onlyMerge(view: PoolView): SidesRule | undefined {
 function ifBothHaveMembers(view: PoolView, sides: SidesRule): SidesRule | undefined {
   const { a, b } = splitMembers(rosterOfView(view).members, sides);
   return a.length > 0 && b.length > 0 ? sides : undefined;
-}
-
-/** The unexpected edge that has all members of a finding. */
-function edgeWithAllOf(view: PoolView, findingId: string): EdgeRow | undefined {
-  const finding = view.findings.find(({ id }) => id === findingId);
-  if (finding === undefined || finding.members.length === 0) return undefined;
-  return view.edges.find(
-    (edge) => !edge.expected && finding.members.every((id) => edge.members.includes(id)),
-  );
 }
 
 /** The datacenters of the pool's members, sorted. */

@@ -57,7 +57,10 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
     await closeDrawer(page);
     await page.getByRole("button", { name: /^Contact Members in/ }).click();
     await page.getByRole("button", { name: /^Contact Members in/ }).waitFor({ state: "detached" });
-    await workbench.row("3 of 3 servers").first().waitFor();
+    await workbench
+      .row(/^dc1\d members$/)
+      .first()
+      .waitFor();
     await note.waitFor({ state: "detached" });
   });
 
@@ -72,7 +75,7 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `${ipOf(3)}:8301`);
     await workbench
-      .row(/1 of 3 servers/)
+      .row(/^dc1(no leader|Quorum lost)/)
       .first()
       .waitFor();
     expect(await workbench.shownText()).not.toContain("is the same pool");

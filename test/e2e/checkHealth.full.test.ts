@@ -29,7 +29,7 @@ it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { time
   await workbench.row("dc1-client-7 is stopped").first().waitFor();
   await input.fill("dc1-client-8");
   await workbench.row("dc1-client-7 is cut off from dc1-client-8").first().click();
-  await workbench.row("dc1-client-7 is cut off").locator(".codicon-flame").first().waitFor();
+  await dashboard.getByText("dc1-client-7 is cut off").first().waitFor();
 
   await dashboard.getByRole("button", { name: "Check Pool Health…" }).first().click();
   const report = await dashboard.getByRole("region", { name: /^Health check at/ }).innerText();

@@ -15,7 +15,7 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   {
     says: "Watch east-client-2",
     shows: "east-client-2 is suspected",
-    row: /^east1 suspect.*3 of 3/,
+    row: /^east1 suspect/,
     name: "suspected",
   },
   { says: "Watch the arrows go", row: /^demo15 alive/, name: "refuting" },
@@ -29,10 +29,10 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   {
     says: "the underlined address",
     shows: noneDown(14),
-    row: /^west3.*1 has left/,
+    row: /^west5 members/,
     name: "config",
   },
-  { says: "has merged two pools", shows: "serf-cache.json:7", row: /^Merged pools/, name: "merged" },
+  { says: "has merged two pools", shows: "serf-cache.json:7", row: /^cachemerged with east/, name: "merged" },
   { says: "The config is right", shows: "No address found" },
   { says: "you have done its first", shows: "Remove what rejoins the pools" },
   { says: "has written firewall rules", shows: "sh rules.sh apply", name: "rules" },

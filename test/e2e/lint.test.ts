@@ -246,11 +246,8 @@ describe.skipIf(isSkipped)("two datacenters that could merge", () => {
     // The two datacenters still have one key.
     const file = path.join(folder, "dc2/server.hcl");
     writeFileSync(file, readFileSync(file, "utf8").replace("gX7ehz", "tWH1ux"));
-    await workbench
-      .row(/Nothing found that could merge them/)
-      .or(page.getByText("Nothing found that could merge them"))
-      .first()
-      .waitFor();
+    await workbench.row("could merge with").first().waitFor({ state: "detached" });
+    await workbench.row(/^dc2(\d files?|not fully checked)$/).waitFor();
     await workbench.screenshot("lint-all-clear-dark");
   });
 

@@ -80,7 +80,7 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
     await agents[0]?.command("join", `${LOOPBACK}.22.1:7946`);
     await mergeNotices().waitFor();
     await workbench.screenshot("mixed-notice");
-    await workbench.row("dc2other datacenter · 3 members").waitFor();
+    await workbench.row(/^dc2.*merged with dc1/).waitFor();
     await workbench.page.locator('.statusbar-item[id*="status"]', { hasText: "merged: dc1+dc2" }).waitFor();
     await expect
       .poll(() => workbench.page.locator(".notification-list-item").count(), { timeout: 20_000 })

@@ -93,7 +93,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
   it("is shown on the dashboard of the pool that is well", async () => {
     // The merged pool's dashboard is still opening, and its rows are still appearing.
     await workbench.webview(".head h1:text-is('dc1 LAN')");
-    await workbench.row("other datacenter").waitFor();
+    await workbench.row(/^dc2.*merged with dc1/).waitFor();
     await workbench.row("prod LAN").first().click();
     const dashboard = await workbench.webview(".head h1:text-is('prod LAN')");
     await dashboard.locator(".other-pool", { hasText: "dc1 LAN: likely merged with dc2" }).waitFor();
@@ -122,7 +122,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     await dashboard.getByRole("button", { name: "They Are Meant to Be One Pool" }).click();
     await dashboard.getByText("You said that dc1 and dc2 are meant to be one pool.").waitFor();
     await alarm.waitFor({ state: "detached" });
-    await workbench.row("other datacenter").waitFor({ state: "detached" });
+    await workbench.row(/^dc2.*merged with dc1/).waitFor({ state: "detached" });
     await workbench.row("one pool or two?").waitFor({ state: "detached" });
     await look(dashboard, "oncall-one-pool");
     await dashboard.getByRole("button", { name: "Undo" }).click();

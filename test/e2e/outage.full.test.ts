@@ -197,7 +197,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
   it("shows a frozen client of another datacenter quietly, and its force-leave command in one click", async () => {
     agents.get("ams-web-2")?.signal("SIGSTOP");
     await headline(/ams-web-2 \S+ is down/);
-    await workbench.row(/^ams1 failed · 1 of 1 server.*2 clients/).waitFor();
+    await workbench.row(/^ams1 failed$/).waitFor();
     await look("2-client", "3 of 3 servers");
     expect(await workbench.notice("").count()).toBe(0);
 
@@ -246,7 +246,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await expectOutage();
     await members(page, "5 alive").waitFor();
     // This window did not see the client fail.
-    await workbench.row(/^ams1 of 1 server.*2 clients, 1 leftover/).waitFor();
+    await workbench.row(/^ams2 members$/).waitFor();
     await look("5-reloaded", "1 of 3 servers");
     expect(await page.locator(".group-title").allInnerTexts()).toEqual(["fra", "ams"]);
   });
@@ -301,6 +301,6 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
 
   it("finds it again by itself", async () => {
     for (const name of NAMES[0] ?? []) await start(name);
-    await workbench.row(/^fra3 of 3 servers · 2 clients/).waitFor();
+    await workbench.row(/^fra5 members$/).waitFor();
   });
 });

@@ -72,12 +72,11 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await observeSerf(workbench, SEED, 9);
 
     spawnSync("node", [CLI, "cluster", "join", "dc1-client-7", "dc2-client-3", "--name", NAME]);
-    await workbench.row("other datacenter").waitFor();
+    await workbench.row(/^dc2.*merged with dc1/).waitFor();
     await workbench.row("15 alive").first().waitFor();
     await workbench.run("Lanekeeper: Open Dashboard");
     const dashboard = await workbench.webview(".age");
     await dashboard.locator(".headline", { hasText: "dc1 and dc2 have merged" }).waitFor();
-    await workbench.row("Merged pools").first().waitFor();
     await workbench.screenshot("readme-dashboard");
     await dashboard.locator(".link-label.kind-merge").getByText("Block Traffic…").click();
     await dashboard.locator("dialog .plain").waitFor();

@@ -38,7 +38,10 @@ describe.skipIf(isSkipped)("a workspace that is not trusted", () => {
   });
 
   it("has its configs checked all the same", async () => {
-    await workbench.row("dc1consul").first().waitFor();
+    await workbench
+      .row(/^dc1(\d (file|error|warning)|not fully checked)/)
+      .first()
+      .waitFor();
   });
 
   it("offers no command that would send", async () => {

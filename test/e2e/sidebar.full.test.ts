@@ -81,7 +81,7 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
     await workbench.choice("Not encrypted").click();
     const page = await workbench.webview(".cluster-bar");
     await members(page, "300 alive").waitFor();
-    await workbench.row("us-west-23 of 3 servers · 87 clients").click();
+    await workbench.row("us-west-290 members").click();
     await workbench.row(/^87 clients/).click();
 
     await workbench.page.setViewportSize({ width: 1440, height: 900 });

@@ -61,7 +61,6 @@ describe.skipIf(isSkipped)("a window that watches real Consul", { timeout: 300_0
 
     await sleep(30_000);
     expect(await told.innerText()).toMatch(/suspected.*(refuted|came back)/s);
-    expect(await workbench.row(/^web-2 (refuted a suspicion|failed and came back)/).count()).toBe(1);
     await workbench.screenshot("suspicion");
     await page.locator(".dot .halo-over").waitFor({ state: "detached" });
   });

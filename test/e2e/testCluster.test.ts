@@ -65,19 +65,18 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     const dashboard = await workbench.webview(".age");
     await dashboard.locator(".recent h2").click();
     await workbench.choice("dc1-client-3 is stopped").click();
-    await workbench
-      .row(/is (stopped|cut off)/)
-      .locator(".codicon-flame")
-      .first()
-      .waitFor();
     await workbench.row("dc1-client-3 suspect").first().waitFor();
     await workbench.screenshot("cluster-suspect");
     await workbench.row("dc1-client-3 failed").first().waitFor();
+    await workbench
+      .row(/^loopback/)
+      .locator(".codicon-warning")
+      .waitFor();
     await dashboard.getByRole("button", { name: /^dc1-client-3: failed/ }).waitFor();
     await workbench.screenshot("cluster-failed");
     await workbench.run("Lanekeeper: Clear Faults");
     await workbench
-      .row(/loopback\S+ (is recovering|came back) · 33 alive/)
+      .row(/loopback\S+ (is recovering|came back)$/)
       .first()
       .waitFor();
   });

@@ -144,7 +144,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
 
 describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
   it("previews the rules with both sides filled in, asks nothing, and opens them", async () => {
-    const row = workbench.row(/^dc2other datacenter.*2 members/).first();
+    const row = workbench.row(/^dc2.*merged with dc1/).first();
     await row.hover();
     await row.locator(".action-label[aria-label^='Block Traffic']").click();
     await (await workbench.webview("dialog .plain")).getByText("Open rules.sh").click();
@@ -161,7 +161,7 @@ describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
   });
 
   it("writes no force-leave commands ahead of the runbook, and leads to its step", async () => {
-    const row = workbench.row(/^dc2other datacenter.*2 members/).first();
+    const row = workbench.row(/^dc2.*merged with dc1/).first();
     await row.click({ button: "right" });
     const item = workbench.page.locator(".context-view .action-label", { hasText: "Force-Leave…" });
     // A menu ignores clicks just after it has opened, because it may have opened under the pointer.

@@ -150,8 +150,7 @@ it("has at most six items in the menu of any row", () => {
     "pool.detached",
     "member.alive",
     "dc.foreign",
-    "merge",
-    "merge.noRules",
+    "pool.attached.shadow.merge",
     "cluster.paused.simulated",
   ];
   for (const row of [...pools, ...others]) {

@@ -43,22 +43,22 @@ function countFailures({ dots, counts, boxes, datacenterRows }: Outputs): string
     const [box, side] = boxes.filter((each) => each.datacenter === datacenter);
     if (box === undefined || side !== undefined) return [];
     const own = dots.filter((dot) => dot.datacenter === datacenter);
-    return hasCounts(text, box.text, own) && colorOf(box) === colorOf({ mark })
+    return isBorneOut(text, box.text, own) && colorOf(box) === colorOf({ mark })
       ? []
       : `box: ${box.mark} "${box.text}", but row ${mark} "${text}"`;
   });
   return [...miscounted.map((word) => `numbers: "${counts ?? ""}" miscounts ${word}`), ...unlike];
 }
 
-/** A row has all that its box says. Its news comes first, and counts the servers' marks too. */
-function hasCounts(row: string, box: string, dots: Outputs["dots"]): boolean {
-  if (box.startsWith("last known")) return row.startsWith(box);
+/** A row says one thing. If that is a count, such as `2 failed` or `5 members`, the box has that many such dots. */
+function isBorneOut(row: string, box: string, dots: Outputs["dots"]): boolean {
+  if (box.startsWith("last known")) return row.startsWith("last known");
 
-  const partsOf = (text: string): string[] => text.split(/ · |, /);
-  const words = dots.filter(({ mark }) => !["alive", "known", "left"].includes(mark)).map(({ word }) => word);
-  const news = words.map((word) => `${words.filter((each) => each === word).length} ${word}`);
-  const rest = partsOf(box).filter((part) => !words.includes(part.replace(/^\d+ /, "")));
-  return [...news, ...rest].every((part) => partsOf(row).includes(part));
+  const [, count, what = ""] = /^(\d+) (.+)$/.exec(row) ?? [];
+  if (count === undefined) return row !== "" && !row.includes(" · ");
+  const isCounted = ({ state, word }: Outputs["dots"][number]): boolean =>
+    /^(member|server)s?$/.test(what) ? ["alive", "suspect", "leaving"].includes(state) : word === what;
+  return dots.filter(isCounted).length === Number(count);
 }
 
 function linkFailures({ links, boxes, page }: Outputs, { victims, isCut, shows }: Truth): string[] {

@@ -4,7 +4,7 @@ import { likelySideArguments } from "../../engine/cli/input/accessArguments.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { rosterOfView } from "../../engine/remediate/firewall/roster.ts";
 import { splitMembers, type Split } from "../../engine/diagnose/census/sides.ts";
-import { sidesOfClick } from "../../extension/unmix/click.ts";
+import { onlyMerge } from "../../extension/unmix/click.ts";
 import { runAlarm, runApiMerge, runMerge, runOrdinary, runPair } from "./meetings.ts";
 import { Watched } from "./watched.ts";
 import { seedsOf } from "../support/longRun.ts";
@@ -48,7 +48,7 @@ it("commands and VS Code take both sides from the clock, and ask only for who jo
   const { view } = watched;
   expect(likelySideArguments(view)).toBe("--a 'own-*' --b 'other-*'");
   const roster = rosterOfView(view);
-  const rule = sidesOfClick(view, { kind: "finding", poolId: "p", name: view.findings[0]?.id ?? "" });
+  const rule = onlyMerge(view);
   if (rule === undefined) throw new Error("no sides");
   const named = (side: keyof Split): string[] =>
     splitMembers(roster.members, rule)[side].map(({ name }) => name);

@@ -10,6 +10,7 @@ import { addTo, flattened } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { SourceOf, Location } from "../model/source.ts";
+import type { UncheckedFile } from "../report/verdict.ts";
 import { uncheckedFiles } from "../startAndJoin.ts";
 import type { FindingLocation, FleetSummary, LaneConflict, LaneLens, LaneSummary } from "./lintProtocol.ts";
 
@@ -20,7 +21,7 @@ export function fleetSummary(
   sourceOf: SourceOf,
   live: FleetSummary["live"] = [],
   knownCount = 0,
-  gapPaths: readonly string[] = [],
+  gaps: readonly UncheckedFile[] = [],
 ): FleetSummary {
   const { index } = fleet;
   const lanesOf = (path: string): ConfigLane[] =>
@@ -29,33 +30,23 @@ export function fleetSummary(
       ({ agents }) => agents[0],
     );
   const conflicts = conflictsByLane(findings, lanesOf);
-  const worst = new Map<ConfigLane, "error" | "warning">();
-  for (const severity of ["warning", "error"] as const) {
-    const paths = new Set(findings.filter((each) => each.severity === severity).map(({ path }) => path));
-    for (const lane of [...paths].flatMap(lanesOf)) worst.set(lane, severity);
-  }
 
   const unnamed = new Set(index.filter(isUnnamed).flatMap(filesOf));
   const unnamedFiles = [...unnamed].filter((file) => lanesOf(file).length === 0).sort();
   const shown = fleet.lanes.map((lane) => ({ lane, ...shownOf(lane, sourceOf) }));
 
-  const { start, join } = uncheckedFiles(
-    fleet,
-    gapPaths.map((path) => ({ path, reason: "" })),
-  );
+  const { start, join } = uncheckedFiles(fleet, gaps);
 
   return {
     lanes: shown.map(({ lane, summary }) => ({
       ...summary,
-      worst: worst.get(lane),
       conflicts: worstFirst(conflicts.get(lane) ?? []),
     })),
     lenses: flattened(shown, ({ lenses }) => lenses),
     fileCount: index.count(filesOf),
-    findingCount: findings.filter(isErrorOrWarning).length,
     knownCount,
-    gapCount: gapPaths.length,
-    uncheckedFiles: { start: start.length, join: join.length },
+    gapCount: gaps.length,
+    uncheckedFiles: [...start, ...join],
     unnamedFiles,
     live,
   };
@@ -70,7 +61,7 @@ function isUnnamed({ isDev, cluster }: Agent): boolean {
 }
 
 interface Shown {
-  readonly summary: Omit<LaneSummary, "conflicts" | "worst">;
+  readonly summary: Omit<LaneSummary, "conflicts">;
   readonly lenses: readonly LaneLens[];
 }
 
@@ -88,7 +79,6 @@ function worstFirst(conflicts: readonly LaneConflict[]): LaneConflict[] {
 }
 
 function laneSummary(lane: ConfigLane, sourceOf: SourceOf): Shown["summary"] {
-  const keys = flattened(lane.agents, ({ key }) => (key?.kind === "literal" ? [key.fingerprint] : []));
   const seeds = new Map<string, FindingLocation>();
   for (const { text, at } of lane.seeds) {
     const location = seeds.has(text) ? undefined : sourceOf(at.path)?.locate(at.span);
@@ -99,7 +89,6 @@ function laneSummary(lane: ConfigLane, sourceOf: SourceOf): Shown["summary"] {
     name: lane.name,
     product: lane.product,
     site: lane.site,
-    keyFingerprints: [...new Set(keys)],
     files: [...new Set(flattened(lane.agents, filesOf))].sort(),
     seeds: [...seeds].map(([text, location]) => ({ text: hideSecrets(text), ...location })),
   };

@@ -8,6 +8,7 @@ import type { LaneIsolation } from "../laneIsolation.ts";
 import type { LiveLane, LivePool } from "../live/comparison.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import type { Span } from "../parse/tree.ts";
+import type { UncheckedFile } from "../report/verdict.ts";
 
 export type { LintFinding, FindingLocation, LaneIsolation, LiveLane, LivePool };
 
@@ -37,12 +38,8 @@ export interface LaneSummary {
   readonly product: GossipProduct;
   /** Environment, `""` where there is only one. */
   readonly site: string;
-  /** Fingerprints of the lane's gossip keys, never the keys themselves. */
-  readonly keyFingerprints: readonly string[];
   readonly files: readonly string[];
   readonly seeds: readonly (FindingLocation & { readonly text: string })[];
-  /** The worst finding in its files, if that is an error or a warning. */
-  readonly worst?: "error" | "warning" | undefined;
   /** Errors first. */
   readonly conflicts: readonly LaneConflict[];
 }
@@ -68,14 +65,12 @@ export interface FleetSummary {
   readonly lenses: readonly LaneLens[];
   /** Files that configure an agent. */
   readonly fileCount: number;
-  /** Errors and warnings, whether they are about two lanes or one. */
-  readonly findingCount: number;
   /** Findings that are not shown, since the baseline has them. */
   readonly knownCount: number;
   /** Computed joins, and places with settings that could not be read. */
   readonly gapCount: number;
-  /** How many files weren't fully checked for whether their agents start, and join their cluster. */
-  readonly uncheckedFiles: { readonly start: number; readonly join: number };
+  /** The files that weren't fully checked for whether their agents start, or join their cluster. */
+  readonly uncheckedFiles: readonly UncheckedFile[];
   /** Agents' files that belong to no lane, because nothing names their cluster. */
   readonly unnamedFiles: readonly string[];
   /** Lanes that have members in an attached pool. */

@@ -187,6 +187,7 @@ function sizeOf({ view, ids, states = view.columns.state }: MemberGroup): number
 
 /** `12 clients`, or `12 other members` if one of them may be a server of this datacenter. */
 export function clientsText(datacenter: MemberGroup, count: number): string {
+  if (count === 0) return t`no clients`;
   return mayHoldServer(datacenter)
     ? t`${wholeText(count)} ${count}{other member|other members}`
     : t`${wholeText(count)} ${count}{client|clients}`;

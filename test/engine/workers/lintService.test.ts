@@ -240,7 +240,7 @@ it("says which config it could not read, also in a rehearsal", async () => {
   await start();
   expect((await service.rehearse())?.markdown).toContain("dc3/c.hcl");
   const naming = replies.filter((reply) => JSON.stringify(reply).includes("dc3/c.hcl"));
-  expect(naming.map(({ kind }) => kind)).toEqual(["trouble"]);
+  expect(naming.map(({ kind }) => kind)).toEqual(["trouble", "fleet"]);
 });
 
 it("checks files that are no longer ignored, and open ones with their unsaved text", async () => {

@@ -35,6 +35,12 @@ function bar(
   return barSummary(statuses, areMergesShown);
 }
 
+it("names a member once, and still a second fault", () => {
+  const down = (members: string) => found(poolOf("lan", { a: members }), "networkDown", /c[12]/);
+  expect(bar({ a: down("a-s1 a-c1:failed a-c2:failed") }).text).toBe("Network down: a-c1, a-c2");
+  expect(bar({ a: down("a-s1 a-c1:failed a-c2:failed a-c3:failed") }).text).toContain("1 more failed");
+});
+
 it("names the merged datacenters in the status bar, each merge once, or the pool if none is known", () => {
   const certain = withFinding({ certainty: "certain" });
   expect(bar({ a: certain, b: certain, c: view }).text).toBe("merged: dc1+dc2");

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { FleetSummary, LaneSummary } from "../../../engine/index.ts";
-import { configRows, conflictCount, summaryText } from "../../../extension/trees/agentConfigRows.ts";
+import type { FileFindings, FleetSummary, LaneSummary } from "../../../engine/index.ts";
+import { configRows, conflictCount, type ConfigRow } from "../../../extension/trees/agentConfigRows.ts";
 
 const location = { span: { start: 30, end: 39 }, line: 4, column: 1, endLine: 4, endColumn: 10 };
 
@@ -10,7 +10,6 @@ function lane(name: string, more: Partial<LaneSummary> = {}): LaneSummary {
     name,
     product: "consul",
     site: "",
-    keyFingerprints: ["4f:9a:11:c0"],
     files: [`${name}/a.hcl`, `${name}/b.hcl`],
     seeds: [{ text: "10.1.0.1", path: `${name}/a.hcl`, ...location }],
     conflicts: [],
@@ -19,7 +18,7 @@ function lane(name: string, more: Partial<LaneSummary> = {}): LaneSummary {
 }
 
 const conflict = {
-  otherId: "consul|dc1",
+  otherId: "dc1",
   otherName: "dc1",
   rule: "lan-join-other-datacenter",
   message: "`10.1.0.1` is an agent of dc1",
@@ -32,66 +31,93 @@ const fleet = (...lanes: LaneSummary[]): FleetSummary => ({
   lanes,
   lenses: [],
   fileCount: 4,
-  findingCount: 0,
   knownCount: 0,
   gapCount: 0,
-  uncheckedFiles: { start: 0, join: 0 },
+  uncheckedFiles: [],
   unnamedFiles: [],
   live: [],
 });
 
-it("a lane that could merge comes first, expanded, and says how", () => {
-  const rows = configRows(fleet(lane("dc1"), lane("dc2", { conflicts: [conflict] })));
-  expect(rows.map(({ label, icon, expansion }) => [label, icon, expansion])).toEqual([
-    ["dc2", "error", "expanded"],
-    ["dc1", "lane", undefined],
+function found(path: string, more: Partial<FileFindings["findings"][number]> = {}): FileFindings {
+  const { rule, message, severity } = conflict;
+  const finding = { rule, message, severity, code: "GM202", related: [], path, ...location, ...more };
+  return { path, version: undefined, findings: [finding] };
+}
+
+const line = ({ icon, label, description }: ConfigRow): string => `[${icon}] ${label}: ${description}`;
+const below = (row: ConfigRow | undefined): readonly ConfigRow[] => row?.below?.() ?? [];
+
+/** What is seen without a click. */
+function drawn(summary: FleetSummary, ...linted: FileFindings[]): string[] {
+  return configRows(summary, linted).flatMap((row) => [
+    line(row),
+    ...(row.expansion === "expanded" ? below(row).map((each) => `  ${line(each)}`) : []),
   ]);
-  expect(rows[0]?.ariaLabel).toBe("dc2, consul · key 4f:9a:11:c0, could merge with dc1");
-  expect(rows[0]?.children?.[0]).toMatchObject({
-    label: "could merge with dc1",
-    icon: "error",
+}
+
+it("opens a pool that could merge, and gives no tick to the pool that it could merge with", () => {
+  const summary = fleet(lane("dc0"), lane("dc1"), lane("dc2", { conflicts: [conflict] }));
+  expect(drawn(summary, found("dc2/a.hcl"))).toEqual([
+    "[error] dc2: 1 error",
+    "  [error] a.hcl:4: could merge with dc1",
+    "  [file] b.hcl: dc2",
+    "[warning] dc1: dc2 could merge with it",
+    "[clean] dc0: 2 files",
+  ]);
+  expect(below(configRows(summary, [found("dc2/a.hcl")])[0])[0]).toMatchObject({
     click: ["lanekeeper.lint.showConflict", conflict],
     // The sides of the rules that the row offers.
-    lanes: ["dc2", "consul|dc1"],
+    lanes: ["dc2", "dc1"],
+  });
+  expect(conflictCount(summary)).toBe(1);
+});
+
+it("lists errors before warnings, and leaves notes to the Problems view", () => {
+  const files = ["a.hcl", "b.hcl", "c.hcl"];
+  const linted = [
+    found("a.hcl", { severity: "warning", message: "`x` is old" }),
+    found("b.hcl", { message: "won't start" }),
+    found("c.hcl", { severity: "information" }),
+  ];
+  expect(drawn(fleet(lane("dc1", { files })), ...linted)).toEqual([
+    "[error] dc1: 1 error",
+    "  [error] b.hcl:4: won't start",
+    "  [warning] a.hcl:4: x is old",
+    "  [file] c.hcl: ",
+  ]);
+});
+
+it("marks a file that wasn't fully checked and its pool, and says why in the hover", () => {
+  const uncheckedFiles = [{ path: "dc1/b.hcl", reason: "some values are filled in later" }];
+  const summary = { ...fleet(lane("dc1"), lane("dc2")), uncheckedFiles };
+  expect(drawn(summary)).toEqual(["[unchecked] dc1: not fully checked", "[clean] dc2: 2 files"]);
+  expect(below(configRows(summary, [])[0])[1]).toMatchObject({
+    icon: "unchecked",
+    tooltip: "dc1/b.hcl isn't fully checked: some values are filled in later.",
   });
 });
 
-it("a lane without a conflict is one row, which names its files when it is pointed at", () => {
-  expect(configRows(fleet(lane("dc1")))).toMatchObject([
-    { children: [], tooltip: "dc1, consul · key 4f:9a:11:c0: dc1/a.hcl, dc1/b.hcl" },
+it("gives no pool a tick while a join anywhere is unknown, or the baseline hides findings", () => {
+  const uncheckedFiles = [{ path: "stack.py", reason: "this join address is computed" }];
+  expect(drawn({ ...fleet(lane("dc1")), gapCount: 1, uncheckedFiles })).toEqual([
+    "[unchecked] dc1: not fully checked",
+    "[unchecked] Pool unknown: 1 file",
+  ]);
+  expect(drawn({ ...fleet(lane("dc1")), knownCount: 2 })).toEqual(["[known] dc1: nothing new"]);
+});
+
+it("shows the findings of a file that belongs to no pool", () => {
+  expect(drawn(fleet(), found("lanekeeper.yaml", { message: "unknown rule" }))).toEqual([
+    "[error] Pool unknown: 1 error",
+    "  [error] lanekeeper.yaml:4: unknown rule",
   ]);
 });
 
-it("a lane with errors is marked, even if it can't merge", () => {
-  expect(configRows(fleet(lane("dc1", { worst: "error" })))).toMatchObject([
-    { icon: "error", ariaLabel: expect.stringContaining("has errors") },
-  ]);
-});
+it("tells pools of one name apart, and gives every row an id of its own", () => {
+  const lanes = [lane("dc1"), lane("dc1", { id: "nomad", product: "nomad", site: "prod" })];
+  const rows = configRows({ ...fleet(...lanes), unnamedFiles: ["x.hcl"] }, []);
+  expect(rows.map(({ label }) => label)).toEqual(["dc1 (consul)", "dc1 (nomad, prod)", "Pool unknown"]);
 
-it("the summary says how many files weren't fully checked for the start and for joins", () => {
-  const text = summaryText({ ...fleet(lane("dc1")), uncheckedFiles: { start: 2, join: 1 } });
-  expect(text).toMatch(/start.* 2 files.*join.* 1 file\./);
-});
-
-it("every row has an id of its own", () => {
-  const rows = configRows({ ...fleet(lane("dc1"), lane("dc2")), unnamedFiles: ["x.hcl"] });
-  const ids = (list: typeof rows): string[] =>
-    list.flatMap(({ id, children = [] }) => [id, ...ids([...children])]);
-  expect(new Set(ids(rows)).size).toBe(ids(rows).length);
-  expect(rows.at(-1)?.label).toBe("Pool unknown");
-});
-
-it("says that nothing could merge only when nothing could", () => {
-  const clear = fleet(lane("dc1"), lane("dc2"));
-  expect(summaryText(clear)).toBe("4 files, 2 pools. Nothing found that could merge them.");
-  expect(summaryText({ ...clear, findingCount: 1 })).toBe(
-    "4 files, 2 pools. One error or warning, listed in Problems.",
-  );
-  expect(summaryText({ ...clear, fileCount: 0 })).toBe("");
-  expect(conflictCount(fleet(lane("dc2", { conflicts: [conflict] })))).toBe(1);
-});
-
-it("never says that nothing could merge lanes while the baseline hides what could", () => {
-  const hidden = summaryText({ ...fleet(lane("dc1"), lane("dc2")), knownCount: 2 });
-  expect(hidden).toBe("4 files, 2 pools. Nothing new. 2 known findings in the baseline.");
+  const ids = [...rows, ...rows.flatMap(below)].map(({ id }) => id);
+  expect(new Set(ids).size).toBe(ids.length);
 });

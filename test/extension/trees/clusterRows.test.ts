@@ -38,15 +38,17 @@ const STATUS: ClusterStatus = {
 
 const running = { name: "loopback", status: STATUS, failure: undefined, isRunning: true };
 
-it("has its datacenters and its faults with their time below it, and its notes in the tooltip", () => {
+it("shows its trouble in words and in its icon, has only datacenters below it, and its notes in the tooltip", () => {
   const row = clusterRow(running, rowFor(factsOf([poolOf("lan", { dc1: "dc1-s1 dc1-c1:failed" })])));
-  expect(row.description).toMatch(/^dc1-c1 failed · 1 alive.* · on loopback$/);
+  expect(row).toMatchObject({ description: "dc1-c1 failed", icon: "problem" });
   expect(row.contextValue).toBe("cluster.running.sockets");
   expect(row.tooltip).toContain("a note");
-  expect(row.below?.()).toMatchObject([
-    { label: "dc1", poolId: "dc1 LAN" },
-    { label: "kill dc1-client-1", description: "for 30 s", cluster: "loopback", fault: 3 },
-  ]);
+  expect(row.below?.()).toMatchObject([{ label: "dc1", poolId: "dc1 LAN" }]);
+});
+
+it("has its flask while it is well", () => {
+  const row = clusterRow(running, rowFor(factsOf([poolOf("lan", { dc1: "dc1-s1 dc1-c1" })])));
+  expect(row).toMatchObject({ description: "2 alive", icon: "cluster" });
 });
 
 it.each([
@@ -55,7 +57,7 @@ it.each([
   [{ state: "paused" as const }, "simulated, paused"],
 ])("says how fast simulated time runs: %o", (changed, pace) => {
   const status = { ...STATUS, runs: "simulated" as const, ...changed };
-  expect(clusterRow({ ...running, status }, undefined).description).toBe(`test cluster · 2 members ${pace}`);
+  expect(clusterRow({ ...running, status }, undefined).description).toBe(`2 members · ${pace}`);
 });
 
 it("shows no members of a stopped cluster, starts it on a click, and says why one didn't start", () => {
@@ -82,7 +84,7 @@ it("offers Start for a member as soon as it is stopped, also below a folded row"
   const row = clusterRow({ ...running, status: { ...STATUS, agents } }, rowFor(factsOf([pool])));
 
   const leaves = (each: TreeRow): readonly TreeRow[] => each.below?.().flatMap(leaves) ?? [each];
-  expect(leaves(row).slice(0, -1)).toMatchObject([
+  expect(leaves(row)).toMatchObject([
     { cluster: "loopback", agent: "dc1-s1", contextValue: "member.alive.stop.pause" },
     { cluster: "loopback", agent: "dc1-c1", contextValue: "member.alive.start" },
   ]);

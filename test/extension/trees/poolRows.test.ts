@@ -5,7 +5,6 @@ import { attentionCount, memberFacts, MEMBERS_MAX } from "../../../extension/tre
 import { detachedRow, poolRow } from "../../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";
 import { reportOn, wholeOf } from "../../engine/view/judged.ts";
-import { refutedIn } from "../../engine/view/toldEvents.ts";
 import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 import { factsOf, idleSession, KNOWN_POOL as pool, rowFor } from "../samplePool.ts";
@@ -21,7 +20,7 @@ function drawn(row: TreeRow): string[] {
   return [line.trimEnd(), ...children.map((each) => `  ${each}`)];
 }
 
-it("calls a datacenter's clients the same in both rows, while another one misses a server", () => {
+it("counts no client that has left, and calls the others clients while another datacenter misses a server", () => {
   const summary = { cluster: "fra", size: 3, running: 2, leader: undefined, mayFail: undefined };
   const fra = {
     ...poolOf("lan", { fra: "fra-s1 fra-s2" }),
@@ -33,8 +32,8 @@ it("calls a datacenter's clients the same in both rows, while another one misses
   const [row, ...rest] = below(topOf(fra, ams))
     .filter(({ label }) => label === "ams")
     .flatMap(all);
-  expect(row?.description).toContain("2 clients");
-  expect(rest.map(({ label }) => label)).toContain("2 clients");
+  expect(row?.description).toBe("2 members");
+  expect(rest.at(1)).toMatchObject({ label: "1 client", description: "" });
 });
 
 it("is cluster, datacenters and members, with an outage first and open", () => {
@@ -44,14 +43,14 @@ it("is cluster, datacenters and members, with an outage first and open", () => {
   const top = topOf(ams, withFinding(fra, "quorumLost", /s[13]/), wan);
   expect(drawn(top)).toEqual([
     "[outage] ams LAN: Quorum lost in fra",
-    "  [outage] fra: 2 failed · 1 of 3 servers · 2 clients",
+    "  [outage] fra: Quorum lost",
     "    [failed] fra-s1: failed",
     "    [left] fra-s3: left",
     "    [alive] fra-s2:",
     "    [failed] fra-c2: failed",
-    "    [group] 1 more:",
-    "  [well] ams: 1 of 1 server · 1 client",
-    "  [well] lon: 1 of 1 server · only servers seen",
+    "    [group] 1 client:",
+    "  [well] ams: 2 members",
+    "  [well] lon: 1 server",
   ]);
   const withCommands = below(top).filter(({ contextValue }) => contextValue.startsWith("pool.attached"));
   expect(withCommands.map(({ poolId }) => poolId)).toEqual(["fra LAN", "ams LAN"]);
@@ -61,10 +60,10 @@ it("shows a failed client without a click, folds what is healthy, and gives the 
   const [top, ...rows] = drawn(topOf(poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1 a-c2:failed a-c3" })));
   expect(top).toMatch(/^\[problem\] a LAN: a-c2 failed/);
   expect(rows).toEqual([
-    "  [problem] a: 1 failed · 3 of 3 servers · 3 clients",
+    "  [problem] a: 1 failed",
     "    [group] 3 servers:",
     "    [failed] a-c2: failed",
-    "    [group] 2 more:",
+    "    [group] 2 clients:",
   ]);
 });
 
@@ -83,37 +82,22 @@ it("keeps a crashed server red after Autopilot has marked it as left, for as lon
 it("keeps a datacenter's row short, and has only members below it", () => {
   const servers = [{ cluster: "a", size: 3, running: 3, leader: "a-s1", mayFail: 1, areFollowersRead: true }];
   const rows = drawn(topOf({ ...poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1" }), servers }));
-  expect(rows).toContain("  [well] a: 3 of 3 servers · 1 client");
+  expect(rows).toContain("  [well] a: 4 members");
   expect(rows.at(-1)).toBe("    [group] 1 client:");
 });
 
-it("begins a datacenter's row with its news, and ends it with its leftovers", () => {
+it("says only the worst of a datacenter", () => {
   const servers = [{ cluster: "a", size: 3, running: 1, leader: "", mayFail: 0, areFollowersRead: true }];
   const view = { ...poolOf("lan", { a: "a-s1 a-s2:failed a-s3:failed a-c1 a-c2:failed" }), servers };
   view.columns.stateSinceMs[4] = 0;
-  expect(below(topOf(view))[0]?.description).toBe(
-    "no leader · 2 failed · 1 of 3 servers · 2 clients, 1 leftover",
-  );
+  expect(below(topOf(view))[0]?.description).toBe("no leader");
 });
 
-it("begins with what can't be reached in a datacenter that is cut off", () => {
+it("doesn't repeat a datacenter's name in what it says of it", () => {
   const subject = { kind: "datacenter", name: "b" } as const;
   const wan = withFinding(poolOf("wan", { a: "a-s1", b: "b-s1" }), "wanUnreachable", /b-s1/, { subject });
   const row = below(topOf(poolOf("lan", { a: "a-s1" }), wan)).find(({ label }) => label === "b");
-  expect(row?.description).toBe("1 unreachable · 1 of 1 server · only servers seen");
-});
-
-it("adds a row for each suspicion of the last minute, or one for many, and changes no other", () => {
-  const view = poolOf("lan", { a: "a-s1 a-c1 a-c2 a-c3 a-c4" });
-  const rowsAfter = (members: string): string[] =>
-    drawn(rowFor({ ...factsOf([view]), suspicions: refutedIn(wholeOf(view), members, "a-s1") }));
-
-  const usual = drawn(topOf(view));
-  expect(rowsAfter("a-c1")).toEqual([...usual, "  [suspicion] a-c1 refuted a suspicion: suspected by a-s1"]);
-  expect(rowsAfter("a-c1 a-c2 a-c3 a-c4")).toEqual([
-    ...usual,
-    "  [suspicion] 4 members suspected: 4 refuted · all suspected by a-s1",
-  ]);
+  expect(row?.description).toBe("unreachable");
 });
 
 it("lists the members of a pool without datacenters directly, and moves none for a suspicion", () => {
@@ -124,16 +108,25 @@ it("lists the members of a pool without datacenters directly, and moves none for
   ]);
 });
 
-it("shows a merge with its sides, but offers no firewall rules while Raft may be shared", () => {
+it("shows a merge on its two sides, but offers no firewall rules while Raft may be shared", () => {
   const view = samplePool(500);
   const menus = (of: PoolView): string[] => below(topOf(of)).map(({ contextValue }) => contextValue);
-  expect(drawn(topOf(view))[0]).toMatch(
-    /^\[merge\] .*: likely merged with dc2 · .* failed · .* suspect · \d+ alive$/,
-  );
-  expect(menus(view)).toEqual(["merge", "dc", "dc.foreign"]);
-  expect(below(topOf(view))[2]?.description).toBe("other datacenter · 4 members");
+  expect(drawn(topOf(view)).filter((line) => line.includes("merge"))).toEqual([
+    "[merge] dc1 LAN: likely merged with dc2",
+    "  [merge] dc1: likely merged with dc2",
+    "  [merge] dc2: likely merged with dc1",
+  ]);
+  expect(topOf(view).contextValue).toBe("pool.attached.shadow.merge");
+  expect(topOf(view).tooltip).toMatch(/^likely merged with dc2 · .* failed · .* suspect · \d+ alive/);
+  expect(menus(view)).toEqual(["dc", "dc.foreign"]);
+
   const findings = view.findings.map((finding) => ({ ...finding, kind: "raft" }));
-  expect(menus({ ...view, findings })).toEqual(["merge.noRules", "dc", "dc"]);
+  expect(menus({ ...view, findings })).toEqual(["dc", "dc"]);
+});
+
+it("names what is wrong with a member that runs, without counting that word", () => {
+  const view = withFinding(poolOf("lan", { a: "a-s1 a-c1 a-c2" }), "udpBlocked", /c1/);
+  expect(below(topOf(view))[0]?.description).toBe("UDP blocked: 1 member");
 });
 
 it("leaves its rows alone while only time passes", () => {
@@ -146,7 +139,7 @@ it("leaves its rows alone while only time passes", () => {
 it("shows nothing as alive or well once the pool has stopped answering", () => {
   expect(drawn(topOf({ view: poolOf("lan", { a: "a-s1" }), isFailing: true }))).toEqual([
     "[silent] a LAN: no answer for 0 s",
-    "  [silent] a: last known: 1 of 1 server",
+    "  [silent] a: last known: 1 member",
     "    [unknown] a-s1: was alive",
   ]);
 });
@@ -158,6 +151,13 @@ it("leaves members outside the allowed ranges to the dashboard", () => {
   const leftOut = rangesLeftOut(session, []);
   expect(leftOut).toEqual(["10.2.0.0/24"]);
   expect(drawn(rowFor(factsOf([view], { leftOut })))).toEqual(drawn(topOf(view)));
+});
+
+it("shows the address of a saved pool only if another has its name", () => {
+  expect([false, true].map((each) => detachedRow(pool, each).description)).toEqual([
+    "not observed",
+    "10.1.0.1:8301",
+  ]);
 });
 
 it("observes a pool on a click", () => {
@@ -173,12 +173,6 @@ it("counts in the badge each member that is down, and a merge once", () => {
   expect(attentionCount(wholeOf(view), reportOn(view), true)).toBe(failed + suspect + 1);
   view.columns.state.fill(stateCode("failed"));
   expect(attentionCount(wholeOf(view), reportOn(view), false)).toBe(3_000);
-});
-
-it("shows the commands in a finding without backticks, because a tree shows no Markdown", () => {
-  const view = samplePool(500);
-  const findings = view.findings.map((each) => ({ ...each, sentence: "see `consul members`" }));
-  expect(below(topOf({ ...view, findings }))[0]?.tooltip).toBe("see consul members");
 });
 
 it.each([5, 500, 10_000])(
@@ -217,14 +211,11 @@ it("calls members foreign that came into the pool, even if they outnumber its ow
   expect(foreign.map(({ label }) => label)).toEqual([view.edges[0]?.from]);
 });
 
-it("says in one row without a menu that two observed pools are the same one", () => {
+it("offers no runbook if two observed pools are the same one", () => {
   const view = poolOf("lan", { a: "a-s1" });
   const compared = withFinding(view, "pools", /^$/, { sentence: "a and b are one pool." }).findings;
   const top = topOf({ view, compared });
-  expect(top.icon).toBe("merge");
-  expect(below(top).filter(({ label }) => label !== "a")).toMatchObject([
-    { icon: "merge", tooltip: "a and b are one pool.", contextValue: "finding" },
-  ]);
+  expect(top).toMatchObject({ icon: "merge", contextValue: "pool.attached.shadow" });
 });
 
 const FRA = poolOf("lan", { fra: "fra-s1" });
@@ -271,7 +262,7 @@ it("shows a joined observer in its datacenter, and its suspicions although an AP
   };
 
   expect(drawn(topOf(member, api)).slice(1)).toEqual([
-    "  [problem] fra: 1 suspect · 1 of 1 server · 1 client",
+    "  [problem] fra: 1 suspect",
     "    [group] 1 server:",
     "    [suspect] fra-c1: suspect",
     "    [alive] observer:",

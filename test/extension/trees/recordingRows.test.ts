@@ -43,7 +43,7 @@ it("shows below its pool that one is being recorded, and where to", () => {
     recording: { length: 1_234_567, request: { path: "/tmp/b.lkrec", isRedacted: false } },
   };
   const parent = rowFor(facts);
-  expect(parent.contextValue).toBe("pool.attached.shadow.recording");
+  expect(parent.contextValue).toBe("pool.attached.shadow.merge.recording");
   expect(parent.below?.().at(-1)).toMatchObject({
     description: "b.lkrec · 1.2 MB · with names",
     contextValue: "recording.running",

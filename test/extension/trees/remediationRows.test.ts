@@ -67,7 +67,7 @@ function set(changed: Partial<RuleSetRecord> = {}): RuleSetRecord {
 
 const isolation = { atMs: 2, blocked: 118, open: 0, pairs: 120, isConfirmed: true };
 const then = clockText(isolation.atMs);
-const rowOf = (changed: Partial<RuleSetRecord>) => ruleSetRow(set(changed), 3);
+const rowOf = (changed: Partial<RuleSetRecord>) => ruleSetRow(set(changed), [], 3);
 
 it.each([
   ["draft", {}, "rules"],
@@ -81,6 +81,21 @@ it.each([
     icon,
     label: "Rules dc1 | dc2",
   });
+});
+
+it("is applied or removed as its own runbook has recorded, and a draft beside the runbook of other rules", () => {
+  const opened = sampleJournal();
+  const status = runbookStatus(opened, NOTHING_SEEN, later);
+  const stateBeside = (givenRules: RuleSetRecord["files"], more: Partial<typeof opened>): string => {
+    const journal = { ...opened, ...more, case: { ...opened.case, givenRules } };
+    return ruleSetRow(set(), [{ journal, status, isAttached: true }], 3).description;
+  };
+  const verified = { isolate: later };
+
+  expect(stateBeside(set().files, {})).toBe("draft · nftables");
+  expect(stateBeside(set().files, { verified })).toBe("applied · nftables");
+  expect(stateBeside(set().files, { verified, liftedAtMs: later })).toBe("removed · nftables");
+  expect(stateBeside([file("other.sh")], { verified })).toBe("draft · nftables");
 });
 
 it("has its documents and both sides below it, and says who can't be blocked", () => {

@@ -305,7 +305,9 @@ export class Workbench {
 
   /** Rows of all visible lists and trees with that text. */
   row(text: string | RegExp): Locator {
-    return this.page.locator(".monaco-list-row", { hasText: text });
+    // A cluster's row shows one fact. A screen reader gets all, such as how many are alive during a merge.
+    const spoken = this.page.locator(".sidebar").getByRole("treeitem", { name: text });
+    return this.page.locator(".monaco-list-row", { hasText: text }).or(spoken);
   }
 
   /** The content of the visible webview in which `selector` exists. */

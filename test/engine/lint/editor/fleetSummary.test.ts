@@ -50,16 +50,8 @@ it("lanes of their own have no conflicts, and no key leaves", () => {
   });
   expect(summary.lanes).toHaveLength(1);
   expect(summary.lanes[0]?.conflicts).toEqual([]);
-  expect(summary.lanes[0]?.keyFingerprints).toHaveLength(1);
   expect(summary.lanes[0]?.seeds.map(({ text }) => text)).toEqual(["10.1.0.2", "10.1.0.1"]);
   expect(JSON.stringify(summary)).not.toContain(KEY.slice(0, 8));
-});
-
-it("a lane has the severity of the worst finding in its files", () => {
-  const sound = agent("dc1", "10.1.0.1", "10.1.0.2");
-  const worstOf = (text: string) => summaryOf({ "a.hcl": text }).lanes.map(({ worst }) => worst);
-  expect(worstOf(sound)).toEqual([undefined]);
-  expect(worstOf(`${sound}frobnicate = 1\nretry_interval = 30\n`)).toEqual(["error"]);
 });
 
 it("a lens stands over the datacenter, once a file", () => {
