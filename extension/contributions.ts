@@ -145,7 +145,6 @@ export const CONTEXTS = {
   hasSeeds: "lanekeeper.hasSeeds",
   hasLinted: "lanekeeper.hasLinted",
   hasSeenPool: "lanekeeper.hasSeenPool",
-  hasCiSnippet: "lanekeeper.hasCiSnippet",
   hasRunbook: "lanekeeper.hasRunbook",
   hasRuleSet: "lanekeeper.hasRuleSet",
 } as const;

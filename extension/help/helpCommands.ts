@@ -5,9 +5,9 @@
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { CI_SNIPPETS } from "./ciSnippets.ts";
-import { COMMANDS, CONTEXTS, SETTINGS, WALKTHROUGH } from "../contributions.ts";
+import { COMMANDS, SETTINGS, WALKTHROUGH } from "../contributions.ts";
 import { diagnosticsText } from "./diagnosticsText.ts";
-import { onCommand, setContext } from "../workbench/log.ts";
+import { onCommand } from "../workbench/log.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { chooseOne, showStatusMessage } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
@@ -83,6 +83,5 @@ async function copyCiSnippet(): Promise<void> {
   }));
   if (snippet === undefined) return;
   await vscode.env.clipboard.writeText(snippet.text);
-  setContext(CONTEXTS.hasCiSnippet, true);
   showStatusMessage(t`Copied. Paste it into ${snippet.file}`);
 }

@@ -89,10 +89,10 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await workbench.page.locator(".gettingStartedCategoriesContainer").waitFor();
     await workbench.run("Lanekeeper: Open Walkthrough");
     const { page } = workbench;
-    await page.getByText("Keep gossip pools apart").first().waitFor();
-    await page.getByText("Separate two merged pools").first().click();
+    await page.getByText("Get started with Lanekeeper").first().waitFor();
+    await page.getByText("Generate firewall and force-leave commands").first().click();
     await workbench.screenshot("surface-walkthrough-dark");
-    expect(await page.locator(".getting-started-step").count()).toBe(5);
+    expect(await page.locator(".getting-started-step").count()).toBe(4);
   });
 
   it("observes again what was attached when the window was closed, if that is wanted", async () => {
