@@ -46,9 +46,9 @@ export function toDiagnostic(finding: LintFinding): vscode.Diagnostic {
   return diagnostic;
 }
 
-/** Replaces backticks with quotes, because the Problems view doesn't render Markdown. */
+/** Replaces backticks with quotes, because the Problems view doesn't render Markdown. `"30s"` has its own. */
 export function withQuotes(message: string): string {
-  return message.replace(/`([^`]*)`/g, "'$1'");
+  return message.replace(/`([^`]*)`/g, (_, code: string) => (/^".*"$/.test(code) ? code : `'${code}'`));
 }
 
 function rulePageLink(rule: string): vscode.Uri {

@@ -94,7 +94,7 @@ export function pairSentence(
 export interface WaitProgress {
   /** From 0 to 1; stays at 1 after the longest time. */
   readonly done: number;
-  /** `31 s of 12 s to 63 s`. */
+  /** `31 s; up to 63 s`. */
   readonly text: string;
 }
 
@@ -112,11 +112,9 @@ export function waitOf(
     };
   }
   if (longestMs === 0) return undefined;
-  const window =
-    shortestMs === longestMs
-      ? durationText(longestMs)
-      : t`${durationText(shortestMs)} to ${durationText(longestMs)}`;
-  return { done: Math.min(1, passedMs / longestMs), text: t`${durationText(passedMs)} of ${window}` };
+  const [passed, longest] = [durationText(passedMs), durationText(longestMs)];
+  const text = shortestMs === longestMs ? t`${passed} of ${longest}` : t`${passed}; up to ${longest}`;
+  return { done: Math.min(1, passedMs / longestMs), text };
 }
 
 /** `12 s ago`, or `not read` for the time 0. */
