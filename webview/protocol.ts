@@ -115,10 +115,10 @@ export interface Guide {
   readonly id: number;
   readonly number: number | undefined;
   readonly count: number;
+  /** What the step shows, such as "Lint configs". */
+  readonly topic: string;
   readonly sentence: string;
   readonly button: string | undefined;
-  /** When the wait ends, ms since 1970, if that is known. */
-  readonly untilMs: number | undefined;
 }
 
 /** What a snapshot contains besides the view. */

@@ -87,7 +87,8 @@ async function runBuiltIn(command: StartCommand): Promise<void> {
   const sendNews = (): void => {
     sendStatus();
     for (const pool of started.value.cluster.pools.values()) {
-      if (!followed.has(pool)) follow(pool, 1_000 / command.updatesPerSecondMax);
+      if (!followed.has(pool))
+        follow(pool, started.value.cluster.runtime, 1_000 / command.updatesPerSecondMax);
       followed.add(pool);
     }
   };
@@ -112,7 +113,7 @@ function sendStatus(): void {
   reply({ kind: "status", status });
 }
 
-function follow(pool: TestClusterPool, pauseMs: number): void {
+function follow(pool: TestClusterPool, runtime: { readonly now: number }, pauseMs: number): void {
   const { key } = pool;
   let flush: NodeJS.Timeout | undefined;
   const sendChanges = (): void => {
@@ -122,7 +123,14 @@ function follow(pool: TestClusterPool, pauseMs: number): void {
     if (events.length > 0) reply({ kind: "pool", pool: key, reply: { kind: "events", events } });
   };
   reply({ kind: "pool", pool: key, reply: { kind: "snapshot", view: pool.snapshot() } });
-  setInterval(() => pool.renew(), RENEW_MS).unref();
+  // Simulated time may run faster or slower than this machine's, and lists must be recent by both.
+  let renewed = { at: runtime.now, wallAt: performance.now() };
+  const renewIfDue = (): void => {
+    if (Math.max(runtime.now - renewed.at, performance.now() - renewed.wallAt) < RENEW_MS) return;
+    renewed = { at: runtime.now, wallAt: performance.now() };
+    pool.renew();
+  };
+  setInterval(renewIfDue, pauseMs).unref();
   pool.onChange(() => {
     flush ??= setTimeout(() => {
       flush = undefined;

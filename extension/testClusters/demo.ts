@@ -7,15 +7,14 @@ import { onCommand } from "../workbench/log.ts";
 import type { Services } from "../services.ts";
 import { deleteCluster } from "./clusterCommands.ts";
 import { DemoGuide, EAST } from "./demoGuide.ts";
-import { WRONG_ADDRESS } from "./demoSteps.ts";
 import { DEMO_NAME } from "./testCluster.ts";
 
-/** Names and addresses are those of the configs in `extension/demo`. */
+/** Names and addresses are those of the configs in `extension/demo`. Its time is simulated, so waits can be sped up. */
 const DEMO: ClusterSpec = {
   name: DEMO_NAME,
   product: "consul",
   datacenters: [...["east", "west"].map((name) => ({ name, servers: 3, clients: 3 })), SERF_CLUSTER],
-  runs: "sockets",
+  runs: "simulated",
   addressRange: "127.71.0.0/16",
   isEncrypted: false,
   label: "",
@@ -44,7 +43,7 @@ export function registerDemo(services: Services, dashboards: Dashboards): void {
 
     guide?.dispose();
     await deleteCluster(services, DEMO_NAME);
-    await startCluster(services);
+    await services.clusters.start({ spec: DEMO, scenario: undefined });
 
     const config = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(demoFolder, CONFIG));
     const original = await vscode.workspace.fs.readFile(vscode.Uri.joinPath(shipped, CONFIG));
@@ -56,16 +55,6 @@ export function registerDemo(services: Services, dashboards: Dashboards): void {
     await executeCommand("workbench.action.focusFirstEditorGroup");
     return dashboards.open(EAST, { page: "overview" });
   });
-}
-
-/** Starts the cluster on loopback, or simulated if its addresses are taken or this machine has only 127.0.0.1. */
-async function startCluster({ clusters }: Services): Promise<void> {
-  const start = (runs: ClusterSpec["runs"]) =>
-    clusters.start({ spec: { ...DEMO, runs }, scenario: undefined });
-  const started = await start("sockets").catch(() => undefined);
-  if (started?.status?.agents[0]?.address === WRONG_ADDRESS) return;
-  await clusters.delete(DEMO_NAME);
-  await start("simulated");
 }
 
 /** Makes a narrow second group for the config. The side bar gives way if the picture needs its room. */

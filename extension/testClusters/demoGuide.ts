@@ -4,6 +4,7 @@ import * as vscode from "vscode";
 import { canPractice, rosterOfView, type Fault, type MemberState } from "../../engine/index.ts";
 import { suspectingIds } from "../../engine/view/members/beliefs.ts";
 import { findMember, stateOf } from "../../engine/view/pool/poolView.ts";
+import { isOrWasMerge } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
 import { CLUSTER_COMMANDS, COMMANDS, REMEDY_COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
@@ -26,8 +27,8 @@ export const EAST = `${DEMO_NAME}/lan/east`;
 const WEST = `${DEMO_NAME}/lan/west`;
 /** The member whose config is shown. */
 const JOINER = "cache-3";
-/** A suspicion has stopped spreading after this long without progress. In slow motion, a hop takes about 2 s. */
-const SPREAD_MS = 2_800;
+/** A suspicion has stopped spreading after this long without progress. In slow motion, a hop takes about 1 s. */
+const SPREAD_MS = 1_600;
 
 const { executeCommand } = vscode.commands;
 
@@ -35,6 +36,8 @@ export class DemoGuide implements vscode.Disposable {
   private readonly subscriptions: vscode.Disposable;
   /** The ids of the faults that the buttons injected. */
   private readonly faults = new WeakMap<TestCluster, number[]>();
+  /** The speed that the last step asked for. In between, the user may choose another. */
+  private speed = 1;
 
   constructor(
     private readonly services: Services,
@@ -42,12 +45,12 @@ export class DemoGuide implements vscode.Disposable {
     private readonly config: vscode.TextDocument,
     private readonly originalText: string,
   ) {
-    const { clusters, sessions, runbooks } = services;
+    const { clusters, statuses, runbooks } = services;
     const refresh = new Refresh(() => this.show());
     const { onDidChangeTextDocument, onDidSaveTextDocument } = vscode.workspace;
     const events = [
       clusters.onChange,
-      sessions.onUpdate,
+      statuses.onChange,
       runbooks.onChange,
       onDidChangeTextDocument,
       onDidSaveTextDocument,
@@ -76,7 +79,12 @@ export class DemoGuide implements vscode.Disposable {
     const cluster = this.services.clusters.get(DEMO_NAME);
     if (cluster?.isRunning !== true) return;
     const seen = this.see(cluster);
-    const { action, ...step } = currentStep(seen);
+    const { action, speed, ...step } = currentStep(seen);
+    if (speed !== this.speed) void cluster.send({ kind: "speed", speed });
+    this.speed = speed;
+    // The runbook's own checks are seconds apart, which at this speed is a minute.
+    if (speed > 1 && seen.runbook !== undefined) void this.services.runbooks.check();
+
     cluster.setGuide(step, async () => {
       if (action !== undefined) await this.actions(cluster, seen)[action]();
       this.show();
@@ -90,27 +98,32 @@ export class DemoGuide implements vscode.Disposable {
     const east = cluster.sessionOf(EAST);
     const isOwn = (id: number) => !this.faults.get(cluster)?.includes(id) && !cluster.isRules(id);
     const { runbook } = this;
+    const { problems = [] } = this.services.statuses.get(EAST) ?? {};
     const corrected = this.config.isDirty ? "unsaved" : "fixed";
 
     return {
       ownFault: faults.map(({ id }) => id).find(isOwn),
       isPaused: has(PAUSED, "paused"),
       suspecting: this.faults.has(cluster) ? this.suspecting : 0,
-      // On a busy machine, a member may be suspected before the user has done anything.
+      // Not by a fault of the user's own.
       wasSuspected:
         this.faults.has(cluster) &&
         (east?.mirror.events.log().events ?? []).some(
           ({ kind, member }) => kind === "memberSuspected" && member === PAUSED,
         ),
+      isSettling: problems.some(
+        ({ kind, tone }) => kind === "unsteady" || kind === "returned" || tone === "recovering",
+      ),
       isStopped: has(STOPPED, "killed"),
       stoppedState: this.stateIn(WEST, STOPPED),
       config: this.config.getText().includes(WRONG_ADDRESS) ? "wrong" : corrected,
-      hasMerged: east?.view !== undefined && onlyMerge(east.view) !== undefined,
+      hasMerged:
+        east?.view !== undefined && onlyMerge(east.view) !== undefined && problems.some(isOrWasMerge),
       runbook: runbook && {
         step: runbook.status.current?.id,
         isReady: runbook.answers.includes("done") || toApply(runbook).length > 0,
         hasAlarm: runbook.status.alarm !== "",
-        untilMs: runbook.status.check.untilMs,
+        isCut: runbook.journal.failedSinceMs !== undefined,
       },
     };
   }

@@ -18,6 +18,8 @@ export interface DemoProgress {
   /** How many members suspect the paused one now. */
   readonly suspecting: number;
   readonly wasSuspected: boolean;
+  /** Whether the report still tells of trouble that is over. */
+  readonly isSettling: boolean;
   readonly isStopped: boolean;
   /** What west says of the member that is to be stopped. */
   readonly stoppedState: MemberState;
@@ -32,8 +34,8 @@ export interface SeenRunbook {
   /** Whether there is something to apply or to confirm. */
   readonly isReady: boolean;
   readonly hasAlarm: boolean;
-  /** When its wait ends, ms since 1970. */
-  readonly untilMs: number | undefined;
+  /** Whether each side lists the other as failed. */
+  readonly isCut: boolean;
 }
 
 export type DemoAction =
@@ -50,13 +52,28 @@ export type DemoAction =
   | "observe";
 
 interface Step {
-  /** Counted from 1. Absent for a detour. */
+  /** Counted from 1, as in `TOPICS`. Absent for a detour. */
   readonly number?: number;
   readonly when: (seen: DemoProgress) => boolean;
   readonly sentence: string;
   /** Absent while there is only something to watch. */
   readonly button?: readonly [label: string, action: DemoAction];
+  /** Of simulated time, while the step waits. The members and the runbook still get all the time that they need. */
+  readonly speed?: number;
 }
+
+const FAST = 20;
+
+const TOPICS = [
+  t`Start a test cluster`,
+  t`Observe a pool`,
+  t`Force-leave`,
+  t`Lint configs`,
+  t`Firewall rules`,
+  t`Force-leave`,
+  t`Firewall rules`,
+  t`Done`,
+];
 
 const at =
   (step: string | undefined) =>
@@ -69,7 +86,7 @@ const isForcedOut = ({ stoppedState }: DemoProgress): boolean =>
 const FIRST: Step = {
   number: 1,
   when: () => true,
-  sentence: t`Each box is a pool of members that keep checking on each other: pause one member, and see the others notice.`,
+  sentence: t`Each box is a pool of a simulated cluster, whose members check on each other. Pause one, and see the others notice.`,
   button: [t`Pause ${PAUSED}`, "pause"],
 };
 
@@ -79,38 +96,41 @@ const STEPS: readonly Step[] = [
   {
     number: 2,
     when: ({ wasSuspected }) => wasSuspected,
-    sentence: t`${PAUSED} woke up in time and refuted the suspicion, so now stop a member for good.`,
+    sentence: t`${PAUSED} woke up in time and refuted the suspicion. Now stop a member for good.`,
     button: [t`Stop ${STOPPED}`, "stop"],
   },
   {
-    number: 1,
+    number: 2,
     when: ({ suspecting }) => suspecting > 0,
-    sentence: t`Watch the arrows go: ${PAUSED} has woken up and says that it is alive, and that news spreads in the same way.`,
+    sentence: t`${PAUSED} has woken up and says that it is alive. Watch that news spread in the same way.`,
+    speed: 3,
   },
   {
-    number: 1,
+    number: 2,
     when: ({ isPaused }) => isPaused,
-    sentence: t`Watch ${PAUSED} in slow motion: one member gets no answer, suspects it, and tells others, who pass it on. That is gossip.`,
+    sentence: t`Watch ${PAUSED} in slow motion: one member gets no answer, suspects it, and tells the others. That is gossip.`,
+    speed: 2,
   },
   {
     number: 2,
     when: ({ isStopped }) => isStopped,
-    sentence: t`Watch ${STOPPED}: it can't refute the suspicion, so it fails in a few seconds.`,
+    sentence: t`Watch ${STOPPED}: it can't refute the suspicion, so it fails.`,
+    speed: 3,
   },
   {
-    number: 2,
+    number: 3,
     when: ({ isStopped, stoppedState }) => isStopped && stoppedState === "failed",
     sentence: t`The others would try to reach ${STOPPED} for three days, so get the command that removes it, and apply it.`,
     button: [t`Force-Leave…`, "forceLeave"],
   },
   {
-    number: 3,
+    number: 4,
     when: isForcedOut,
-    sentence: t`The pool cache runs Serf, not Consul, but the underlined address in its config is a server of east: see what that does.`,
+    sentence: t`The underlined address in the config of the Serf pool cache is a server of east. See what that does.`,
     button: [t`Deploy the Config`, "deploy"],
   },
   {
-    number: 3,
+    number: 4,
     when: (seen) => isForcedOut(seen) && seen.config !== "wrong",
     sentence: t`You already removed the wrong address from the config, so put it back to see what it does.`,
     button: [t`Restore the Config`, "restore"],
@@ -118,7 +138,7 @@ const STEPS: readonly Step[] = [
   {
     number: 4,
     when: ({ hasMerged }) => hasMerged,
-    sentence: t`One wrong address has merged two pools, and the step below names its line: remove it.`,
+    sentence: t`The address that the linter underlined has merged two pools. Remove it.`,
     button: [t`Remove ${WRONG_ADDRESS} and Save`, "fix"],
   },
   {
@@ -131,6 +151,7 @@ const STEPS: readonly Step[] = [
     number: 5,
     when: ({ runbook }) => runbook !== undefined,
     sentence: t`Wait a moment while the runbook reads every agent.`,
+    speed: FAST,
   },
   {
     number: 5,
@@ -147,23 +168,26 @@ const STEPS: readonly Step[] = [
   {
     number: 5,
     when: readyAt("isolate"),
-    sentence: t`The runbook has written firewall rules that block gossip between east and cache: click rules.txt to read them.`,
+    sentence: t`The runbook has written firewall rules that block gossip between east and cache.`,
     button: [t`Apply the Rules`, "doRunbookStep"],
   },
   {
-    number: 6,
+    number: 5,
     when: at("waitFailed"),
-    sentence: t`Watch the link between east and cache, which the rules cut within a minute. Their members still run, so they stay green.`,
+    sentence: t`Watch the link between east and cache. The rules need up to a minute to cut it, so time runs at ${FAST}×.`,
+    speed: FAST,
   },
   {
-    number: 6,
-    when: (seen) => at("waitFailed")(seen) && seen.runbook?.untilMs !== undefined,
-    sentence: t`The link is cut: all members of east and cache run, but each side has lost the other. The runbook waits for gossip to settle.`,
+    number: 5,
+    when: (seen) => at("waitFailed")(seen) && seen.runbook?.isCut === true,
+    sentence: t`The link is cut: all members run, but each side has lost the other. The runbook waits for gossip to settle.`,
+    speed: FAST,
   },
   {
     number: 6,
     when: at("forceLeave"),
     sentence: t`Wait a moment while the runbook reads every agent.`,
+    speed: FAST,
   },
   {
     number: 6,
@@ -181,6 +205,7 @@ const STEPS: readonly Step[] = [
     number: 7,
     when: at("lift"),
     sentence: t`Keep the rules a little longer, because a last attempt to reconnect may be under way.`,
+    speed: FAST,
   },
   {
     number: 7,
@@ -189,9 +214,15 @@ const STEPS: readonly Step[] = [
     button: [t`Remove the Rules`, "doRunbookStep"],
   },
   {
+    number: 7,
+    when: at("watch"),
+    sentence: t`The runbook checks for two minutes that no member returns. Time runs at ${FAST}×.`,
+    speed: FAST,
+  },
+  {
     number: 8,
-    when: (seen) => at("watch")(seen) || at(undefined)(seen),
-    sentence: t`Done: east and cache are separate pools again, and the runbook's last step checks that they stay so.`,
+    when: at(undefined),
+    sentence: t`east and cache are separate pools again. Lanekeeper does the same for your own pools, but you run the commands.`,
     button: [t`Observe a Pool of Your Own…`, "observe"],
   },
   {
@@ -203,19 +234,24 @@ const STEPS: readonly Step[] = [
     when: ({ ownFault }) => ownFault !== undefined,
     sentence: t`Watch what your own fault does, and undo it to continue the demo.`,
     button: [t`Undo Fault`, "undoFault"],
+    speed: 1,
   },
 ];
 
-export function currentStep(seen: DemoProgress): Guide & { readonly action: DemoAction | undefined } {
+export function currentStep(
+  seen: DemoProgress,
+): Guide & { readonly action: DemoAction | undefined; readonly speed: number } {
   const step = [...STEPS].reverse().find(({ when }) => when(seen)) ?? FIRST;
   const [button, action] = step.button ?? [];
   return {
     id: STEPS.indexOf(step),
     number: step.number,
-    count: Math.max(...STEPS.map(({ number = 0 }) => number)),
+    count: TOPICS.length,
+    topic: TOPICS[(step.number ?? 0) - 1] ?? t`Demo`,
     sentence: step.sentence,
     button,
     action,
-    untilMs: button === undefined ? seen.runbook?.untilMs : undefined,
+    // What an earlier step has left in the report passes while the user reads the next one.
+    speed: step.speed ?? (seen.isSettling ? FAST : 1),
   };
 }

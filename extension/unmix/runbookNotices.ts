@@ -7,7 +7,7 @@ import { messageOf } from "../workbench/log.ts";
 import type { Services } from "../services.ts";
 import { showError, showInformation, showWarning } from "../workbench/showMessage.ts";
 import { setCommand } from "../status/statusBar.ts";
-import type { OpenRunbook } from "./runbooks.ts";
+import type { Runbooks } from "./runbooks.ts";
 import { barText, noticeOf, reopenedNotice, stepNumber, type Notice } from "./runbookTexts.ts";
 
 export function registerRunbookNotices(
@@ -20,7 +20,7 @@ export function registerRunbookNotices(
   /** The last notice and step of each runbook, by its id. */
   const previous = new Map<string, { readonly key: string; readonly step: number }>();
   const update = (): void => {
-    showBar(item, runbooks.list());
+    showBar(item, runbooks);
     for (const runbook of runbooks.list()) {
       const { id } = runbook.journal.case;
       const before = previous.get(id);
@@ -44,15 +44,15 @@ export function registerRunbookNotices(
     }
   };
 
-  const clock = setInterval(() => runbooks.list().length > 0 && showBar(item, runbooks.list()), 1_000);
+  const clock = setInterval(() => runbooks.list().length > 0 && showBar(item, runbooks), 1_000);
   return vscode.Disposable.from(item, runbooks.onChange(update), { dispose: () => clearInterval(clock) });
 }
 
 /** Shows a runbook that has an alarm, or else the newest unfinished one. */
-function showBar(item: vscode.StatusBarItem, all: readonly OpenRunbook[]): void {
-  const open = all.filter(({ status }) => status.current !== undefined);
+function showBar(item: vscode.StatusBarItem, runbooks: Runbooks): void {
+  const open = runbooks.list().filter(({ status }) => status.current !== undefined);
   const shown = open.find(({ status }) => status.alarm !== "") ?? open[0];
-  const text = shown && barText(shown, Date.now());
+  const text = shown && barText(shown, runbooks.nowIn(shown.poolId));
   if (shown === undefined || text === undefined) return item.hide();
   const isAlarm = shown.status.alarm !== "";
   item.text = `$(${isAlarm ? "error" : "shield"}) ${text}`;

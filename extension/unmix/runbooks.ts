@@ -6,6 +6,7 @@ import * as vscode from "vscode";
 import {
   formatAddress,
   isServer,
+  testClusterOf as clusterNameOf,
   type AllowedCommands,
   type IsolationRow,
   type Journal,
@@ -108,6 +109,17 @@ export class Runbooks implements vscode.Disposable {
     return this.checked.find(({ journal }) => journal.case.id === id);
   }
 
+  /**
+   * The time of this pool's runbooks. A simulated test cluster has its own, so a wait of 20 s takes 1 s at 20×, and
+   * doesn't pass while the cluster is paused.
+   */
+  nowIn(poolId: string): number {
+    const own = this.sessions.get(poolId);
+    if (own?.view?.info.attach !== "simulation") return Date.now();
+    const pools = this.sessions.list().filter((each) => clusterNameOf(each) === clusterNameOf(own));
+    return Math.max(...pools.map(({ view }) => view?.atMs ?? 0));
+  }
+
   /** Like `get`, but with the readings of this moment instead of those of the last check. */
   async fresh(id: string): Promise<OpenRunbook | undefined> {
     await this.resumed;
@@ -138,7 +150,11 @@ export class Runbooks implements vscode.Disposable {
     await this.resumed;
     const { view, pool } = this.sessions.get(poolId) ?? {};
     const testCluster = view && testClusterOf(view);
-    const opened = openJournal(testCluster ? { ...runbookCase, isPractice: true } : runbookCase, Date.now());
+    const nowMs = this.nowIn(poolId);
+    const opened = openJournal(
+      testCluster ? { ...runbookCase, isPractice: true, openedAtMs: nowMs } : runbookCase,
+      nowMs,
+    );
     const journal = pool?.api?.kind === "consulHttp" ? withApi(opened, pool.api.url, pool.api) : opened;
     await this.makeRoom();
     await this.store([
@@ -282,7 +298,7 @@ export class Runbooks implements vscode.Disposable {
   }
 
   /** Advances every runbook by the latest readings. */
-  private async check(): Promise<void> {
+  async check(): Promise<void> {
     const tools = await loadTools();
     const before = this.entries;
     this.entries = before.map((entry) => {
@@ -347,7 +363,7 @@ export class Runbooks implements vscode.Disposable {
 
   private evaluate(tools: Tools, entry: Entry): OpenRunbook {
     const { seen: live, through } = this.read(tools, entry);
-    const driver = new tools.RunbookDriver(entry.journal, Date.now(), live);
+    const driver = new tools.RunbookDriver(entry.journal, this.nowIn(entry.poolId), live);
     const state = driver.state();
     const { journal, status } = state;
     const isShortCure = tools.isShortCure(journal.case);
@@ -389,7 +405,7 @@ export class Runbooks implements vscode.Disposable {
   }
 
   private driverOf(tools: Tools, entry: Entry): RunbookDriver {
-    return new tools.RunbookDriver(entry.journal, Date.now(), this.read(tools, entry).seen);
+    return new tools.RunbookDriver(entry.journal, this.nowIn(entry.poolId), this.read(tools, entry).seen);
   }
 
   private read(tools: Tools, { poolId: id, testCluster, journal }: Entry): PoolsRead {
@@ -397,10 +413,12 @@ export class Runbooks implements vscode.Disposable {
     const unlisted = [readers?.list() ?? [], farSide?.session ?? []].flat();
     // A pool whose thread has failed still has its last view, which proves nothing.
     const watched = [...this.sessions.list(), ...unlisted].flatMap(({ view, aheadMs, hasEnded }) =>
-      hasEnded || view === undefined ? [] : [{ view, aheadMs }],
+      hasEnded || view === undefined
+        ? []
+        : [{ view, aheadMs: view.info.attach === "simulation" ? 0 : aheadMs }],
     );
     const own = { id, ...(testCluster === undefined ? {} : { testCluster }) };
-    return tools.observePools(watched, own, journal.case, Date.now());
+    return tools.observePools(watched, own, journal.case, this.nowIn(id));
   }
 
   private async store(entries: readonly Entry[]): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * A newcomer goes from `npm start` to separated pools, and clicks only what the screen says. The waits are real, so each
- * walk takes minutes. The dark one also writes .vscode-test/screenshots/demo-animated.png, the animated picture of extension/media.
+ * A newcomer goes from `npm start` to separated pools, and clicks only what the screen says.
+ * The dark one also writes .vscode-test/screenshots/demo-animated.png, the animated picture of extension/media.
  */
 import { writeFileSync } from "node:fs";
 import path from "node:path";
@@ -9,7 +9,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { openDemo } from "../support/vscode/demo.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
-import { UNWANTED, walkDemo } from "./demoWalk.ts";
+import { walkDemo } from "./demoWalk.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const TEN_MINUTES = 600_000;
@@ -24,7 +24,7 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
     const size = { width, height: 900 };
     const workbench = await openDemo({ settings: { "workbench.colorTheme": theme }, viewport: size });
     const frames: Buffer[] = [];
-    await walkDemo(workbench, "apart", async (name) => {
+    await walkDemo(workbench, async (name) => {
       const frame = await workbench.page.screenshot({
         path: `.vscode-test/screenshots/demo-${look}-${name}.png`,
       });
@@ -49,7 +49,7 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
     writeFileSync(".vscode-test/screenshots/demo-animated.png", new Uint8Array(animated));
   });
 
-  it("goes on after detours, checks its pool, and starts again after a reload", async () => {
+  it("goes on after detours, and starts again after a reload", async () => {
     const workbench = await openDemo();
     const { page } = workbench;
     const dashboard = await workbench.webview(".guide");
@@ -72,12 +72,6 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
     await workbench.screenshot("demo-detour");
     await button("and Save").click();
     await dashboard.getByText("you have done its first").waitFor();
-
-    await dashboard.getByRole("tab", { name: "Overview" }).click();
-    await button("Check Pool Health…").click();
-    await dashboard.getByText("Checked 9 of 9 members").first().waitFor({ state: "attached" });
-    await workbench.screenshot("demo-check");
-    expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
 
     await dashboard.getByTitle("More actions for the demo").click();
     await button("Start the Demo Again").click();

@@ -1,6 +1,5 @@
 <script lang="ts">
   /** The demo's guide: one sentence, and at most one main button. */
-  import { durationText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";
   import { t } from "../l10n.ts";
@@ -9,20 +8,19 @@
 
   let { guide }: { guide: Guide } = $props();
 
-  const { id, number, count, sentence, button, untilMs = 0 } = $derived(guide);
-  const leftMs = $derived(untilMs - dashboard.nowMs);
+  const { id, number, count, topic, sentence, button } = $derived(guide);
 </script>
 
 <div class="cluster-bar guide" role="group" aria-label={t`Demo`}>
   <p role="status">
-    <strong>{t`Demo:`}</strong>
+    <strong>{t`${topic}:`}</strong>
     {sentence}
   </p>
   <!-- No number, because the runbook below counts steps of its own. -->
   <progress aria-label={t`Progress of the demo`} value={number ?? 0} max={count}></progress>
   <!-- One element for all steps, so that it keeps the focus. -->
   <Button
-    label={button ?? (leftMs > 0 ? t`Wait ${durationText(leftMs)}` : t`Wait…`)}
+    label={button ?? t`Wait…`}
     look="tool"
     class={{ "is-primary": button !== undefined }}
     aria-disabled={button === undefined}

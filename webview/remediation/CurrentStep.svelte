@@ -16,13 +16,15 @@
 
   let { runbook, now, step }: { runbook: RunbookView; now: NowView; step: StepView } = $props();
 
-  const wait = $derived(waitOf(now, dashboard.nowMs));
+  const wait = $derived(waitOf(now, dashboard.runbookNowMs));
   const isAlarm = $derived(runbook.alarm !== "");
   const { joinLines } = $derived(dashboard.remedy.current);
 
   /** The list of missing items expands once the step outlasts both its expected time and one round of readings. */
   const READING_ROUND_MS = 45_000;
-  const isOverdue = $derived(dashboard.nowMs - now.sinceMs > Math.max(now.longestMs, READING_ROUND_MS));
+  const isOverdue = $derived(
+    dashboard.runbookNowMs - now.sinceMs > Math.max(now.longestMs, READING_ROUND_MS),
+  );
 
   const ANSWERS = {
     done: t`Mark as Done`,

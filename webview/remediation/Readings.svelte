@@ -14,7 +14,7 @@
 </script>
 
 <details class="readings">
-  <summary>{t`What was read: ${readingsSummary(readings, dashboard.nowMs)}`}</summary>
+  <summary>{t`What was read: ${readingsSummary(readings, dashboard.runbookNowMs)}`}</summary>
   {#if runbook.through !== ""}<p class="quiet">{runbook.through}</p>{/if}
   <Table
     caption={t`The latest reading of each agent`}
@@ -24,9 +24,9 @@
       <tr>
         <th scope="row">{name}</th>
         <td>{side}</td>
-        <td>{ageText(listAtMs, dashboard.nowMs)}</td>
+        <td>{ageText(listAtMs, dashboard.runbookNowMs)}</td>
         {#if hasRaft}<td>
-            {raftAtMs === undefined ? "–" : ageText(raftAtMs, dashboard.nowMs)}
+            {raftAtMs === undefined ? "–" : ageText(raftAtMs, dashboard.runbookNowMs)}
             <span class="quiet"><Sentence text={problem} /></span>
           </td>{/if}
       </tr>

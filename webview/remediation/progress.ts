@@ -112,7 +112,8 @@ export function waitOf(
     };
   }
   if (longestMs === 0) return undefined;
-  const [passed, longest] = [durationText(passedMs), durationText(longestMs)];
+  const passed = durationText(passedMs);
+  const longest = durationText(longestMs);
   const text = shortestMs === longestMs ? t`${passed} of ${longest}` : t`${passed}; up to ${longest}`;
   return { done: Math.min(1, passedMs / longestMs), text };
 }

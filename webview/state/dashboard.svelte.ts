@@ -67,6 +67,10 @@ class Dashboard {
   page = $state(pageOf(keptState().page));
   /** Moves each second. */
   nowMs = $state(Date.now());
+  /** The runbook of a simulated cluster keeps that cluster's time. */
+  readonly runbookNowMs = $derived(
+    this.pool.view?.info.attach === "simulation" ? this.pool.view.atMs : this.nowMs,
+  );
   /** Why the last request failed. */
   error = $state("");
   /** A message arrived damaged, so what the page knows of the members is incomplete. */

@@ -7,6 +7,7 @@ const START: DemoProgress = {
   isPaused: false,
   suspecting: 0,
   wasSuspected: false,
+  isSettling: false,
   isStopped: false,
   stoppedState: "alive",
   config: "wrong",
@@ -14,7 +15,7 @@ const START: DemoProgress = {
   runbook: undefined,
 };
 const at = (step: string | undefined, isReady: boolean, hasAlarm = false): Partial<DemoProgress> => ({
-  runbook: { step, isReady, hasAlarm, untilMs: undefined },
+  runbook: { step, isReady, hasAlarm, isCut: false },
 });
 const actionOf = (...changes: Partial<DemoProgress>[]) =>
   currentStep(changes.reduce<DemoProgress>((seen, change) => ({ ...seen, ...change }), START)).action;
@@ -41,15 +42,22 @@ it("leads from the first pause to separate pools, and never counts backwards", (
     [{ ...at("cause", true), hasMerged: false }, "doRunbookStep"],
     [at("lift", false), undefined],
     [at("lift", true), "doRunbookStep"],
-    [at("watch", false), "observe"],
+    [at("watch", false), undefined],
     [at(undefined, false), "observe"],
   ];
   let seen = START;
   const steps = story.map(([change]) => currentStep((seen = { ...seen, ...change })));
   expect(steps.map(({ action }) => action)).toEqual(story.map(([, action]) => action));
+  expect(steps.map(({ speed }) => speed > 1)).toEqual(story.map(([, action]) => action === undefined));
   const numbers = steps.map(({ number = 0 }) => number);
   expect(numbers).toEqual([...numbers].sort((a, b) => a - b));
   expect(numbers.at(-1)).toBe(steps[0]?.count);
+});
+
+it("lets an earlier step's trouble pass quickly, but not the user's own fault", () => {
+  const settling = { ...START, wasSuspected: true, isSettling: true };
+  expect(currentStep(settling)).toMatchObject({ action: "stop", speed: 20 });
+  expect(currentStep({ ...settling, ownFault: 3 }).speed).toBe(1);
 });
 
 it("doesn't deploy an address that the config no longer has", () => {
