@@ -29,7 +29,10 @@ interface Rated {
  * - `newlyGone`: all servers of another datacenter have failed, and we saw one fail in the last ten minutes.
  * - `elsewhere`: an error in another datacenter.
  * - `wan`: a problem in the WAN row.
- * - `clients`: the state of clients only, if that is no error.
+ * - `failedClients`: clients that have just failed, if that is no error.
+ * - `unsteady`: servers that run, but are or were suspected.
+ * - `clients`: any other state of clients only, if that is no error.
+ * - `thisMachine`: members don't answer us, which may be this machine's fault.
  * - `longGone`: all servers of another datacenter failed earlier.
  * - `leftovers`: clients that failed long ago, or at an unknown time.
  */
@@ -40,7 +43,10 @@ const TIERS = [
   "newlyGone",
   "elsewhere",
   "wan",
+  "failedClients",
+  "unsteady",
   "clients",
+  "thisMachine",
   "longGone",
   "leftovers",
 ] as const;
@@ -82,7 +88,7 @@ function rankOfStatus(problem: Problem): number {
 }
 
 function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[number] {
-  const { tone, check, status, subject } = problem;
+  const { kind, tone, check, status, subject } = problem;
   if (hasNature(problem, "merge") || isMergeInDoubt(problem)) return "merge";
   if (isLeftovers(problem)) return "leftovers";
 
@@ -91,9 +97,13 @@ function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[numb
     return reason.allMembersFailed === "lately" ? "newlyGone" : "longGone";
   if (tone === "outage") return "outage";
 
-  if (check === "wan") return "wan";
-  if (reason.isOfClients === true && status !== "error" && !survey.hasLogs) return "clients";
-  return isAtHome || status !== "error" ? "home" : "elsewhere";
+  if (status === "error") return check === "wan" ? "wan" : isAtHome ? "home" : "elsewhere";
+
+  const isOfClients = reason.isOfClients === true && check !== "wan" && !survey.hasLogs;
+  if (isOfClients) return kind === "failed" ? "failedClients" : "clients";
+  if (kind === "unsteady" || kind === "offWan") return "unsteady";
+  if (kind === "thisMachine") return "thisMachine";
+  return check === "wan" ? "wan" : "home";
 }
 
 /**

@@ -47,6 +47,7 @@ export function headlineOf(
     first.status !== "error" &&
     (stoppedServer(problems, survey) ??
       unanswered(first, problems, survey) ??
+      electing(first, survey) ??
       unsteady(first, problems, survey));
   if (meanwhile) return { status, headline: meanwhile };
 
@@ -97,7 +98,7 @@ function stoppedServer(problems: readonly Problem[], survey: Survey): Message | 
   const follows = (each: Problem): boolean =>
     each === state ||
     each.status === "unchecked" ||
-    isKind(each, "election", "unheard", "failed", "leftovers");
+    isKind(each, "election", "unheard", "failed", "leftovers", "returned");
   if (!isAlone || problems.flatMap(unheardDatacenter).length > 0 || !problems.every(follows))
     return undefined;
 
@@ -165,14 +166,19 @@ function unsteady(first: Problem, problems: readonly Problem[], survey: Survey):
   const isUnsteady =
     kind === "unsteady" ||
     kind === "offWan" ||
-    (kind === "suspect" && (names.length > 1 || running.length > 0)) ||
-    (kind === "failed" && names.length > 0 && names.every((name) => running.includes(name)));
+    (kind === "suspect" && (names.length > 1 || running.length > 0));
   if (!isUnsteady) return undefined;
 
   const places = datacentersIn(subject);
   return check === "wan" && hasWanPool(survey.kind)
     ? msg`Gossip over the WAN is unsteady`
     : msg`Gossip in ${places.length > 0 ? listed(places) : placeOf(survey)} is unsteady`;
+}
+
+/** One wording for the first seconds without a leader, while more and more servers say so. */
+function electing({ kind, subject }: Problem, survey: Survey): Message | undefined {
+  const [place = placeOf(survey)] = datacentersIn(subject);
+  return kind === "election" ? msg`No leader is known in ${place}; an election may be under way` : undefined;
 }
 
 function isTrouble(status: Mark): boolean {

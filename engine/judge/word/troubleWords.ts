@@ -125,7 +125,7 @@ function ofFinding(
 
   // For these, the finding's own sentence serves as the headline.
   if (
-    isKind(problem, "datacenterCut", "forwardingFails") ||
+    isKind(problem, "datacenterCut", "forwardingFails", "thisMachine") ||
     finding.kind === "clientsDown" ||
     (kind === "bridge" && finding.mayAccept) ||
     (kind === "packetLoss" && subject.kind !== "members") ||

@@ -13,7 +13,7 @@
   import { t, textOf } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS, TONE_KINDS } from "../signs.ts";
-  import { furtherProblems, mainButtonOf, secondLine } from "./banner.ts";
+  import { furtherProblems, leadIn, mainButtonOf, secondLine } from "./banner.ts";
   import { kindOf } from "./checkMarks.ts";
   import MainButtons from "./MainButtons.svelte";
   import NextStep from "./NextStep.svelte";
@@ -46,7 +46,7 @@
 
   type Opened = "step" | "further" | undefined;
   let opened = $state<Opened>();
-  const hasStep = $derived(report.step.length > 0 || main === "question");
+  const hasStep = $derived(leadIn(report) !== undefined && (report.step.length > 0 || main === "question"));
   const hasFurther = $derived(further.length + notes.length > 0);
   // A drawer whose news is over must not spring open with the next news.
   $effect(() => {

@@ -72,10 +72,14 @@
       return { id, label, run };
     }),
   );
-  const hasRulesButton = $derived(
-    actions[1]?.id === "rules" && !situation.hasRunbook && isIsolationNext(own, finding),
+  /** A merge that is in doubt is a question, whose other answer must be as near as the first. */
+  const isInDoubt = $derived(finding.certainty === "possible" || finding.isByLooks === true);
+  const isRulesNext = $derived(!situation.hasRunbook && isIsolationNext(own, finding));
+  const buttons = $derived(
+    actions
+      .filter(({ id }, at) => at === 0 || (id === "onePool" && isInDoubt) || (id === "rules" && isRulesNext))
+      .slice(0, 2),
   );
-  const buttonCount = $derived(hasRulesButton ? 2 : 1);
 
   function acceptChange(): void {
     dashboard.send("acceptChange", { pool: source.view.info.id });
@@ -109,8 +113,8 @@
 </script>
 
 <div class="offers-row">
-  {#each actions.slice(0, buttonCount) as { id, label, run }, at (id)}
+  {#each buttons as { id, label, run }, at (id)}
     <Button {label} look={at === 0 ? "primary" : "secondary"} onclick={run} />
   {/each}
-  <MoreMenu label={t`More actions`} actions={actions.slice(buttonCount)} />
+  <MoreMenu label={t`More actions`} actions={actions.filter((action) => !buttons.includes(action))} />
 </div>

@@ -14,27 +14,32 @@ import { listed, t, textOf } from "../../l10n.ts";
 import type { ShownCluster } from "../../protocol.ts";
 import { leadsWithButtons } from "./findingActions.ts";
 
+/** The problem that the banner is about. Leftovers are none: Recent has them, with their buttons. */
+export function leadIn({ problems: [first] }: Report): Problem | undefined {
+  return first?.tone === "known" ? undefined : first;
+}
+
 /**
  * The sentences below the headline. They are the first of these that there is:
  * - The cautions that protect data. Unless one is urgent, they follow the step's beginning, to which they may refer.
- * - The reason for a diagnosis.
+ * - The reason for a diagnosis, or why something can't be read.
  * - The step's beginning.
  * - What wasn't checked.
  */
 export function secondLine(report: Report): Step {
-  const { step, problems, headline } = report;
+  const { step, headline } = report;
+  const lead = leadIn(report);
+  if (lead === undefined) return [{ text: uncheckedText(report) }];
+
   const hasUrgent = step.some(isUrgent);
   if (step.some(({ caution }) => caution !== undefined))
     return step.filter(({ caution }, at) => caution !== undefined || (at === 0 && !hasUrgent));
 
-  const [lead] = problems;
-  const finding = lead?.tone === "recovering" ? undefined : lead?.live?.finding;
-  const texts = [finding?.sentence, finding?.evidence[0], step[0]?.text].map((text) => textOf(text ?? ""));
-  return [
-    {
-      text: texts.find((text) => text !== "" && !text.startsWith(textOf(headline))) ?? uncheckedText(report),
-    },
-  ];
+  const finding = lead.tone === "recovering" ? undefined : lead.live?.finding;
+  const reason = lead.status === "unchecked" ? lead.sentence : finding?.sentence;
+  const texts = [reason, finding?.evidence[0], step[0]?.text].map((text) => textOf(text ?? ""));
+  const news = texts.find((text) => text !== "" && !text.startsWith(textOf(headline)));
+  return [{ text: news ?? uncheckedText(report) }];
 }
 
 /** "Not checked: Leader and blocked ports." */
@@ -65,8 +70,9 @@ export type MainButton =
   | "step";
 
 /** `cluster` is the test cluster that the page can steer. */
-export function mainButtonOf({ problems, step }: Report, cluster: ShownCluster | undefined): MainButton {
-  const [lead] = problems;
+export function mainButtonOf(report: Report, cluster: ShownCluster | undefined): MainButton {
+  const { problems, step } = report;
+  const lead = leadIn(report);
   if (lead === undefined) return "checks";
 
   const finding = lead.live?.shown;

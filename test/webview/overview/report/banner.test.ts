@@ -31,6 +31,11 @@ it("says at rest what wasn't checked, and offers to check it", () => {
   });
 });
 
+it("is at rest beside leftovers", () => {
+  const withLeftover = askedAt(poolOf("lan", { east: "east-s1 east-c1 east-c2 old-1:failed" }), "east-s1");
+  expect(bannerOf(withLeftover)).toMatchObject({ main: "checks", further: [] });
+});
+
 it("gives the reason for a diagnosis", () => {
   const sentence = "Its pings get no answer.";
   expect(bannerOf(withFinding(EAST, "udpBlocked", /c1/, { sentence })).text).toBe(sentence);
