@@ -164,7 +164,7 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
       .click();
     await dashboard.getByRole("tab", { name: "Members" }).click();
     await member.filter({ hasText: "alive" }).waitFor();
-    await dashboard.getByText("3 alive").first().waitFor();
+    await dashboard.getByRole("button", { name: "failed 1" }).waitFor({ state: "detached" });
     expect(await seriousFindings(dashboard), "the past").toEqual([]);
     await workbench.screenshot("members-past");
     await dashboard.getByRole("tab", { name: "Members" }).press("l");

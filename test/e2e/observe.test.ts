@@ -191,6 +191,7 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     await dashboard.getByText("live, as an observer").waitFor();
 
     for (const agent of agents) agent.signal("SIGSTOP");
+    await dashboard.locator(".age", { hasText: "last answer" }).waitFor();
     await workbench.run("Lanekeeper: Detach from Pool");
     await workbench.notice("serf force-leave observer-1").waitFor();
     await workbench.screenshot("join-leave-failed");

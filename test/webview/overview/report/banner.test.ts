@@ -32,7 +32,9 @@ it("says at rest what wasn't checked, and offers to check it", () => {
 });
 
 it("is at rest beside leftovers", () => {
-  const withLeftover = askedAt(poolOf("lan", { east: "east-s1 east-c1 east-c2 old-1:failed" }), "east-s1");
+  const view = poolOf("lan", { east: "east-s1 east-c1 east-c2 old-1:failed" });
+  const stateSinceMs = view.columns.stateSinceMs.slice().fill(view.atMs - 3_600_000);
+  const withLeftover = { ...view, columns: { ...view.columns, stateSinceMs } };
   expect(bannerOf(withLeftover)).toMatchObject({ main: "checks", further: [] });
 });
 
