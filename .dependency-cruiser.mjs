@@ -75,8 +75,8 @@ const CONTRACT = "^webview/((protocol|channel)\\.ts$|feeds/)";
 /** Texts that the dashboard shares with VS Code's own views. */
 const SHARED_TEXTS = "^webview/(l10n|words)\\.ts$";
 
-/** The table of products and the parser of ports need no library, so every part may use them. */
-const SHARED_BASE = "^engine/base/(products|hostPort)\\.ts$";
+/** The table of products, the parser of ports and the helpers for lists need no library, so every part may use them. */
+const SHARED_BASE = "^engine/base/(products|hostPort|collections)\\.ts$";
 
 /** The one function that makes a report. Its file exports no other. */
 const MAKE_REPORT = "^engine/judge/makeReport\\.ts$";

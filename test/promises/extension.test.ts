@@ -27,9 +27,7 @@ it("lists the pools of a provider, and asks again when it says so", async () => 
     providePools: () => names.map((name, at) => ({ name, kind: "consul", seed: `10.1.0.${at + 1}:8301` })),
     onDidChangePools: asking.event as vscode.Event<void>,
   });
-  await expect
-    .poll(() => editor.rows("lanekeeper.pools"))
-    .toEqual(["inventory one: not observed · 10.1.0.1:8301"]);
+  await expect.poll(() => editor.rows("lanekeeper.pools")).toEqual(["inventory one: not observed"]);
   names = ["inventory one", "inventory two"];
   asking.fire(undefined);
   await expect.poll(() => editor.rows("lanekeeper.pools")).toHaveLength(2);

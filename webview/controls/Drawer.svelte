@@ -29,7 +29,7 @@
   aria-label={label}
   tabindex="-1"
   use:passFocus
-  {@attach (panel) => panel.focus({ preventScroll: true })}
+  {@attach (panel: HTMLElement) => panel.focus({ preventScroll: true })}
 >
   {@render children()}
 </section>

@@ -2,14 +2,13 @@
   /** All that is known of one member: who accuses it, what each asked member says, what happened, what differs. */
   import type { Snippet } from "svelte";
   import { groupBy } from "../../engine/base/collections.ts";
-  import { listed } from "../../engine/base/message.ts";
   import { beliefsOf } from "../../engine/view/members/beliefs.ts";
   import { shownName, memberRow, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText, durationText, momentText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Details from "../controls/Details.svelte";
   import StateBadge from "../controls/StateBadge.svelte";
-  import { t, textOf } from "../l10n.ts";
+  import { listed, t, textOf } from "../l10n.ts";
   import { isOwn } from "../overview/picture/open.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { eventWords, sourceText } from "../../engine/view/text/eventWords.ts";

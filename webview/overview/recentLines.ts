@@ -9,7 +9,6 @@
  * shares it with the members to which the same happened at about that time. Pure.
  */
 import { groupBy } from "../../engine/base/collections.ts";
-import { listed } from "../../engine/base/message.ts";
 import type { Lead } from "../../engine/incidents/lead.ts";
 import { entryText, type StoryEntry } from "../../engine/incidents/story.ts";
 import { endingText, RECENT_MS, type RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
@@ -19,7 +18,7 @@ import type { EventLog } from "../../engine/view/pool/event.ts";
 import { memberName, shownName, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
 import { escapeControlChars } from "../../engine/view/text/formatting.ts";
 import { compareNames } from "../../engine/view/text/nameOrder.ts";
-import { t, textOf } from "../l10n.ts";
+import { listed, t, textOf } from "../l10n.ts";
 import { endOf, memberIds, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
 import type { SignKind } from "./signs.ts";
 

@@ -97,7 +97,8 @@ function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[numb
     return reason.allMembersFailed === "lately" ? "newlyGone" : "longGone";
   if (tone === "outage") return "outage";
 
-  if (status === "error") return check === "wan" ? "wan" : isAtHome ? "home" : "elsewhere";
+  if (status === "error" && check !== "wan") return isAtHome ? "home" : "elsewhere";
+  if (status === "error") return "wan";
 
   const isOfClients = reason.isOfClients === true && check !== "wan" && !survey.hasLogs;
   if (isOfClients) return kind === "failed" ? "failedClients" : "clients";

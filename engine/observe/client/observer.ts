@@ -363,6 +363,7 @@ export class Observer {
         identity: { isUpdated, isSameBytes, tagCount: table.tagCount(id) },
         listedBefore: this.reporters.stateOf(reporter, id),
         isMentioned: this.reporters.isMentioned(id, nowMs, this.contact.pauses.at(-1)?.toMs),
+        isSuspected: this.reporters.isSuspected(id),
       });
     }
 

@@ -9,14 +9,12 @@
  */
 import { t } from "../../base/message.ts";
 import type { EventLog, PoolEvent } from "../pool/event.ts";
-import { clockText, durationText, wholeText } from "../text/formatting.ts";
+import { clockText, durationText } from "../text/formatting.ts";
 import { memberName, shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
 import { stateAt, type WholeCluster } from "./wholeCluster.ts";
 
 /** How long a suspicion stays on the screen after its outcome. */
 export const RECENT_MS = 600_000;
-/** More suspicions than this are summed up in one line. */
-const TOLD_MAX = 3;
 
 /** The course of one suspicion: web-1 suspected db-2 at 09:12:03; db-2 failed at 09:12:07, and came back at 09:12:12. */
 interface Course {
@@ -124,12 +122,8 @@ function courseAfter(course: Course | undefined, event: PoolEvent): Course | und
   return open && kind !== "memberReaped" ? { ...open, outcome: "left", lastMs } : undefined;
 }
 
-export function areMany(suspicions: readonly RecentSuspicion[]): boolean {
-  return suspicions.length > TOLD_MAX;
-}
-
 /** `suspected by web-1 at 09:12:03`, as far as that is known. */
-export function beginningText({ accuser, isOverWan, fromMs, lastMs }: RecentSuspicion): string {
+function beginningText({ accuser, isOverWan, fromMs, lastMs }: RecentSuspicion): string {
   const suspected = isOverWan ? t`suspected over the WAN` : t`suspected`;
   const who = accuser === undefined ? suspected : t`${suspected} by ${accuser}`;
   return fromMs === undefined ? t`${who} before ${clockText(lastMs)}` : t`${who} at ${clockText(fromMs)}`;
@@ -162,38 +156,4 @@ function rangeText(durationsMs: readonly number[]): string {
     durationText(Math.max(1_000, ms)),
   );
   return least === most ? least : t`${least} to ${most}`;
-}
-
-/** `db-2 failed and came back`: the short form, for a line of the side bar that may be truncated. */
-export function outcomeText({ name, outcome }: RecentSuspicion): string {
-  return {
-    open: t`${name} is suspect`,
-    refuted: t`${name} refuted a suspicion`,
-    left: t`${name} left`,
-    failed: t`${name} failed`,
-    back: t`${name} failed and came back`,
-  }[outcome];
-}
-
-/** For many: `12 members suspected`, and `2 failed, 10 refuted · all by web-1`. */
-export function manyTexts(suspicions: readonly RecentSuspicion[]): Record<"total" | "outcomes", string> {
-  const words = {
-    failed: (count: string) => t`${count} failed`,
-    open: (count: string) => t`${count} still suspect`,
-    back: (count: string) => t`${count} failed and came back`,
-    left: (count: string) => t`${count} left`,
-    refuted: (count: string) => t`${count} refuted`,
-  };
-  const counts = Object.entries(words).flatMap(([outcome, text]) => {
-    const { length } = suspicions.filter((each) => each.outcome === outcome);
-    return length === 0 ? [] : text(wholeText(length));
-  });
-
-  const [accuser, ...others] = new Set(suspicions.map((each) => each.accuser));
-  const outcomes = counts.join(", ");
-  return {
-    total: t`${wholeText(suspicions.length)} members suspected`,
-    outcomes:
-      accuser === undefined || others.length > 0 ? outcomes : t`${outcomes} · all suspected by ${accuser}`,
-  };
 }

@@ -10,7 +10,7 @@
  * whose parts don't reach each other. A "leftover" is a client that failed long ago and is still listed.
  */
 import type { Mark } from "../../base/document.ts";
-import { msg, type Message } from "../../base/message.ts";
+import { distinct, listed, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Condition } from "./background.ts";
 import type { ClosedPath } from "../kinds/closedPath.ts";
@@ -278,6 +278,12 @@ export function findingsIn({ problems, notes }: Report): PlainFinding[] {
 /** The part of the report that concerns one pool; the whole report if the cluster has only that pool. */
 export function shareOf(report: Report, { info }: PoolView): Report {
   return report.shares.get(info.id) ?? report;
+}
+
+/** All that wasn't checked, such as "the leader and gossip ports"; "" if there is nothing. */
+export function uncheckedIn({ rows }: Report): Message {
+  const all = distinct(rows.flatMap(({ omissions }) => omissions.map(({ what }) => what)));
+  return all.length === 0 ? "" : listed(all, Infinity);
 }
 
 /** The remembered merges, whether their sides still gossip or not. */

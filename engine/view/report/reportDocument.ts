@@ -24,11 +24,11 @@ import {
   type Block,
   type Document,
 } from "../../base/document.ts";
-import { distinct, joinMessages, listed, msg, t, textOf, type Message } from "../../base/message.ts";
+import { joinMessages, msg, t, textOf, type Message } from "../../base/message.ts";
 import type { Survey } from "../cluster/survey.ts";
 import type { Step } from "../kinds/reportParts.ts";
 import { federatedLine } from "../pool/otherDatacenters.ts";
-import { BACKGROUND_LINES, checkTitle, type CheckRow, type Omission, type Report } from "./report.ts";
+import { BACKGROUND_LINES, checkTitle, uncheckedIn, type CheckRow, type Report } from "./report.ts";
 
 export function reportDocument(report: Report): Document {
   return [problemBlocks(report), stepBlocks(report.step), ...factParts(report)];
@@ -46,12 +46,13 @@ export function stepBlocks(step: Step): Block[] {
 }
 
 /** All that follows the step. */
-export function factParts({ further, rows, backgroundLines, survey }: Report): Document {
+export function factParts(report: Report): Document {
+  const { further, rows, backgroundLines, survey } = report;
   return [
     paragraph(...further),
     rows.flatMap((row) => rowBlocks(row, survey)),
     paragraph(...BACKGROUND_LINES.map((name) => backgroundLines[name])),
-    paragraph(uncheckedLine(rows.flatMap(({ omissions }) => omissions))),
+    paragraph(uncheckedLine(report)),
   ];
 }
 
@@ -72,11 +73,11 @@ function rowBlocks({ check, lines, mark }: CheckRow, survey: Survey): Block[] {
 }
 
 /** Gives only the first remedy. Once that is followed, the next check gives the next. */
-function uncheckedLine(omissions: readonly Omission[]): Message {
-  if (omissions.length === 0) return "";
+function uncheckedLine(report: Report): Message {
+  const all = uncheckedIn(report);
+  if (all === "") return "";
 
-  const all = listed(distinct(omissions.map(({ what }) => what)), Infinity);
-  const how = omissions.find((each) => each.how !== undefined)?.how;
+  const how = report.rows.flatMap(({ omissions }) => omissions).find((each) => each.how !== undefined)?.how;
   return how === undefined ? msg`Not checked: ${all}` : msg`Not checked: ${all}; ${how}`;
 }
 

@@ -35,6 +35,11 @@ export interface MarkedGroup extends DrawnGroup {
   readonly recent: ReadonlyMap<MemberId, RecentSuspicion>;
 }
 
+export interface CrowdedGroup extends MarkedGroup {
+  /** The members that are drawn as small, unnamed dots; servers first. */
+  readonly crowd: readonly MemberId[];
+}
+
 export const ALIVE_MARK: MemberMark = { look: "alive", word: t`alive` };
 
 export interface Dot extends MemberMark {

@@ -10,7 +10,7 @@
  * With more, `Matrix.svelte` makes each box a row of a matrix. A box's crowd is its grid of small dots, for the members
  * whose names aren't shown.
  */
-import type { Card } from "./picture.ts";
+import type { CrowdedGroup } from "./dots.ts";
 import { gridFor, type Grid } from "./shapes.ts";
 
 export const BOXES_MAX = 4;
@@ -41,7 +41,7 @@ interface Layout {
   readonly grid: Grid;
 }
 
-export function layoutOf(cards: readonly Card[], widthPx: number): Layout {
+export function layoutOf(cards: readonly CrowdedGroup[], widthPx: number): Layout {
   const { gapShare } = ARRANGEMENTS[cards.length - 1] ?? ROWS;
   const gapPx = Math.round(Math.max(GAP_MIN_PX, gapShare * widthPx));
   const boxPx = cards.length === 1 ? widthPx : (widthPx - gapPx) / 2;
@@ -58,7 +58,7 @@ interface MatrixLayout {
   readonly grid: Grid;
 }
 
-export function matrixLayoutOf(cards: readonly Card[], widthPx: number): MatrixLayout {
+export function matrixLayoutOf(cards: readonly CrowdedGroup[], widthPx: number): MatrixLayout {
   const { length } = cards;
   const cellPx = Math.floor(Math.min(CELL_PX.max, Math.max(CELL_PX.min, (CELL_PX.share * widthPx) / length)));
   return {
@@ -69,7 +69,7 @@ export function matrixLayoutOf(cards: readonly Card[], widthPx: number): MatrixL
 }
 
 /** One grid for all crowds, so that their sizes compare. It is calculated, because measuring would lay out the page again. */
-function crowdGrid(cards: readonly Card[], boxPx: number): Grid {
+function crowdGrid(cards: readonly CrowdedGroup[], boxPx: number): Grid {
   const { crowdHeightPx } = ARRANGEMENTS[cards.length - 1] ?? ROWS;
   const largest = Math.max(1, ...cards.map(({ crowd }) => crowd.length));
   return gridFor(largest, Math.max(0, boxPx - BOX_PX.frame), crowdHeightPx);

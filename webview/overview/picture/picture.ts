@@ -25,7 +25,7 @@ import { toneOf, type Problem, type Report, type Tone } from "../../../engine/vi
 import type { MemberId, PoolView } from "../../../engine/view/pool/poolView.ts";
 import type { ClusterPool, WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../l10n.ts";
-import { crowdOf, dotsOf, type Dot, type MarkedGroup } from "./dots.ts";
+import { crowdOf, dotsOf, type CrowdedGroup, type Dot, type MarkedGroup } from "./dots.ts";
 import { groupsOf, hasLeft, type DrawnGroup } from "./groups.ts";
 import { namedClientsMax } from "./layout.ts";
 import { forwardedLinks, linksOf, type GroupLink } from "./links.ts";
@@ -37,11 +37,9 @@ export interface DividedPool extends ClusterPool {
   readonly links: readonly GroupLink[];
 }
 
-export interface Card extends MarkedGroup {
+export interface Card extends CrowdedGroup {
   /** The members that have their names in the picture. */
   readonly dots: readonly Dot[];
-  /** The other members, which are drawn as small, unnamed dots; servers first. */
-  readonly crowd: readonly MemberId[];
   /** Missing peers that the report names, but no member list has any more. Only a datacenter's first card has them. */
   readonly forgotten: readonly ForgottenPeer[];
   readonly problems: readonly Problem[];

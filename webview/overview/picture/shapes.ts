@@ -5,8 +5,7 @@
  */
 import type { Look } from "../../../engine/view/report/memberMarks.ts";
 import type { MemberId } from "../../../engine/view/pool/poolView.ts";
-import { haloOf, type Halo } from "./dots.ts";
-import type { Card } from "./picture.ts";
+import { haloOf, type CrowdedGroup, type Halo } from "./dots.ts";
 
 function circle(x: number, y: number, r: number): string {
   return `M${x} ${y - r}a${r} ${r} 0 0 1 0 ${2 * r}a${r} ${r} 0 0 1 0 ${-2 * r}`;
@@ -63,7 +62,11 @@ export function ringPath(grid: Grid, index: number): string {
 }
 
 /** The rings around a crowd's members that have this halo. */
-export function haloPath(card: Pick<Card, "crowd" | "marks" | "recent">, grid: Grid, halo: Halo): string {
+export function haloPath(
+  card: Pick<CrowdedGroup, "crowd" | "marks" | "recent">,
+  grid: Grid,
+  halo: Halo,
+): string {
   return card.crowd.reduce(
     (path, id, at) => (haloOf(card, id) === halo ? path + ringPath(grid, at) : path),
     "",
@@ -79,7 +82,7 @@ const TROUBLED_RADIUS_MIN = 3;
  * single line, which the style sheet dashes into dots; that needs far less path data than a circle for each.
  */
 export function crowdPaths(
-  { crowd: ids, servers, marks }: Pick<Card, "crowd" | "servers" | "marks">,
+  { crowd: ids, servers, marks }: Pick<CrowdedGroup, "crowd" | "servers" | "marks">,
   { pitch, columns }: Grid,
   isShown: (id: MemberId) => boolean,
 ): Map<Look | "hidden" | "server", string> {

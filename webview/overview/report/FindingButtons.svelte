@@ -73,7 +73,7 @@
     }),
   );
   /** A merge that is in doubt is a question, whose other answer must be as near as the first. */
-  const isInDoubt = $derived(finding.certainty === "possible" || finding.isByLooks === true);
+  const isInDoubt = $derived(finding.certainty === "possible");
   const isRulesNext = $derived(!situation.hasRunbook && isIsolationNext(own, finding));
   const buttons = $derived(
     actions

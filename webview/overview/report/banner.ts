@@ -6,11 +6,10 @@ import {
   isListedFailed,
 } from "../../../engine/view/kinds/problemKinds.ts";
 import { isUrgent, type Step } from "../../../engine/view/kinds/reportParts.ts";
-import { hasUntriedLeader } from "../../../engine/view/cluster/survey.ts";
 import { rowsNamedBy } from "../../../engine/view/report/places.ts";
-import { checkTitle, type Problem, type Report } from "../../../engine/view/report/report.ts";
+import { uncheckedIn, type Problem, type Report } from "../../../engine/view/report/report.ts";
 import { actionsOn } from "../../../engine/view/testCluster/testMembers.ts";
-import { listed, t, textOf } from "../../l10n.ts";
+import { t, textOf } from "../../l10n.ts";
 import type { ShownCluster } from "../../protocol.ts";
 import { leadsWithButtons } from "./findingActions.ts";
 
@@ -42,14 +41,10 @@ export function secondLine(report: Report): Step {
   return [{ text: news ?? uncheckedText(report) }];
 }
 
-/** "Not checked: Leader and blocked ports." */
-function uncheckedText({ rows, survey }: Report): string {
-  const parts = rows.flatMap(({ check, status }) => {
-    if (status === "unchecked")
-      return check === "network" ? t`blocked ports` : textOf(checkTitle(check, survey));
-    return check === "leader" && hasUntriedLeader(survey) ? t`requests to the leader` : [];
-  });
-  return parts.length === 0 ? "" : t`Not checked: ${listed(parts, Infinity)}.`;
+/** "Not checked: the leader and gossip ports." */
+function uncheckedText(report: Report): string {
+  const unchecked = uncheckedIn(report);
+  return unchecked === "" ? "" : t`Not checked: ${unchecked}.`;
 }
 
 /**

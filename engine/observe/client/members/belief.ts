@@ -49,6 +49,8 @@ interface RowReport extends Belief {
   readonly listedBefore: MemberState;
   /** Whether any reporter's previous list has the member. */
   readonly isMentioned: boolean;
+  /** Whether the previous list of any reporter that answers has it as suspect. */
+  readonly isSuspected: boolean;
 }
 
 /** In a partitioned pool, the side that is shown lists the member as alive. */
@@ -167,11 +169,14 @@ function afterRow(held: HeldBelief, row: RowReport): Change[] {
 }
 
 /** Whether a row that says "alive" counts even without a higher incarnation. */
-function isBack({ state, forMs }: HeldBelief, { listedBefore, isMentioned }: RowReport): boolean {
+function isBack(
+  { state, forMs }: HeldBelief,
+  { listedBefore, isMentioned, isSuspected }: RowReport,
+): boolean {
   // Refuting a leave intent takes no new incarnation, so only time shows it. Source: serf.go, handleNodeLeaveIntent.
   if (state === "leaving") return forMs > LEAVE_MS_MAX;
   // We missed its failure. A pool that has forgotten a member takes it back with its old incarnation.
-  if (state === "suspect") return forMs > 2 * DEAD_KEPT_MS;
+  if (state === "suspect") return !isSuspected && forMs > 2 * DEAD_KEPT_MS;
   if (!isGone(state)) return false;
 
   // A restarted member begins at incarnation 1, and stays there if the pool has forgotten it.

@@ -135,6 +135,12 @@ export class Reporters {
     return false;
   }
 
+  isSuspected(id: MemberId): boolean {
+    for (const { states, problem } of this.byAddress.values())
+      if (states[id] === stateCode("suspect") && problem === undefined) return true;
+    return false;
+  }
+
   /** A reporter's last answer; empty before its first. */
   lastOf(address: string): Pick<ReporterState, "states" | "incarnations" | "partial"> {
     return this.byAddress.get(address) ?? NO_ANSWER;

@@ -36,7 +36,7 @@ it("puts a failed client before a server that it has suspected", () => {
 it("goes on naming a failed client that still answers us", () => {
   const { kinds, headline } = newsOf(askedAt(FAILED, "fra-c4"));
   expect(kinds).toEqual(["failed", "unsteady"]);
-  expect(headline).toMatch(/fra-c4.* has failed/);
+  expect(headline).toMatch(/fra-c4.* is down/);
 });
 
 it.each(["failed", "suspect"])("puts a %s client before a hint about this machine", (state) => {

@@ -1,10 +1,6 @@
 import { expect, it } from "vitest";
 import { NO_EVENTS, type PoolEvent } from "../../../../engine/view/pool/event.ts";
-import {
-  manyTexts,
-  recentSuspicions,
-  suspicionText,
-} from "../../../../engine/view/cluster/recentSuspicions.ts";
+import { recentSuspicions, suspicionText } from "../../../../engine/view/cluster/recentSuspicions.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { poolOf } from "../../../webview/overview/scenes.ts";
@@ -77,21 +73,4 @@ it("tells the WAN pool's suspicion of a server only while that is alive in its o
     "a-s1: suspected over the WAN by b-s1.b at T, refuted 8 s later",
   ]);
   expect(toldAt(30, [poolOf("lan", { a: "a-s1:failed a-c1" }), []], [wan, events])).toEqual([]);
-});
-
-it("sums up many, the worst first, and names an accuser only if it has accused all", () => {
-  const linesFor = (accuser: string) => {
-    const events = eventsOf(
-      `0 a-c1 Suspected a-s1, 0 a-c2 Suspected ${accuser}, 1 a-c1 Refuted, 4 a-c2 Failed`,
-    );
-    return manyTexts(suspicionsAt(30, [POOL, events]));
-  };
-  expect(linesFor("a-s1")).toEqual({
-    total: "2 members suspected",
-    outcomes: "1 failed, 1 refuted · all suspected by a-s1",
-  });
-  expect(["a-c3", ""].map((accuser) => linesFor(accuser).outcomes)).toEqual([
-    "1 failed, 1 refuted",
-    "1 failed, 1 refuted",
-  ]);
 });

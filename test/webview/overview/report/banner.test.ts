@@ -25,7 +25,7 @@ function bannerOf(...pools: Parameters<typeof wholeOf>) {
 
 it("says at rest what wasn't checked, and offers to check it", () => {
   expect(bannerOf(EAST)).toEqual({
-    text: "Not checked: Servers, Leader, WAN and blocked ports.",
+    text: "Not checked: the servers, the leader, the WAN and gossip ports.",
     main: "checks",
     further: [],
   });

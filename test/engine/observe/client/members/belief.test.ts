@@ -61,6 +61,7 @@ const row = (state: MemberState, incarnation: number, facts: Facts<"row"> = {}):
   identity: SAME,
   listedBefore: "alive",
   isMentioned: true,
+  isSuspected: false,
   ...facts,
 });
 const remembered = (state: "failed" | "left"): MemberReport => ({ kind: "remembered", state });
@@ -107,6 +108,7 @@ const TRANSITIONS: [string, HeldBelief, MemberReport, string][] = [
   ["a leave that never ends was refuted", held("leaving", 13_001), row("alive", 3),                              "alive 3 memberJoined"],
   ["a list may not have the suspicion",   held("suspect", 60_000), row("alive", 3),                              ""],
   ["but not for over a minute",           held("suspect", 60_001), row("alive", 3),                              "alive 3 memberRefuted"],
+  ["unless another list still has it",    held("suspect", 60_001), row("alive", 3, { isSuspected: true }),       ""],
   ["an unchanged list revives nobody",    held("failed", 30_000),  row("alive", 3),                              ""],
   ["a list that had the failure does",    held("failed"),          row("alive", 1, { listedBefore: "failed" }),  "alive 1 memberJoined"],
   ["a first list may be behind",          held("failed", 29_999),  row("alive", 1, { listedBefore: "unknown" }), ""],
