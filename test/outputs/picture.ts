@@ -27,8 +27,9 @@ function dotFailures({ dots, memberRows }: Outputs, { victims, shows }: Truth): 
 }
 
 function countFailures({ dots, counts, boxes, datacenterRows }: Outputs): string[] {
+  // A hollow dot counts only by its word, such as "cut off".
   const words = dots.flatMap(({ mark, state, word }) => [
-    ...(state === "alive" ? ["alive"] : []),
+    ...(state === "alive" && mark !== "unknown" ? ["alive"] : []),
     ...(mark === "alive" ? [] : [word]),
   ]);
   const counted = (word: string): number =>

@@ -28,6 +28,9 @@ it("lists the pools of a provider, and asks again when it says so", async () => 
     onDidChangePools: asking.event as vscode.Event<void>,
   });
   await expect.poll(() => editor.rows("lanekeeper.pools")).toEqual(["inventory one: not observed"]);
+  expect(await editor.tooltips("lanekeeper.pools")).toContain(
+    "Click to observe inventory one at 10.1.0.1:8301.",
+  );
   names = ["inventory one", "inventory two"];
   asking.fire(undefined);
   await expect.poll(() => editor.rows("lanekeeper.pools")).toHaveLength(2);

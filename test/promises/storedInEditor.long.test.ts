@@ -48,7 +48,8 @@ it("shows the pools, runbooks and rule sets of before", async () => {
     .poll(() => editor.rows("lanekeeper.remediation"), { timeout: 10_000 })
     .toContainEqual(expect.stringContaining("1 of 10: Remove what rejoins the pools"));
   const rows = await editor.rows("lanekeeper.remediation");
-  expect(await editor.rows("lanekeeper.pools")).toEqual([...rows, "dc1 LAN: not observed · 127.93.1.1:7946"]);
+  expect(await editor.rows("lanekeeper.pools")).toEqual([...rows, "dc1 LAN: not observed"]);
+  expect(await editor.tooltips("lanekeeper.pools")).toContain("Click to observe dc1 LAN at 127.93.1.1:7946.");
   expect(rows).toContainEqual(expect.stringContaining("nftables"));
   for (const name of ["dc1-client-1", "dc2-client-3", "rules.sh"]) expect(rows.join("\n")).toContain(name);
   expect(editor.said).toEqual([]);
@@ -57,7 +58,8 @@ it("shows the pools, runbooks and rule sets of before", async () => {
 it("shows a cluster with two ways in as one row, and removes both with their secrets", async () => {
   const token = "lanekeeper.token.api/lan/http://127.93.1.1:8500";
   const editor = open(demo, { workspace: cluster, secrets: { [token]: "a-token" } });
-  expect(await editor.rows("lanekeeper.pools")).toEqual(["dc1 LAN: not observed · 127.93.1.1:8301"]);
+  expect(await editor.rows("lanekeeper.pools")).toEqual(["dc1 LAN: not observed"]);
+  expect(await editor.tooltips("lanekeeper.pools")).toContain("Click to observe dc1 LAN at 127.93.1.1:8301.");
 
   await editor.run("lanekeeper.pool.remove");
   expect([await editor.rows("lanekeeper.pools"), await editor.secrets.get(token)]).toEqual([[], undefined]);
@@ -65,7 +67,10 @@ it("shows a cluster with two ways in as one row, and removes both with their sec
 
 it("calls a federation by its name of before", async () => {
   const editor = open(demo, { workspace: { ...unasked, ...federation } });
-  expect(await editor.rows("lanekeeper.pools")).toContain("dc1 and dc2: not observed · 127.93.1.1:7946");
+  expect(await editor.rows("lanekeeper.pools")).toContain("dc1 and dc2: not observed");
+  expect(await editor.tooltips("lanekeeper.pools")).toContain(
+    "Click to observe dc1 and dc2 at 127.93.1.1:7946.",
+  );
 });
 
 it("goes on with the story of before, and ends its open incident", () => {

@@ -10,7 +10,7 @@
 
   const opener = document.activeElement;
   /** The button that has opened it closes it by itself. A dialog gives the focus back when it ends. */
-  const KEEPS_OPEN = ".drawer, [aria-expanded=true], dialog";
+  const KEEPS_OPEN = [".drawer", "[aria-expanded=true]", "dialog"].join();
 
   function closeIfElsewhere({ target }: Event): void {
     if (target instanceof Element && target.closest(KEEPS_OPEN) === null) onclose();

@@ -54,10 +54,10 @@ itOnUnix("doesn't wait for a pipe in a folder of logs", () => {
 });
 
 it.each(["check-pool", "observe --once"])(
-  "%s ends with the verdict, after the command that pings",
+  "%s ends with the verdict, after what wasn't checked",
   async (line) => {
-    const { out } = await runBuilt([...line.split(" "), await serveConsul("dc1")]);
-    expect(out).toContain("lanekeeper check-pool 127.0.0.1:1 --cidr 127.0.0.0/24");
-    expect(out).toMatch(/\nVerdict: trouble\.\n$/);
+    const words = [...line.split(" "), await serveConsul("dc1")];
+    expect((await runBuilt(words)).out).toMatch(/\nNot checked: .*gossip ports.*\n\nVerdict: trouble\.\n$/);
+    expect((await runBuilt([...words, "--verbose"])).out).toContain("127.0.0.1:1 --cidr 127.0.0.0/24");
   },
 );

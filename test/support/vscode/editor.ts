@@ -109,6 +109,17 @@ export class Editor {
     return shown.flat();
   }
 
+  /** The tooltips of a tree view's top rows. */
+  async tooltips(view: string): Promise<unknown[]> {
+    const tree = this.trees.get(view);
+    const rows = await this.children(view, undefined);
+    return Promise.all(
+      rows.map(
+        async (row) => (await tree?.resolveTreeItem?.({}, row, {} as vscode.CancellationToken))?.tooltip,
+      ),
+    );
+  }
+
   /** The findings in a file of the workspace. */
   lint(file: string): Promise<readonly vscode.Diagnostic[]> {
     const uri: unknown = Uri.file(path.join(this.folder, file));

@@ -92,7 +92,12 @@ it.each([
   ["failed clients", { ...WAN, ...agentFile(43, 38) }, "trouble", /^.* 38 of 43 members have failed/],
   ["no leader", { ...WAN, ...agentFile(43, 0, "") }, "trouble", /^.* no leader/],
   ["a damaged state", { ...WAN, "agent.json": `{"Watches": ["${TOKEN}"` }, "unknown", /doesn't list/],
-  ["a million empty lines", { ...WAN, "consul.log": "\n".repeat(1e6) }, "unknown", /Members .*doesn't list/],
+  [
+    "a million empty lines",
+    { ...WAN, "consul.log": "\n".repeat(1e6) },
+    "unknown",
+    /doesn't list the members/,
+  ],
 ])(
   "gives an archive with %s no all-clear, and keeps none of its settings",
   async (_, files, outcome, says) => {
