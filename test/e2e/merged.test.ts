@@ -122,9 +122,10 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
     await dashboard.getByText("Show as Picture").click();
   });
 
-  it("shows firewall rules with one click on the link", async () => {
+  it("shows firewall rules from the details of the link", async () => {
     const dashboard = await workbench.webview(".age");
-    await dashboard.locator(".link-label.kind-merge").getByText("Block Traffic…").click();
+    await dashboard.locator(".link-label.kind-merge").click();
+    await dashboard.getByRole("complementary").getByText("Block Traffic…").click();
     await dashboard.locator("dialog .plain", { hasText: `${LOOPBACK}.22.` }).waitFor();
     await workbench.screenshot("mixed-rules");
   });

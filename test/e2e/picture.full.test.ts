@@ -160,7 +160,8 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     expect(await names(1)).toEqual(["stage-s1", "stage-s2", "stage-s3", "stage-c1"]);
     await look(page, "merged");
 
-    await page.locator(".link-label.kind-merge").getByText("How to Separate").click();
+    await page.locator(".link-label.kind-merge").click();
+    await page.getByRole("complementary").getByText("How to Separate").click();
     await page.getByRole("tab", { name: "Separate", selected: true }).waitFor();
     await page.locator(".finding", { hasText: "First step: Copy Raft's folder" }).first().waitFor();
     await look(page, "separate");

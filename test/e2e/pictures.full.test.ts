@@ -78,7 +78,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     const dashboard = await workbench.webview(".age");
     await dashboard.locator(".headline", { hasText: "dc1 and dc2 have merged" }).waitFor();
     await workbench.screenshot("readme-dashboard");
-    await dashboard.locator(".link-label.kind-merge").getByText("Block Traffic…").click();
+    await dashboard.locator(".banner").getByText("Block Traffic…").click();
     await dashboard.locator("dialog .plain").waitFor();
     await workbench.screenshot("readme-rules");
   });

@@ -49,7 +49,7 @@ it.skipIf(isSkipped)("shows the pool in the language of the editor", async () =>
   await workbench.row("Three members, loopback").click();
   const dashboard = await workbench.webview(".age");
   await dashboard.getByRole("tab", { name: "[Overview]" }).waitFor();
-  await dashboard.getByText("3 [alive]").waitFor();
+  await dashboard.getByRole("button", { name: "[Members] 3 [alive]" }).waitFor();
   await workbench.row("[3 alive]").first().waitFor();
   await workbench.screenshot("dashboard-translated");
   expect(workbench.violations).toEqual([]);

@@ -215,12 +215,12 @@ describe.skipIf(isSkipped)("members that are selected in the dashboard", () => {
 });
 
 describe.skipIf(isSkipped)("a config of the observed pool", () => {
-  it("says which seed is alive in another datacenter, and its lane how it differs", async () => {
+  it("says which seed is alive in another datacenter", async () => {
     const { page } = workbench;
     const start_join = [`${LOOPBACK}.31.1:7946`, `${LOOPBACK}.32.1:7946`];
     const config = { node_name: "web-9", bind: "10.1.0.9", tags: { dc: "dc1" }, start_join };
     writeFileSync(path.join(folder, "serf.json"), JSON.stringify(config, null, 2));
-    await workbench.row("differs from").first().waitFor();
+    await workbench.row(/^dc1.*1 error/).waitFor();
     await workbench.openFile("serf.json");
     await page.locator(".codelens-decoration", { hasText: "alive now" }).first().waitFor();
     await workbench.screenshot("live-lint");

@@ -18,7 +18,8 @@
 
   $effect(() => {
     if (!filter.wantsFocus) return;
-    // The toolkit draws the field's inside in a later task.
+    field()?.focus();
+    // On a page that has just appeared, the toolkit draws the field's inside in a later task.
     requestAnimationFrame(() => field()?.focus());
     filter.wantsFocus = false;
   });

@@ -56,11 +56,11 @@
     <section class="picture" aria-label={t`Members and links`}>
       <Later>
         {#if dashboard.picture.isTable}
-          <PictureTable {picture} {nowMs} {onrules} />
+          <PictureTable {picture} {nowMs} />
         {:else if picture.cards.length > BOXES_MAX}
           <Matrix {picture} {nowMs} />
         {:else}
-          <Drawing {picture} {nowMs} {onrules} />
+          <Drawing {picture} {nowMs} />
         {/if}
       </Later>
       <div class="picture-foot">

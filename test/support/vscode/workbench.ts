@@ -22,7 +22,7 @@ export const CHROMIUM_FLAGS = [
 const SHELL = "/usr/bin/chromium-headless-shell";
 export const CHROMIUM = existsSync(SHELL) ? SHELL : "/usr/bin/chromium";
 /** How long a click waits for what it clicks on, on a machine that does other things as well. */
-export const PATIENCE_MS = 120_000;
+export const PATIENCE_MS = Number(process.env["LK_PATIENCE_MS"] ?? 120_000);
 /** How long to wait for what may need a second try. It doubles, so that a busy machine gets there too. */
 const FIRST_TRY_MS = 1_500;
 const SCREENSHOTS = ".vscode-test/screenshots";
@@ -313,7 +313,8 @@ export class Workbench {
   /** The content of the visible webview in which `selector` exists. */
   async webview(selector: string): Promise<Frame> {
     return eventually(`a webview with ${selector}`, async () => {
-      for (const frame of this.page.frames()) {
+      // VS Code's own window has classes such as `.banner` too.
+      for (const frame of this.page.frames().filter((each) => each !== this.page.mainFrame())) {
         const locator = frame.locator(selector);
         if ((await locator.count().catch(() => 0)) > 0) return frame;
       }

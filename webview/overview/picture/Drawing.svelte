@@ -4,18 +4,14 @@
    * datacenters: a box ("card") for each group, and a labelled line for each link between two groups. CSS places the
    * boxes; they are then measured, and the lines are drawn in an SVG.
    * `Matrix.svelte` takes over for more groups.
-   *
-   * `onrules` is called when the user asks for firewall rules that block a link.
    */
   import GroupCard from "./GroupCard.svelte";
   import { layoutOf } from "./layout.ts";
   import { linesOf, type Box } from "./lines.ts";
   import LinkLabel from "./LinkLabel.svelte";
-  import type { GroupLink } from "./links.ts";
   import type { Picture } from "./picture.ts";
 
-  let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: GroupLink) => void } =
-    $props();
+  let { picture, nowMs }: { picture: Picture; nowMs: number } = $props();
 
   let element: HTMLElement;
   let widthPx = $state(0);
@@ -58,7 +54,7 @@
   </svg>
   {#each lines as { key, links, labelAt: [x, y], isUpright } (key)}
     <div class={["line-labels", { "is-upright": isUpright }]} style:left={`${x}px`} style:top={`${y}px`}>
-      {#each links as link (link.key)}<LinkLabel {link} {onrules} />{/each}
+      {#each links as link (link.key)}<LinkLabel {link} />{/each}
     </div>
   {/each}
 </div>

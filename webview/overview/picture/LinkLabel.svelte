@@ -2,17 +2,13 @@
   /**
    * The label of a link between two groups of members, usually datacenters, in the dashboard's diagram of the cluster
    * or in its table form: "✓ 8 ms", "✕ broken" or "⇄ merged". A click opens the link's details.
-   *
-   * "Merged" means that two pools which should be separate have joined. That label also has a button for separating
-   * them, which calls `onrules` to ask for firewall rules.
    */
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS } from "../signs.ts";
   import { linkText, type GroupLink } from "./links.ts";
   import { roundTripText } from "./roundTrips.ts";
-  import RulesButton from "./RulesButton.svelte";
 
-  let { link, onrules }: { link: GroupLink; onrules: (link: GroupLink) => void } = $props();
+  let { link }: { link: GroupLink } = $props();
 
   const { selection } = dashboard;
 </script>
@@ -32,5 +28,4 @@
     </span>
     {#if link.detail !== ""}<span class="link-detail">{link.detail}</span>{/if}
   </button>
-  {#if link.kind === "merge"}<RulesButton {link} look="link" {onrules} />{/if}
 </div>

@@ -3,8 +3,7 @@
    * The picture of the cluster (see `picture.ts`) as two tables, for screen readers and for copying: one of the groups
    * of members, usually datacenters, and one of the links between them. "Show as Table" switches to it.
    *
-   * A "card" is one group. Its `forgotten` are missing peers that no member list has any more. `onrules` is called when the user
-   * asks for firewall rules that block a link.
+   * A "card" is one group. Its `forgotten` are missing peers that no member list has any more.
    */
   import Button from "../../controls/Button.svelte";
   import Table from "../../controls/Table.svelte";
@@ -12,12 +11,11 @@
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { dotText, notableDots } from "./dots.ts";
   import LinkLabel from "./LinkLabel.svelte";
-  import { endsText, type GroupLink } from "./links.ts";
+  import { endsText } from "./links.ts";
   import { selectMember } from "./open.ts";
   import { countsText, type Picture } from "./picture.ts";
 
-  let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: GroupLink) => void } =
-    $props();
+  let { picture, nowMs }: { picture: Picture; nowMs: number } = $props();
 </script>
 
 <Table caption={t`Groups of members`} heads={[t`Group`, t`Members`, t`Servers, and members in trouble`]}>
@@ -44,7 +42,7 @@
     {#each picture.links as link (link.key)}
       <tr>
         <th scope="row">{endsText(link)}</th>
-        <td><LinkLabel {link} {onrules} /></td>
+        <td><LinkLabel {link} /></td>
       </tr>
     {/each}
   </Table>

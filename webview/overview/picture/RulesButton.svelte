@@ -14,11 +14,7 @@
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { endsText, isFederation, type GroupLink } from "./links.ts";
 
-  let {
-    link,
-    look,
-    onrules,
-  }: { link: GroupLink; look: "link" | "tool"; onrules: (link: GroupLink) => void } = $props();
+  let { link, onrules }: { link: GroupLink; onrules: (link: GroupLink) => void } = $props();
 
   const { whole, pool } = $derived(dashboard);
 </script>
@@ -26,7 +22,7 @@
 {#if pool.isLive && link.kind === "merge"}
   <Button
     label={offersRules(link.to.view, link.finding) ? t`Block Traffic…` : t`How to Separate`}
-    {look}
+    look="tool"
     onclick={() => onrules(link)}
   />
 {:else if pool.isLive && whole !== undefined && isFederation(link, whole)}

@@ -103,7 +103,7 @@
       />{/snippet}
     <Details title={card.title}>{@render part(cardDetails(card), card, members)}</Details>
   {:else if link !== undefined}
-    {#snippet rules()}<RulesButton {link} look="tool" {onrules} />{/snippet}
+    {#snippet rules()}<RulesButton {link} {onrules} />{/snippet}
     <Details title={endsText(link)}>{@render part(linkDetails(link), link.to, rules)}</Details>
   {:else if row !== undefined && row < whole.view.count}
     {@const place = whole.placeOf(row)}

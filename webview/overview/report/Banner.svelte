@@ -65,7 +65,7 @@
       <h2 title={headline}><Sentence text={headline} /></h2>
     </div>
     <p class="banner-why" title={why.map(({ text }) => text).join(" ")}>
-      {time}
+      {#if time !== ""}<span class="banner-time">{time}</span>{/if}
       {#each why as { text, caution }, at (at)}
         <span class:is-caution={caution !== undefined}><Sentence text={`${text} `} /></span>
       {/each}
