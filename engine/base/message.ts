@@ -60,13 +60,21 @@ export function term<Word extends string>(word: string extends Word ? never : Wo
 
 const PLACEHOLDER = /\{(\d+)\}(?:\{([^{}|]*)\|([^{}|]*)\})?/g;
 
-/** No other pattern has this spelling of its first argument. */
+/** No other pattern has these spellings of its first argument. */
 const HEADING = "{00}";
+const SEQUEL = "{000}";
 const LONE_STOP = /^((?:(?!\. ).)*)\.$/;
+const FIRST_SENTENCE = /^.*?(?:\. |$)/;
 
 /** Shows a sentence without its full stop. Several sentences keep theirs. */
 export function asHeading(sentence: Message): Message {
   return { pattern: HEADING, args: [sentence] };
+}
+
+/** Shows only what follows the first sentence. */
+export function afterFirstSentence(sentences: Message): Message {
+  const rest = { pattern: SEQUEL, args: [sentences] };
+  return textOf(rest) === "" ? "" : rest;
 }
 
 /** The text of a message. Arguments come from the network, so their control characters are replaced. */
@@ -74,6 +82,7 @@ export function textOf(message: Message, bundle = language): string {
   if (typeof message === "string") return message;
   const { pattern, args } = message;
   if (pattern === HEADING) return textOf(joinMessages(args), bundle).replace(LONE_STOP, "$1");
+  if (pattern === SEQUEL) return textOf(joinMessages(args), bundle).replace(FIRST_SENTENCE, "");
 
   const translated = Object.hasOwn(bundle, pattern) ? bundle[pattern] : undefined;
   return (translated ?? pattern).replace(PLACEHOLDER, (_, at: string, one?: string, other?: string) => {

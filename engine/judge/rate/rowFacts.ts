@@ -267,7 +267,7 @@ function leader(each: Leadership, survey: Survey, how: Hints): RowFacts {
   if (isOnlyNamed(each)) return row({ status: "unchecked", facts: msg`${leader}, unconfirmed` }, REQUESTS);
 
   return row(
-    { status: "ok", facts: leader },
+    { status: "ok", facts: withoutDatacenter(leader, [each.cluster]) },
     proof === undefined && hasUntriedLeader(survey) && REQUESTS,
     proof === "reached" && !isAutopilotRead && { what: msg`the leader's commits`, why: WITHOUT_AUTOPILOT },
     each.isProofOwn === true &&
@@ -365,7 +365,9 @@ function remoteServers(each: Leadership, survey: Survey): RowFacts {
   const { size = 0, running = 0, leader, mayFail } = each;
   // A forwarded answer has the number of servers, but not which of them run.
   const isCounted = size > 0 && running + (each.gone?.length ?? 0) > 0;
-  const count = isCounted ? msg`${running} of ${size}{1 server|# servers}` : "";
+  const counted =
+    running === 1 && size === 1 ? msg`1 server` : msg`${running} of ${size}{1 server|# servers}`;
+  const count = isCounted ? counted : "";
   // Scripts search the output for "may fail" before they stop a local server, so another datacenter's count says "to
   // spare".
   const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(survey.kind);

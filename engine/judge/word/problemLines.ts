@@ -3,6 +3,7 @@
  * headline doesn't say it all, as with "Can't tell whether fra is healthy". Each further problem gets one line.
  */
 import {
+  afterFirstSentence,
   distinct,
   joinMessages,
   msg,
@@ -44,7 +45,9 @@ export function withProblemLines(report: Report, sides: readonly string[], isPas
 
   // The agent's own error, such as "x509: certificate has expired", follows a headline that has the rest of the sentence.
   const detailOf = (problem: Problem): Message => {
-    if (isUnsaid(problem)) return lineOf(problem);
+    if (problem.kind === "election" && !isPastElection(problem, survey)) return "";
+    if (isUnsaid(problem))
+      return isRestated(problem, report, sides) ? afterFirstSentence(problem.sentence) : lineOf(problem);
     return technicalIn(headline).length > 0 ? "" : joinMessages(technicalIn(lineOf(problem)));
   };
   return {
@@ -52,6 +55,28 @@ export function withProblemLines(report: Report, sides: readonly string[], isPas
     detail: first === undefined ? "" : detailOf(first),
     further: distinct(lines),
   };
+}
+
+/**
+ * Whether the headline is the problem's first sentence in other words. "Server srv-2 doesn't follow the leader" then gets
+ * only the rest below it: "One more failure would cost the quorum."
+ */
+function isRestated(problem: Problem, { headline, survey }: Report, sides: readonly string[]): boolean {
+  const { kind, subject, names, finding } = problem;
+  const hasOwnWords =
+    isKind(problem, "udpBlocked", "tcpBlocked", "cutOff", "notFollowing", "alone", "failed") ||
+    (kind === "noLeader" && subject.kind === "members");
+  return (
+    hasOwnWords &&
+    names.length > 0 &&
+    finding?.certainty !== "possible" &&
+    textOf(headline) === textOf(trouble(problem, survey, sides))
+  );
+}
+
+/** Until then, the headline has all that is known of a missing leader. */
+function isPastElection({ subject }: Problem, survey: Survey): boolean {
+  return leadershipOf(datacentersIn(subject)[0] ?? "", survey).isPastElection === true;
 }
 
 /** Whether the problem is a minor effect of another, or only the state of members that the first problem is about. */

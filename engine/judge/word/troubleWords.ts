@@ -133,7 +133,8 @@ function ofFinding(
   )
     return withoutTechnical(sentence);
   if (kind === "pools" || kind === "raft") return merged(kind, isCertain, place, sides);
-  if (kind === "noLeader" && subject.kind === "members") return msg`Server ${whoWhere} knows no leader`;
+  if (kind === "noLeader" && subject.kind === "members")
+    return msg`Server ${whoWhere} knows no leader, so writes through it fail`;
 
   const isPlaceNamed = datacentersIn(subject).length + survey.clusters.length > 0;
   const what = isPlaceNamed ? msg`${titleOf(finding.kind)} in ${place}` : titleOf(finding.kind);

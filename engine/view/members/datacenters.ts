@@ -148,10 +148,7 @@ export function datacenterParts(
   const unknown = servers.filter((id) => stateOf(states[id]) === "unknown").length;
   const noLeader = summary?.mayHaveLeader ? t`no leader seen` : t`no leader`;
   return {
-    size:
-      unknown > 0
-        ? t`${size}{1 server|# servers}, ${unknown} unknown`
-        : t`${running} of ${size}{1 server|# servers}`,
+    size: unknown > 0 ? t`${size}{1 server|# servers}, ${unknown} unknown` : serverCount(running, size),
     noLeader: leader === "" ? noLeader : "",
     clients: clientsPart(group, clients),
     leader: leader ? t`leader ${leader}` : "",
@@ -212,4 +209,9 @@ function countNotAlive({ view, ids, states = view.columns.state }: MemberGroup):
     const count = notAlive.filter((id) => stateOf(states[id]) === state).length;
     return count === 0 ? [] : text(count);
   });
+}
+
+/** `2 of 3 servers`, but not `1 of 1 server`. */
+function serverCount(running: number, size: number): string {
+  return running === 1 && size === 1 ? t`1 server` : t`${running} of ${size}{1 server|# servers}`;
 }

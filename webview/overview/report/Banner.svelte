@@ -13,7 +13,7 @@
   import { t, textOf } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS, TONE_KINDS } from "../signs.ts";
-  import { furtherProblems, leadIn, mainButtonOf, secondLine } from "./banner.ts";
+  import { furtherProblems, leadIn, mainButtonOf, secondLine, withoutCommand } from "./banner.ts";
   import { kindOf } from "./checkMarks.ts";
   import MainButtons from "./MainButtons.svelte";
   import NextStep from "./NextStep.svelte";
@@ -23,10 +23,7 @@
 
   const kind = $derived(kindOf(report));
   const headline = $derived(escapeControlChars(textOf(report.headline)));
-  // A step's sentence may end in a colon, before a command for which there is no room here.
-  const why = $derived(
-    secondLine(report).map((part) => ({ ...part, text: textOf(part.text).replace(/:$/, ".") })),
-  );
+  const why = $derived(secondLine(report).map((part) => ({ ...part, text: withoutCommand(part) })));
   const main = $derived(mainButtonOf(report, dashboard.pool.isLive ? dashboard.cluster : undefined));
   const further = $derived(furtherProblems(report));
   /** Findings that are harmless or out of date, such as a member that only this machine can't reach. */

@@ -5,7 +5,7 @@ import {
   isListedDown,
   isListedFailed,
 } from "../../../engine/view/kinds/problemKinds.ts";
-import { isUrgent, type Step } from "../../../engine/view/kinds/reportParts.ts";
+import { isUrgent, type Step, type StepPart } from "../../../engine/view/kinds/reportParts.ts";
 import { rowsNamedBy } from "../../../engine/view/report/places.ts";
 import { uncheckedIn, type Problem, type Report } from "../../../engine/view/report/report.ts";
 import { actionsOn } from "../../../engine/view/testCluster/testMembers.ts";
@@ -39,6 +39,16 @@ export function secondLine(report: Report): Step {
   const texts = [reason, finding?.evidence[0], step[0]?.text].map((text) => textOf(text ?? ""));
   const news = texts.find((text) => text !== "" && !text.startsWith(textOf(headline)));
   return [{ text: news ?? uncheckedText(report) }];
+}
+
+/**
+ * The banner has no room for commands. So of "Read its log. If it is gone, run this:", it keeps the first sentence. A
+ * caution keeps all of its words.
+ */
+export function withoutCommand({ text, caution }: StepPart): string {
+  const whole = textOf(text);
+  const start = caution === undefined ? whole.replace(/\. [^.]*:$/, ".") : whole;
+  return start.replace(/:$/, ".");
 }
 
 /** "Not checked: the leader and gossip ports." */

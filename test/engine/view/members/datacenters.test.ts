@@ -7,7 +7,7 @@ const lineOf = (view: PoolView): string => datacenterLine({ view, ids: idsOf(vie
 
 it.each([
   ["lan", "a-s1 a-s2:suspect a-s3:failed a-c1 a-c2:failed", "2 of 3 servers · 2 clients, 1 failed"],
-  ["lan", "a-s1 a-s2:left", "1 of 1 server"],
+  ["lan", "a-s1 a-s2:left", "1 server"],
   ["lan", "web-1 web-2:left", "2 members, 1 has left"],
   ["wan", "a-s1 a-s2", "2 of 2 servers · only servers seen"],
 ] as const)("sums up the %s pool of %s", (poolType, members, line) => {

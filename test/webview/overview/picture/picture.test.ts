@@ -86,7 +86,7 @@ describe("a federation", () => {
     ] as const)
       expect(read(pools[0], pools[1])).toMatchObject({
         headline: "question: Gossip in east is healthy; the leader wasn't checked",
-        cards: ["east: 1 of 1 server · 2 clients", "west: 1 of 1 server · only servers seen"],
+        cards: ["east: 1 server · 2 clients", "west: 1 server · only servers seen"],
         links: ["east west well"],
       });
   });
@@ -125,10 +125,7 @@ describe("a federation", () => {
     const cut = withFinding(wan, "wanUnreachable", /west/, { subject });
     const west = poolOf("lan", { west: "west-s1 west-s2 west-c1:failed" });
 
-    expect(read(EAST, cut).cards).toEqual([
-      "east: 1 of 1 server · 2 clients",
-      "west: unreachable · 2 members",
-    ]);
+    expect(read(EAST, cut).cards).toEqual(["east: 1 server · 2 clients", "west: unreachable · 2 members"]);
     expect(read(EAST, west, cut).dots.slice(3)).toEqual([
       "west-s1: server, cut off",
       "west-s2: server, cut off",
@@ -213,7 +210,7 @@ describe("a federation", () => {
 
   it("shows a datacenter from its own pool once its members have left this one", () => {
     const { cards, links } = read(poolOf("lan", { east: "east-s1", west: "west-c1:left" }), WAN);
-    expect(cards).toEqual(["east: 1 of 1 server", "west: 1 of 1 server · only servers seen"]);
+    expect(cards).toEqual(["east: 1 server", "west: 1 server · only servers seen"]);
     expect(links).toEqual(["east west well"]);
   });
 
@@ -276,7 +273,7 @@ describe("members", () => {
     const view = { ...withSplit(poolOf("lan", { east: "east-s1 east-c1 east-c2:failed" })), findings: [] };
     const { cards, links, dots } = read(withFinding(view, "cutOff", /c2/));
     expect([cards, links, dots.at(-1)]).toEqual([
-      ["east: 1 of 1 server · 2 clients, 1 cut off"],
+      ["east: 1 server · 2 clients, 1 cut off"],
       [],
       "east-c2: cut off",
     ]);
@@ -362,13 +359,13 @@ describe("members", () => {
       strings: [...view.strings, ...tags],
       tagSets: [...view.tagSets, tags.map((_, at) => view.strings.length + at)],
     });
-    expect(cards).toEqual(["east: 1 of 1 server · 1 client"]);
+    expect(cards).toEqual(["east: 1 server · 1 client"]);
   });
 
   it("of which only the name is known stay in the box of their LAN pool", () => {
     const view = poolOf("lan", { east: "east-s1 east-c1", "": "east-c2:failed" });
     view.columns.ip[2] = 0;
-    expect(read(view)).toMatchObject({ cards: ["east: 1 of 1 server · 2 clients, 1 failed"], links: [] });
+    expect(read(view)).toMatchObject({ cards: ["east: 1 server · 2 clients, 1 failed"], links: [] });
   });
 
   it("of a large pool are named in the table if they are servers or in trouble", () => {

@@ -2,9 +2,13 @@ import { expect, it } from "vitest";
 import { inReport } from "../../../../engine/diagnose/steps/stepParts.ts";
 import { saveRaft } from "../../../../engine/diagnose/steps/steps.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
-import { textOf } from "../../../../webview/l10n.ts";
 import { pageHints } from "../../../../webview/overview/hints.ts";
-import { furtherProblems, mainButtonOf, secondLine } from "../../../../webview/overview/report/banner.ts";
+import {
+  furtherProblems,
+  mainButtonOf,
+  secondLine,
+  withoutCommand,
+} from "../../../../webview/overview/report/banner.ts";
 import { wholeOf } from "../../../engine/view/judged.ts";
 import { askedAt, poolOf, withFinding } from "../scenes.ts";
 
@@ -15,9 +19,7 @@ function bannerOf(...pools: Parameters<typeof wholeOf>) {
   const cluster = wholeOf(...pools);
   const report = makeReport({ cluster }, pageHints(cluster));
   return {
-    text: secondLine(report)
-      .map(({ text }) => textOf(text))
-      .join(" "),
+    text: secondLine(report).map(withoutCommand).join(" "),
     main: mainButtonOf(report, undefined),
     further: furtherProblems(report).map(({ kind }) => kind),
   };
@@ -29,6 +31,11 @@ it("says at rest what wasn't checked, and offers to check it", () => {
     main: "checks",
     further: [],
   });
+});
+
+it("doesn't point to a command that it has no room for", () => {
+  const view = poolOf("lan", { east: "east-s1 east-c1 east-c2 east-c3:failed" });
+  expect(bannerOf(view).text).toBe("Start it, or read its log.");
 });
 
 it("is at rest beside leftovers", () => {
