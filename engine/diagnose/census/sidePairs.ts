@@ -26,7 +26,11 @@ export function sidePairs(members: readonly Member[], raft?: Parameters<typeof t
 
   // Names and networks often give the same two sides. The first such pair stays.
   const pairs = new Map<string, SidePair>();
-  for (const { by, groups, unplaced } of census)
+  for (const { by, groups: all, unplaced: ungrouped } of census) {
+    const unknown = clientsOfEither(all, by);
+    const groups = all.filter((group) => !unknown.includes(group));
+    const unplaced = [...ungrouped, ...unknown.flatMap((group) => group.members)];
+
     for (const b of groups.length === 2 ? groups.slice(1) : groups) {
       const others = groups.filter((group) => group !== b);
       const rest = others.flatMap((group) => group.members);
@@ -38,7 +42,21 @@ export function sidePairs(members: readonly Member[], raft?: Parameters<typeof t
       const key = [a.selector, b.selector].sort().join("\n");
       if (!pairs.has(key)) pairs.set(key, { by, unplaced, a, b });
     }
+  }
   return [...pairs.values()];
+}
+
+/** Beside two groups that have only servers, such as fra-* and stage-*, nothing shows whose clients web-* are. */
+function clientsOfEither(groups: readonly Group[], by: readonly Trait[]): readonly Group[] {
+  const withServers = groups.filter(({ members }) => members.some(isServer));
+  const areTwoSets =
+    withServers.length === 2 &&
+    withServers.every(({ members }) => members.length > 1 && members.every(isServer));
+  return areTwoSets && isGuess(by) ? groups.filter((group) => !withServers.includes(group)) : [];
+}
+
+function isGuess(by: readonly Trait[]): boolean {
+  return by.every((trait) => WITHIN_CLUSTERS.includes(trait));
 }
 
 function tearsCluster(
@@ -46,12 +64,13 @@ function tearsCluster(
   by: readonly Trait[],
   clusters: readonly Group[],
 ): boolean {
-  const isGuess = by.every((trait) => WITHIN_CLUSTERS.includes(trait));
-  if (tornBy(sides, isGuess) !== undefined) return true;
+  if (tornBy(sides, isGuess(by)) !== undefined) return true;
 
   // qa-srv-* | qa-web-* prod-* takes a whole set of servers away from its clients.
   const withClients = new Set(clusters.flatMap(({ members }) => (members.every(isServer) ? [] : members)));
-  return isGuess && sides.some((side) => side.every(isServer) && side.some((one) => withClients.has(one)));
+  return (
+    isGuess(by) && sides.some((side) => side.every(isServer) && side.some((one) => withClients.has(one)))
+  );
 }
 
 /** `--a dc1 --b 'qa-*'`, ready for a shell. */

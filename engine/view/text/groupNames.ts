@@ -50,15 +50,15 @@ export function nameSides(
 }
 
 /**
- * Whether the selector is a list of hosts (`web-1,web-2`), its summary (`web-1 and 3 more`), or more than two patterns
- * (`fjord*,maple*,quartz*`). False for `dc1,dc2`.
+ * Whether the selector is a list of hosts (`web-1,web-2`), its summary (`web-1 and 3 more`), or several patterns
+ * (`fra-*,web-*`). False for `dc1,dc2`.
  */
 export function isListOf(selector: string, members: Names): boolean {
   const terms = selector.split(selector.includes(",") ? "," : " ").map((term) => term.trim());
   const names = new Set(members);
   const isHost = (term: string): boolean => ADDRESS.test(term) || names.has(term);
   const isList = terms.length > 1 && (selector.includes(",") ? terms.some(isHost) : terms.every(isHost));
-  const hasManyPatterns = terms.filter((term) => term.includes("*")).length > 2;
+  const hasManyPatterns = terms.filter((term) => term.includes("*")).length > 1;
   return members.length > 0 && (isList || hasManyPatterns || FIRST_AND_MORE.test(selector));
 }
 

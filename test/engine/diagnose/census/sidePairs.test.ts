@@ -33,6 +33,13 @@ it("a finding that names all servers gets the two clusters as its sides", () => 
   expect(pairs.map(sideArguments)).toEqual([NETWORKS]);
 });
 
+it("doesn't guess whose clients they are, beside two sets of servers", () => {
+  const members = [...some("fra", 3, 1, SERVER), ...some("stage", 3, 1, SERVER), ...some("webs", 2, 1)];
+  const pair = sidesOfMerge(members, [], isServer);
+  expect(pair && sideArguments(pair)).toBe("--a 'fra-*' --b 'stage-*'");
+  expect(pair?.unplaced.map(({ name }) => name)).toEqual(["webs-11", "webs-12"]);
+});
+
 it.each([
   ["prod", "stage", ["prod-*", "stage-*"]],
   ["consul", "consul", ["10.1.0.0/24", "10.2.0.0/24"]],
