@@ -104,6 +104,10 @@ function isPlain(problem: Problem, survey: Survey, isPasted: boolean): boolean {
     return (
       names.length > 0 && leader !== "" && survey.down.every(({ isServer, isClient }) => isServer || isClient)
     );
-  if (kind === "noLeader") return subject.kind === "datacenter" && survey.remote.includes(place);
+  if (kind === "noLeader") return subject.kind === "datacenter" && isReadFromAfar(place, survey);
   return isKind(problem, "pools", "raft") && !isPasted;
+}
+
+function isReadFromAfar(place: string, { remote, federated }: Survey): boolean {
+  return remote.includes(place) || federated?.datacenters.some(({ name }) => name === place) === true;
 }

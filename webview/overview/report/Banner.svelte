@@ -23,7 +23,15 @@
 
   const kind = $derived(kindOf(report));
   const headline = $derived(escapeControlChars(textOf(report.headline)));
-  const why = $derived(secondLine(report).map((part) => ({ ...part, text: withoutCommand(part) })));
+  const why = $derived(secondLine(report));
+  const [advice = "", cautions = ""] = $derived(
+    [false, true].map((isCaution) =>
+      why
+        .filter(({ caution }) => (caution !== undefined) === isCaution)
+        .map(withoutCommand)
+        .join(" "),
+    ),
+  );
   const main = $derived(mainButtonOf(report, dashboard.pool.isLive ? dashboard.cluster : undefined));
   const further = $derived(furtherProblems(report));
   /** Findings that are harmless or out of date, such as a member that only this machine can't reach. */
@@ -61,11 +69,10 @@
       <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[kind]}</span>
       <h2 title={headline}><Sentence text={headline} /></h2>
     </div>
-    <p class="banner-why" title={why.map(({ text }) => text).join(" ")}>
+    <p class="banner-why" title={`${advice} ${cautions}`.trim()}>
       {#if time !== ""}<span class="banner-time">{time}</span>{/if}
-      {#each why as { text, caution }, at (at)}
-        <span class:is-caution={caution !== undefined}><Sentence text={`${text} `} /></span>
-      {/each}
+      {#if advice !== ""}<span><Sentence text={advice} /></span>{/if}
+      {#if cautions !== ""}<span class="is-caution"><Sentence text={cautions} /></span>{/if}
     </p>
     <p class="banner-links">
       {#if hasStep && main !== "step"}<Button label={t`What to Do`} look="link" {...toggles("step")} />{/if}

@@ -20,7 +20,7 @@ export function leadIn({ problems: [first] }: Report): Problem | undefined {
 
 /**
  * The sentences below the headline. They are the first of these that there is:
- * - The cautions that protect data. Unless one is urgent, they follow the step's beginning, to which they may refer.
+ * - The cautions that protect data. They follow what is urgent, or else the step's beginning, to which they may refer.
  * - The reason for a diagnosis, or why something can't be read.
  * - The step's beginning.
  * - What wasn't checked.
@@ -30,9 +30,9 @@ export function secondLine(report: Report): Step {
   const lead = leadIn(report);
   if (lead === undefined) return [{ text: uncheckedText(report) }];
 
-  const hasUrgent = step.some(isUrgent);
+  const first = step.find(isUrgent) ?? step[0];
   if (step.some(({ caution }) => caution !== undefined))
-    return step.filter(({ caution }, at) => caution !== undefined || (at === 0 && !hasUrgent));
+    return step.filter((part) => part === first || part.caution === "always");
 
   const finding = lead.tone === "recovering" ? undefined : lead.live?.finding;
   const reason = lead.status === "unchecked" ? lead.sentence : finding?.sentence;

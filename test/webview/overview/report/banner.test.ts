@@ -53,7 +53,9 @@ it("gives the reason for a diagnosis", () => {
 it("shows what saves the data during a merge, and counts the outage", () => {
   const banner = bannerOf(withFinding(withFinding(EAST, "quorumLost", /s1/), "raft", /c1/, SAVES_RAFT));
   expect(banner).toMatchObject({ main: "finding", further: ["quorumLost"] });
-  expect(banner.text).toMatch(/^Copy Raft's folder/);
+  expect(banner.text).toBe(
+    "Copy Raft's folder on every server, now. Don't restart a server, apply firewall rules, or force-leave yet.",
+  );
 });
 
 it("offers no repair before Raft is copied", () => {
