@@ -1,4 +1,4 @@
-/** Runs every `lanekeeper` command of the README, on a laptop in a network namespace. */
+/** Runs every `lanekeeper` command of the README and of the manual's "More commands", on a laptop in a network namespace. */
 import { readFileSync, symlinkSync } from "node:fs";
 import { expect, onTestFinished } from "vitest";
 import { Terminals } from "../netns/terminals.ts";
@@ -8,7 +8,7 @@ import { requireAgent } from "../support/agents/agents.ts";
 const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goes on"])[] = [
   ["cluster start --product", "Press Ctrl-C", "goes on"],
   ["cluster join", "dc1-client-1 joined"],
-  ["observe 127.77.1.1:7946 --once", "have probably merged"],
+  ["check-pool 127.77.1.1:7946", "have probably merged"],
   ["dashboard", "open this address in a browser", "goes on"],
   ["check-pool  ", "Client web-3"],
   ["force-leave", "consul force-leave web-3"],
@@ -27,8 +27,7 @@ const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goe
   ["cluster start --real", "Press Ctrl-C", "goes on"],
 ];
 
-/** A command begins a line, or is quoted in one of the four uses. */
-const COMMAND = /(?<=^(?:\$ )?)lanekeeper .*|(?<=^- \*\*(?:Lint|Generate|Start).*`)lanekeeper [^`]+/gm;
+const COMMAND = /(?<=^(?:\$ )?)lanekeeper .*/gm;
 const WITHOUT_ADDRESS = /^lanekeeper (?:force-leave|firewall|check-pool +#)/;
 
 /** A server, and its client web-3, which has failed. */
@@ -59,7 +58,10 @@ export async function expectReadmeToRun(program: string): Promise<void> {
   for (const host of ["laptop", "rt"])
     await terminals.startCluster(host, "dc1=1+2,dc2=1+2 --name examples --range 127.10.0.0/16");
 
-  const lines = readFileSync("README.md", "utf8").match(COMMAND) ?? [];
+  const [, more = ""] = readFileSync("extension/docs/README.md", "utf8").split(
+    /^## (?:More commands|Tasks)$/m,
+  );
+  const lines = (readFileSync("README.md", "utf8") + more).match(COMMAND) ?? [];
   expect(lines).toHaveLength(COMMANDS.length);
   for (const [start, prints, goesOn] of COMMANDS) {
     const line = lines.find((each) => each.startsWith(`lanekeeper ${start}`)) ?? `echo no line for ${start}`;

@@ -176,7 +176,7 @@ function wordsFor(problem: Problem, { place }: Fact, { sides = [] }: Hints): Mes
     return msg`${listed(names)} ${names.length}{doesn't|don't} follow`;
   if (isKind(problem, "datacenterCut", "forwardingFails") && place !== undefined)
     return finding?.certainty === "possible" ? msg`unreachable?` : msg`unreachable`;
-  if (isMergeInDoubt(problem)) return msg`one pool or two?`;
+  if (isMergeInDoubt(problem)) return msg`maybe two pools`;
   if (!hasNature(problem, "merge") || names.length === 0) return label;
   return sides.length < 2 ? msg`see ${listed(names)}` : msg`${listed(sides)}; see ${listed(names)}`;
 }
