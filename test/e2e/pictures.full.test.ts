@@ -1,6 +1,6 @@
 /**
  * Takes the manual's pictures in the real editor and saves them in .vscode-test/screenshots as `readme-*.png`. Look at them,
- * then put them into extension/media with `pngquant --speed 1 --nofs 64`.
+ * then put them into extension/media with `pngquant --speed 1 --nofs 160`. Make Roboto or a similar font the default first.
  */
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -30,7 +30,7 @@ async function openEditor(workspace: string): Promise<void> {
     "lanekeeper.notifications.mixing": "badge",
   };
   workbench = await Workbench.open({ folder: workspace, extension: path.resolve("."), settings });
-  await workbench.page.setViewportSize({ width: 1240, height: 780 });
+  await workbench.page.setViewportSize({ width: 1440, height: 660 });
   await workbench.showViews();
 }
 
@@ -94,7 +94,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.choice("Consul in simulated time").click();
     await workbench.choice("Encrypted with").click();
     await workbench.row("93 alive").first().waitFor();
-    await workbench.page.setViewportSize({ width: 1440, height: 830 });
+    await workbench.page.setViewportSize({ width: 1440, height: 800 });
 
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.getByText("nyc", { exact: true }).first().click();
@@ -104,6 +104,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await dashboard.locator(".recent", { hasText: "nyc unreachable (ongoing)" }).waitFor();
     // At first, the two ends of a cut suspect each other.
     await dashboard.locator(".halo-open, .open-halos").first().waitFor({ state: "detached" });
+    await dashboard.locator(".headline h2").click();
     await workbench.page.mouse.move(0, 0);
     await workbench.screenshot("readme-federation");
   });

@@ -110,7 +110,7 @@ describe.skipIf(isSkipped)("an agent that was stopped while the pools were mixed
     await drive.look();
     expect(drive.board.current?.id).toBe("evidence");
     expect(worded(drive.board.check.missing).join()).toMatch(
-      /Not read since this step began: a2\. .*merge the pools again later\. .*delete serf\/local\.snapshot .*record that it stays stopped/,
+      /This step still needs a new list from a2\. .*merge the pools again later\. .*delete serf\/local\.snapshot .*record that it stays stopped/,
     );
   });
 

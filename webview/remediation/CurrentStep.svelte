@@ -81,7 +81,7 @@
     <div class="access">
       <p role="status">
         {now.missingAccess === undefined
-          ? t`No agent of ${now.unreadSide} can be read from here.`
+          ? t`No agent of ${now.unreadSide} has answered yet. If that lasts a minute, it is out of reach from here.`
           : t`Or go on without the lists of ${now.unreadSide}.`}
       </p>
       <Button

@@ -134,9 +134,12 @@ function listedCuts(tally: Tally): NamedDetection[] {
       affected: accused,
       sentence: hasStopped ? msg`All servers of ${far.name} are down.` : cutSentence(tally, cut, isRunning),
       evidence: [
-        far.servers.every(({ state }) => state === "failed")
-          ? msg`All servers of ${far.name} are listed as failed: ${tally.described(members)}.`
-          : msg`These servers are missed: ${tally.described(accused)}.`,
+        ...(far.servers.every(({ state }) => state === "failed")
+          ? [
+              msg`All servers of ${far.name} are listed as failed.`,
+              msg`They are ${tally.described(members)}.`,
+            ]
+          : [msg`These servers are missed: ${tally.described(accused)}.`]),
         ...(hasStopped ? [msg`Their hosts refuse connections.`] : []),
         ...running.slice(0, 1).flatMap((name) => doubtsAbout(tally, name)),
       ],

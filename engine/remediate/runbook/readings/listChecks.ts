@@ -216,9 +216,9 @@ export function unreadText(unread: readonly CaseMember[], agents: readonly CaseM
   if (unread.length === 0) return [];
   // With half or more unread, the problem is access. Don't advise stopping them: that would be an outage.
   if (2 * unread.length >= agents.length)
-    return [msg`Not read since this step began: ${memberNames(unread)}.`];
+    return [msg`This step still needs a new list from ${memberNames(unread)}.`];
   return [
-    msg`Not read since this step began: ${memberNames(unread)}. An agent that you can't read can merge the pools again later. Read it. Only if you can't: stop it, delete serf/local.snapshot and serf/remote.snapshot in its data directory (for Serf, its snapshot file), and record that it stays stopped.`,
+    msg`This step still needs a new list from ${memberNames(unread)}. An agent that you can't read can merge the pools again later. Read it. Only if you can't: stop it, delete serf/local.snapshot and serf/remote.snapshot in its data directory (for Serf, its snapshot file), and record that it stays stopped.`,
   ];
 }
 
