@@ -98,7 +98,7 @@ function progressOf({ files }: RuleSetRecord, runbooks: readonly RunbookRowFacts
 
 /** Shows when the rules were verified, because they may have changed since. */
 function stateText({ folder, isolation }: RuleSetRecord, nowMs: number): string {
-  if (isolation === undefined) return folder === "" ? t`draft` : t`exported`;
+  if (isolation === undefined) return folder === "" ? t`not verified` : t`exported`;
   const { blocked, pairs, isConfirmed, atMs } = isolation;
   return isConfirmed
     ? t`${blocked} of ${pairs} pings blocked at ${momentText(atMs, nowMs)}`

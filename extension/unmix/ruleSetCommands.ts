@@ -9,6 +9,8 @@ import {
   splitMembers,
   type SideKey,
 } from "../../engine/index.ts";
+import { knownMergesIn } from "../../engine/view/report/report.ts";
+import { isClean } from "../../engine/view/separation/knownMerge.ts";
 import { t } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
 import { openDocument } from "../workbench/documents.ts";
@@ -43,6 +45,7 @@ export function registerRuleSetCommands({ sessions, statuses, ruleSets }: Servic
     const undo = set.files.find(({ name }) => name === "undo.sh");
     if (undo === undefined)
       throw new Error(t`There is no undo script for ${set.firewallFormat}. Remove the added rules by hand.`);
+    if (!(await mayUndo(statuses, set))) return;
     await vscode.env.clipboard.writeText(undo.text);
     showStatusMessage(t`Copied undo.sh of ${set.policyId}`);
   });
@@ -51,6 +54,19 @@ export function registerRuleSetCommands({ sessions, statuses, ruleSets }: Servic
     const set = await pick(ruleSets, click);
     if (set !== undefined) await forget(ruleSets, set);
   });
+}
+
+/** Asks first while the pool's merge isn't known to be undone. */
+async function mayUndo(statuses: Services["statuses"], { poolId }: RuleSetRecord): Promise<boolean> {
+  const report = statuses.clusterOf(poolId)?.report;
+  const isUnclean = (report === undefined ? [] : knownMergesIn(report)).some(
+    ({ separation, isSaidClean, cure }) =>
+      isSaidClean !== true && cure?.isCleaned !== true && ![separation.near, separation.far].every(isClean),
+  );
+  if (!isUnclean) return true;
+
+  const detail = t`Without the rules, the pools merge again, unless each side has force-left the other.`;
+  return askInDialog(t`The two sides aren't known to be clean.`, detail, t`Copy Undo Anyway`);
 }
 
 /** Verifies the sides that were clicked or chosen. The result isn't stored. */

@@ -69,7 +69,7 @@ async function removeRunbook(runbooks: Runbooks, { journal, status }: OpenRunboo
   const detail =
     status.current === undefined
       ? t`All steps are done.`
-      : t`This runbook isn't finished, and its rules may still be active on hosts. undo.sh removes them and works without the runbook.`;
+      : t`This runbook isn't finished, and its rules may still be active on hosts. Keep them until each side has force-left the other, or the pools merge again. undo.sh works without the runbook.`;
   if (await askInDialog(question, detail, t`Remove`)) await runbooks.remove(journal.case.id);
 }
 

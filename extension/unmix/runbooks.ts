@@ -18,6 +18,7 @@ import {
   type ShownCommands,
   type StoredJournal,
 } from "../../engine/index.ts";
+import { isGone } from "../../engine/view/members/memberStates.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
@@ -331,7 +332,10 @@ export class Runbooks implements vscode.Disposable {
     const { journal, status, testCluster } = runbook;
     const transient = this.transientOf(journal.case.id);
     const pool = this.gossipPool(runbook);
-    const mayBeBlocked = journal.offered.some(({ action }) => action.startsWith("cut"));
+    // An earlier runbook's rules may be in place, if members had already failed or left when this one began.
+    const mayBeBlocked =
+      journal.offered.some(({ action }) => action.startsWith("cut")) ||
+      journal.case.members.some(({ side, state }) => side !== "apart" && isGone(state));
     if (pool === undefined || testCluster !== undefined || status.current === undefined || !mayBeBlocked) {
       transient.farSide?.dispose();
       transient.farSide = undefined;

@@ -80,3 +80,46 @@ describe.skipIf(isSkipped)("two merged Serf pools, and a user who gives up half 
     await scene.headline(/have merged/);
   }, 600_000);
 });
+
+describe.skipIf(isSkipped)("two merged Serf pools, and a user who slips twice", () => {
+  const scene = new MergedSerf("lkf-slips", BLANK_NAMES);
+  const { serf } = scene;
+  afterAll(() => scene.end());
+
+  it("say why the runbook goes back, if one host lacks the rules", async () => {
+    await scene.start();
+    await scene.takeRules();
+    await scene.operator.followRunbook("Wait until failed");
+    await serf.lab.exec("a1", "sh", ["undo.sh"]);
+
+    const page = await scene.tab("Separate");
+    await page.locator(".now", { hasText: /Back at this step.*on every host/ }).waitFor({ timeout: 240_000 });
+    await scene.operator.workbench.screenshot("lkf-slips-back");
+    for (const action of ["apply", "confirm"]) await serf.lab.exec("a1", "sh", ["rules.sh", action]);
+    await scene.operator.followRunbook("Force-leave");
+  }, 900_000);
+
+  it("ask before an early undo, and are finished by a second runbook", async () => {
+    const { workbench } = scene.operator;
+    const dialog = workbench.page.locator(".monaco-dialog-box");
+    for (const host of ["b1", "b2"]) await serf.serf("a1", "force-leave", scene.nameOf(host));
+    await workbench.run("Lanekeeper: Remove Runbook…");
+    await dialog
+      .filter({ hasText: "or the pools merge again" })
+      .getByRole("button", { name: "Remove" })
+      .click();
+    await scene.reload();
+
+    await scene.headline(/were merged/);
+    await workbench.run("Lanekeeper: Copy Undo");
+    await dialog
+      .filter({ hasText: "aren't known to be clean" })
+      .getByRole("button", { name: "Cancel" })
+      .click();
+
+    await (await scene.tab("Overview")).getByRole("button", { name: "Finish Separating…" }).click();
+    await workbench.choice("nftables").click();
+    await workbench.row("Separate 10.77.1.0/24 | 10.77.2.0/24").waitFor();
+    await scene.finish();
+  }, 900_000);
+});

@@ -62,6 +62,9 @@
   {#if isAlarm}
     <p class="alarm" role="alert"><strong>{t`✕ Stop.`}</strong> <Sentence text={runbook.alarm} /></p>
   {:else}
+    {#if now.reopenedFor !== ""}
+      <p class="outage" role="status">⚠ {t`Back at this step.`} <Sentence text={now.reopenedFor} /></p>
+    {/if}
     {#if step.outage !== ""}<p class="outage" role="note">⚠ <Sentence text={step.outage} /></p>{/if}
     <p class="instruction"><Sentence text={step.instruction} /></p>
   {/if}

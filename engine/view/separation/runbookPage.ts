@@ -103,6 +103,8 @@ export type RunbookAnswer = "done" | "kept" | "firewall" | "unwanted" | "unread"
 export interface NowView {
   readonly step: string;
   readonly sinceMs: number;
+  /** Why the runbook has gone back to this step; "" if it hasn't. */
+  readonly reopenedFor: string;
   /** What was observed, in one line. */
   readonly progress: string;
   /** The progress of each side, in steps that count agents. */

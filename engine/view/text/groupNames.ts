@@ -81,6 +81,8 @@ function lettered(at: number, members: Names): string {
 
 function commonName(own: Names, others: Names): string | undefined {
   if (new Set(own).size === 1) return own[0];
+  // Once the other side has left, any word would seem to tell the two apart.
+  if (others.length === 0) return undefined;
 
   // A side called `a` would be mistaken for side A, or for a word of the sentence.
   const word = patternOf(own, others)?.replace(/^\*|[-_.]?\*$/g, "");

@@ -70,7 +70,7 @@ const then = clockText(isolation.atMs);
 const rowOf = (changed: Partial<RuleSetRecord>) => ruleSetRow(set(changed), [], 3);
 
 it.each([
-  ["draft", {}, "rules"],
+  ["not verified", {}, "rules"],
   ["exported", { folder: "/etc/rules" }, "rules"],
   [`120 of 120 pings blocked at ${then}`, { isolation: { ...isolation, blocked: 120 } }, "rules"],
   [`118 of 120 pings blocked at ${then}`, { isolation: { ...isolation, open: 2 } }, "problem"],
@@ -83,7 +83,7 @@ it.each([
   });
 });
 
-it("is applied or removed as its own runbook has recorded, and a draft beside the runbook of other rules", () => {
+it("is applied or removed as its own runbook has recorded, and not verified beside the runbook of other rules", () => {
   const opened = sampleJournal();
   const status = runbookStatus(opened, NOTHING_SEEN, later);
   const stateBeside = (givenRules: RuleSetRecord["files"], more: Partial<typeof opened>): string => {
@@ -92,10 +92,10 @@ it("is applied or removed as its own runbook has recorded, and a draft beside th
   };
   const verified = { isolate: later };
 
-  expect(stateBeside(set().files, {})).toBe("draft · nftables");
+  expect(stateBeside(set().files, {})).toBe("not verified · nftables");
   expect(stateBeside(set().files, { verified })).toBe("applied · nftables");
   expect(stateBeside(set().files, { verified, liftedAtMs: later })).toBe("removed · nftables");
-  expect(stateBeside([file("other.sh")], { verified })).toBe("draft · nftables");
+  expect(stateBeside([file("other.sh")], { verified })).toBe("not verified · nftables");
 });
 
 it("has its documents and both sides below it, and says who can't be blocked", () => {

@@ -100,6 +100,7 @@ it("says how far a wait is: by the computed window, or until it may end", () => 
   const now: NowView = {
     step: "waitFailed",
     sinceMs: 1_000,
+    reopenedFor: "",
     progress: "",
     sides: [],
     missing: [],

@@ -152,7 +152,8 @@ function undoScript(policy: Policy, parts: HostParts): string {
   return lines([
     "#!/bin/sh",
     ...comments([
-      `Removes the Lanekeeper rule set ${policy.id} (${parts.title}) from this host. Safe to run anywhere, any number of times.`,
+      `Removes the Lanekeeper rule set ${policy.id} (${parts.title}) from this host. Where it isn't loaded, this does nothing.`,
+      "If the pools had merged, they merge again, unless each side has first force-left the other.",
     ]),
     "set -eu",
     'PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"',

@@ -26,7 +26,7 @@ import { commandsId, commandsOf, remainingOf } from "../commands/commands.ts";
 import type { AllowedCommands, RunbookState } from "../driver.ts";
 import type { IsolationPlan } from "../isolation/isolation.ts";
 import { judgeLists, pairsOf, reportIsolation } from "../isolation/isolationReport.ts";
-import type { Journal } from "../state/journal.ts";
+import { reopeningOf, type Journal } from "../state/journal.ts";
 import type { IsolationRow } from "../state/observation.ts";
 import { canPractice } from "../commands/practiceCommands.ts";
 import { readingsView } from "./readingsView.ts";
@@ -133,6 +133,7 @@ function nowView(facts: RunbookViewInput, nowMs: number): NowView | undefined {
   return {
     step: current.id,
     sinceMs: journal.stepSinceMs,
+    reopenedFor: lineText(reopeningOf(journal)?.reopenedFor ?? "", 1_000),
     progress: lineText(check.progress, 400),
     sides: (check.bySide ?? []).map(({ side, good, of }) => ({ name: journal.case.names[side], good, of })),
     missing: check.missing.filter((each) => each !== check.confirm).map((each) => lineText(each, 1_000)),

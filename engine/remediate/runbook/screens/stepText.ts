@@ -25,7 +25,7 @@ import { utcText } from "../../../base/time.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { isShortCure } from "../state/case.ts";
 import { remainingOf } from "../commands/commands.ts";
-import type { Journal } from "../state/journal.ts";
+import { reopeningOf, type Journal } from "../state/journal.ts";
 import type { Observation } from "../state/observation.ts";
 import { stepNumber, type RunbookStatus } from "../runbook.ts";
 import { dataLine } from "../shortCure/sideData.ts";
@@ -127,11 +127,9 @@ export function remainingBlocks(journal: Journal): Block[][] {
   return [[list(remaining.notes)], ...(remaining.commands ? [toRunBlocks(remaining.commands)] : [])];
 }
 
-/** Why the runbook went back to the current step, or changed to another runbook. */
-function reopenedRows({ log, stepSinceMs, verified }: Journal): Row[] {
-  const entry = log.find(({ atMs, reopenedFor }) => reopenedFor !== undefined && atMs === stepSinceMs);
-  const isStillOpen = Object.values(verified).every((atMs) => atMs <= stepSinceMs);
-  if (entry?.reopenedFor === undefined || !isStillOpen) return [];
+function reopenedRows(journal: Journal): Row[] {
+  const entry = reopeningOf(journal);
+  if (entry?.reopenedFor === undefined) return [];
   return [[entry.isNewRunbook ? t`CHANGED` : t`WENT BACK`, lineText(entry.reopenedFor, SENTENCE_LENGTH_MAX)]];
 }
 

@@ -398,3 +398,11 @@ export function fromStoredJournal(stored: StoredJournal): Journal {
   }));
   return { ...stored, case: { ...fromPublicFields(stored.case), kind, members } };
 }
+
+/** The entry that says why the runbook went back to the current step, or changed to another runbook. */
+export function reopeningOf({ log, stepSinceMs, verified }: Journal): LogEntry | undefined {
+  const isStillOpen = Object.values(verified).every((atMs) => atMs <= stepSinceMs);
+  return isStillOpen
+    ? log.find(({ atMs, reopenedFor }) => reopenedFor !== undefined && atMs === stepSinceMs)
+    : undefined;
+}

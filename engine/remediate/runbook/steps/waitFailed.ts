@@ -98,7 +98,8 @@ export function neverFailed(context: RunbookContext): Message | undefined {
     ? undefined
     : joinMessages([
         msg`after the longest time that a failure takes, ${joinMessages(sightingText(alive))}`,
-        silentText(context),
+        silentText(context) ||
+          msg`One host without the rules is enough for that, so verify them on every host.`,
       ]);
 }
 
