@@ -48,6 +48,18 @@ async function turnTo(frame: Frame, page: Page): Promise<void> {
   await frame.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 }
 
+/** The labels of the banner's buttons that have too little room. */
+function cutButtons(frame: Frame): Promise<string[]> {
+  return frame.locator(".banner-buttons :is(vscode-button, button.tool)").evaluateAll((buttons) =>
+    buttons
+      .filter((button) => {
+        const label = button.shadowRoot?.querySelector(".content") ?? button;
+        return label.scrollWidth > label.clientWidth;
+      })
+      .map((button) => button.textContent.trim()),
+  );
+}
+
 describe.skipIf(isSkipped).each(Object.entries(THEMES))("in the %s theme", (name, theme) => {
   it("shows every page with any pool, at any width, and has nothing serious against it", async () => {
     const settings = { "workbench.colorTheme": theme };
@@ -63,6 +75,7 @@ describe.skipIf(isSkipped).each(Object.entries(THEMES))("in the %s theme", (name
           (globalThis as unknown as { stage: Stage }).stage.isTooWide(),
         );
         if (isTooWide) wrong.push(`${page}, ${what}: wider than the panel`);
+        for (const label of await cutButtons(frame)) wrong.push(`${page}, ${what}: ${label} is cut short`);
       };
       for (const [what, pool] of Object.entries(POOLS)) {
         await show(frame, pool);
