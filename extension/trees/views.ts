@@ -78,8 +78,12 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
   ];
 }
 
+/** A cluster with one observed way has its row already, as after a reload, which resumes its ways one by one. */
 function detachedRows({ sessions }: Services): TreeRow[] {
-  const pools = sessions.detachedClusters().map((pool) => ({ ...pool, name: sessions.stored.nameOf(pool) }));
+  const pools = sessions
+    .detachedClusters()
+    .filter((pool) => sessions.waysOf(pool.id).every(({ id }) => sessions.get(id) === undefined))
+    .map((pool) => ({ ...pool, name: sessions.stored.nameOf(pool) }));
   const hasNamesake = (name: string): boolean => pools.filter((each) => each.name === name).length > 1;
   return pools.map((pool) => detachedRow(pool, hasNamesake(pool.name)));
 }
