@@ -83,7 +83,7 @@ describe.skipIf(isSkipped)("two clusters that were both observed", () => {
 
     await page.getByTitle("More actions").first().click();
     await page.getByRole("button", { name: "They Belong Here" }).click();
-    await page.getByRole("button", { name: "Merges: passed" }).waitFor();
+    await expectCheck(page, "Merges: passed");
     expect(await page.locator("body").innerText()).not.toContain("have merged");
   });
 

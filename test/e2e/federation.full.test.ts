@@ -29,6 +29,7 @@ const HERE = `${LOOPBACK}.9.9`;
 const [EAST, WEST] = [`${LOOPBACK}.1`, `${LOOPBACK}.2`];
 /** So that a dead datacenter fails within seconds, not minutes. */
 const extra = { gossip_wan: { probe_interval: "1s", probe_timeout: "500ms", suspicion_mult: 3 } };
+const WITHOUT_TWO = /^4 alive · (1 unreachable · 1 has left|1 has left · 1 unreachable)$/;
 let workbench: Workbench;
 let page: Frame;
 
@@ -194,7 +195,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("counts a dead datacenter in headline, numbers, findings, recent changes and Members", async () => {
     await agents.get("west-s1")?.stop();
     await page.locator(".headline.kind-broken", { hasText: "west" }).waitFor();
-    await counted(/^5 alive.* · 1 failed/);
+    await counted(/^5 alive · 1 unreachable$/);
     await page.getByRole("button", { name: /^Links.*broken/ }).click();
     await page.locator(".finding", { hasText: "west" }).first().waitFor();
     await closeDrawer(page);
@@ -250,7 +251,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
       .toBe("consul force-leave east-c1");
     await agents.get("east-s1")?.command("force-leave", "east-c1");
-    await counted("1 failed · 1 has left");
+    await counted(WITHOUT_TWO);
   });
 
   it("is observed again after a reload, with its key, its ranges and its API", async () => {
@@ -259,7 +260,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await topRows().filter({ hasText: "west unreachable" }).waitFor();
     await topRows().click();
     page = await workbench.webview(".drawing");
-    await counted(/^4 alive.* · 1 failed · 1 has left/);
+    await counted(WITHOUT_TWO);
     await expectSpareServer(page);
     expect([
       await topRows().count(),

@@ -68,7 +68,7 @@ async function openRules(name: string, wanted: RegExp, afterMs = 0): Promise<voi
   await sheet().getByRole("status").filter({ hasText: "Waiting until" }).waitFor();
 }
 
-/** Copies the rules that the sheet has for this host, and runs them there. */
+/** Copies the script that the sheet has for this host, and runs it there. */
 async function apply(host: string, format = firewallOf(host)) {
   await sheet().getByRole("combobox").selectOption(format);
   const group = sheet()
@@ -82,9 +82,9 @@ async function apply(host: string, format = firewallOf(host)) {
     })
     .waitFor({ state: "attached" });
   if (!(await group.locator("pre").first().isVisible())) await group.locator("summary").first().click();
-  await group.getByRole("button", { name: /^Copy: / }).click();
+  await group.getByRole("button", { name: /^Copy Script: / }).click();
 
-  const lines = (await group.locator("pre").first().textContent()) ?? "";
+  const lines = (await group.locator(".script pre").textContent()) ?? "";
   await expect.poll(() => workbench.clipboard(), PATIENCE).toBe(lines);
   note(`on ${host}:\n${lines}`);
   return lab.exec(host, "bash", ["-c", lines]);

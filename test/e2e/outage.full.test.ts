@@ -76,8 +76,8 @@ async function counts(): Promise<string[]> {
 
 const THEMES = { light: "Default Light Modern", dark: "Default Dark Modern" };
 
-async function look(name: string, count: string): Promise<void> {
-  await expect.poll(counts, { timeout: PATIENCE_MS }).toEqual([count]);
+async function look(name: string, ...wanted: string[]): Promise<void> {
+  await expect.poll(counts, { timeout: PATIENCE_MS }).toEqual(wanted);
   for (const [kind, theme] of Object.entries(THEMES)) {
     workbench.setForMachine({ "workbench.colorTheme": theme });
     await page.locator(`body.vscode-${kind}`).waitFor();
@@ -162,6 +162,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await members(page, "8 alive").waitFor();
     await expectCheck(page, "Leader: passed");
     await look("1-gossip", "3 of 3 servers");
+    expect(await page.getByRole("button", { name: /^Contact Members in/ }).count()).toBe(0);
     expect([
       await clusterRows().count(),
       await workbench.page.locator(".tab", { hasText: "fra" }).count(),
@@ -227,6 +228,15 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await page.locator(".banner", { hasText: "Don't force-leave a server" }).waitFor();
     await expect.poll(() => workbench.notice("Outage in fra").count(), { timeout: PATIENCE_MS }).toBe(1);
     await look("4-quorum", "1 of 3 servers");
+    // Only the step's beginning is cut short. `scrollWidth` would round away what is missing.
+    const missing = await page.locator(".banner-time, .banner .is-caution").evaluateAll((parts) =>
+      parts.map((part) => {
+        const text = document.createRange();
+        text.selectNodeContents(part);
+        return text.getBoundingClientRect().width - part.getBoundingClientRect().width;
+      }),
+    );
+    expect(Math.max(...missing)).toBeLessThan(0.02);
   });
 
   it("opens the recovery from its step", async () => {
@@ -289,11 +299,16 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
   it("shows from the other datacenter that all of the typed one is down, also after a reload", async () => {
     for (const name of NAMES[0] ?? []) await agents.get(name)?.stop();
     await headline(/^All servers of fra are down/);
-    await members(page, "3 failed").waitFor();
-    await look("8-datacenter", "0 of 3 servers");
+    // What can't be seen is hollow, and its servers aren't counted.
+    const hollow = () =>
+      page.getByRole("group", { name: "fra", exact: true }).locator(".servers .is-unknown");
+    await members(page, /^3 alive.* · 3 unreachable/).waitFor();
+    await look("8-datacenter");
+    expect(await hollow().count()).toBe(3);
     await reload();
     await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
-    await look("9-reloaded", "0 of 3 servers");
+    await look("9-reloaded");
+    expect(await hollow().count()).toBe(3);
     expect(await clusterRows().count()).toBe(1);
     await page.getByRole("tab", { name: "Timeline" }).click();
     await page.locator(".incidents", { hasText: /Server down|Quorum lost/ }).waitFor();
