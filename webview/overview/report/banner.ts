@@ -38,7 +38,13 @@ export function secondLine(report: Report): Step {
   const reason = lead.status === "unchecked" ? lead.sentence : finding?.sentence;
   const texts = [reason, finding?.evidence[0], step[0]?.text].map((text) => textOf(text ?? ""));
   const news = texts.find((text) => text !== "" && !text.startsWith(textOf(headline)));
-  return [{ text: news ?? uncheckedText(report) }];
+  return [{ text: news === undefined ? uncheckedText(report) : afterHeadline(news, textOf(headline)) }];
+}
+
+/** Below "srv-1 is down, and fra can't spare another", "srv-1 is down. 2 of 3 servers run." loses its first sentence. */
+function afterHeadline(text: string, headline: string): string {
+  const [first = "", ...rest] = text.split(". ");
+  return rest.length > 0 && headline.startsWith(first) ? rest.join(". ") : text;
 }
 
 /**

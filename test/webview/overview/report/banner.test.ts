@@ -50,6 +50,11 @@ it("gives the reason for a diagnosis", () => {
   expect(bannerOf(withFinding(EAST, "udpBlocked", /c1/, { sentence })).text).toBe(sentence);
 });
 
+it("doesn't begin with what the headline begins with", () => {
+  const sentence = "UDP is blocked at east-c1. Its pings get no answer.";
+  expect(bannerOf(withFinding(EAST, "udpBlocked", /c1/, { sentence })).text).toBe("Its pings get no answer.");
+});
+
 it("shows what saves the data during a merge, and counts the outage", () => {
   const banner = bannerOf(withFinding(withFinding(EAST, "quorumLost", /s1/), "raft", /c1/, SAVES_RAFT));
   expect(banner).toMatchObject({ main: "finding", further: ["quorumLost"] });
