@@ -144,9 +144,10 @@ describe.skipIf(isSkipped)("real Consul", () => {
     await choose("Stop Member");
 
     await leaders.filter({ hasNotText: leader }).waitFor();
-    await button(`Start ${leader}`).waitFor();
+    const start = button("Start the Agent").and(page.getByTitle(leader, { exact: true }));
+    await start.waitFor();
     await expect.poll(leaderOfDc1, { timeout: PATIENCE_MS }).toMatch(new RegExp(`^(?!${leader})dc1`));
-    await look("new-leader", button(`Start ${leader}`));
+    await look("new-leader", start);
   });
 
   it("loses the quorum with one click, and gets it back with the step's button", async () => {

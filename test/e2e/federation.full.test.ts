@@ -374,7 +374,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
           .catch(() => undefined),
       );
 
-    await page.getByRole("group", { name: "north" }).getByText("1 server, 1 unknown").waitFor();
+    await page.getByRole("group", { name: "north" }).getByText("unknown · 1 member").waitFor();
     await workbench.screenshot("federation-old-key");
     await page.getByRole("button", { name: "Set Gossip Key…" }).click();
     await workbench.quickInput.locator('input[type="password"]').fill(next);

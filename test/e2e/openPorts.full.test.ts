@@ -13,7 +13,7 @@ import { Security } from "../support/agents/secured.ts";
 import { startAgent } from "../support/agents/start.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { OBSERVE } from "../support/vscode/observing.ts";
-import { openChecks } from "../support/vscode/overview.ts";
+import { openChecks, openStep } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const obstacle = labObstacle(["consul"], ["nft", "iptables", "ufw"]);
@@ -57,13 +57,20 @@ function note(text: string): void {
   if (file !== undefined) appendFileSync(file, `${new Date().toISOString()} ${text}\n`);
 }
 
-/** Waits for this headline, and clicks the button below it. A person comes only after a while, when lists have changed. */
-async function openRules(name: string, wanted: RegExp, afterMs = 0): Promise<void> {
+/**
+ * Waits for this headline, and clicks the button beside it. A person comes only after a while, when lists have changed.
+ * If a firewall is only a guess, the button is in the advice.
+ */
+async function openRules(name: string, wanted: RegExp, afterMs = 0, { isGuess = false } = {}): Promise<void> {
   note(`== ${name}`);
   await workbench.page.waitForTimeout(afterMs);
   await headline().filter({ hasText: wanted }).waitFor(PATIENCE);
   await workbench.screenshot(`ports-${name}-1-headline`);
-  await page.locator(".banner").getByRole("button", { name: "Open Ports…" }).click();
+  if (isGuess) await openStep(page);
+  await page
+    .locator(isGuess ? ".next-step" : ".banner")
+    .getByRole("button", { name: "Open Ports…" })
+    .click();
   await sheet().locator("pre").first().waitFor();
   await sheet().getByRole("status").filter({ hasText: "Waiting until" }).waitFor();
 }
@@ -197,7 +204,7 @@ describe.skipIf(isSkipped)("one click gives the rules for this problem", { timeo
       "a4",
       "nft insert rule inet host incoming th dport 8301 drop; nft insert rule inet host incoming tcp sport 8301 drop",
     );
-    await openRules("gossip", /a4/, 90_000);
+    await openRules("gossip", /a4 .* is down/, 90_000, { isGuess: true });
     expect(await sheet().locator("h2").innerText()).toBe("Open port 8301 on a4");
     expect(await apply("a4")).toMatchObject({ code: 0 });
     await untilGreen("gossip");
