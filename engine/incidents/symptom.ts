@@ -100,6 +100,8 @@ function harmsOf(problem: Problem, { topic, subject, names }: Symptom): string[]
   if (topic === "merge") return harmsOfMerge(problem);
   if (topic === "blind") return unreadParts(problem);
   if (hasNature(problem, "cut", "split")) return problem.tone === "outage" ? ["cut"] : [];
+  // "The data of ams was replaced" has the tone of an outage while ams has no leader, but is still the same symptom.
+  if (topic === "nearMerge") return [];
 
   const place = placesOf(subject).join();
   const servers = costsServers(problem) ? names.map((name) => serverHarm(place, name)) : [];

@@ -199,6 +199,16 @@ it("a merge of Rafts isn't over when its finding names the other side's servers 
   expect(playback.see(naming(/s2|s3/), 600).filter(({ kind }) => kind === "ended")).toEqual([]);
 });
 
+it("replaced data is neither told again nor over when an outage begins or ends beside it", () => {
+  const replaced = outage(FRA, "replacedData", "fra");
+  const withOutage = reportOn(outage(replaced, "noLeader", "fra"));
+  const playback = new Playback();
+  const events = [reportOn(replaced), withOutage, reportOn(replaced)]
+    .flatMap((report) => playback.see(report, 100))
+    .filter(({ incident }) => incident.topic === "nearMerge");
+  expect(events.map(({ kind }) => kind)).toEqual(["opened"]);
+});
+
 describe("an incident ends only on evidence", () => {
   const stalled = reportOn(led(outage(FRA, "commitsStalled", "fra")));
 
