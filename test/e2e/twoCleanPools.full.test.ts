@@ -108,6 +108,9 @@ describe.skipIf(isSkipped)("two merged Serf pools, and a user who slips twice", 
       .filter({ hasText: "or the pools merge again" })
       .getByRole("button", { name: "Remove" })
       .click();
+    await scene.headline(/were merged/);
+    // In a browser, VS Code saves a workspace's state every five seconds.
+    await workbench.page.waitForTimeout(12_000);
     await scene.reload();
 
     await scene.headline(/were merged/);
