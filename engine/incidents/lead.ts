@@ -201,6 +201,10 @@ function isTrace(problem: Problem, { problem: repaired, goodSinceMs }: Lead, now
   const before = symptomOf(repaired);
   const isNear = arePlacedAlike(before, symptomOf(problem));
   const wasCut = hasNature(repaired, "cut");
+  // That web-2 has come back is no trace of a blocked port on web-1.
+  const isOfOthers =
+    repaired.names.length > 0 && !problem.names.some((name) => repaired.names.includes(name));
+  if (problem.kind === "returned" && before.topic === "members" && !wasCut && isOfOthers) return false;
   // These two kinds say that members have just come back, or were just suspected.
   if (isKind(problem, "returned", "unsteady")) return isNear || wasCut;
   // A server that is still catching up is a trace after a network failure between datacenters (`wasCut`), or after trouble

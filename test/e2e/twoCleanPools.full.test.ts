@@ -121,8 +121,9 @@ describe.skipIf(isSkipped)("two merged Serf pools, and a user who slips twice", 
       .click();
 
     await (await scene.tab("Overview")).getByRole("button", { name: "Finish Separating…" }).click();
-    await workbench.choice("nftables").click();
-    await workbench.row("Separate 10.77.1.0/24 | 10.77.2.0/24").waitFor();
+    await workbench.until(workbench.row("Separate 10.77.1.0/24 | 10.77.2.0/24"), () =>
+      workbench.choice("nftables").click(),
+    );
     await scene.finish();
   }, 900_000);
 });

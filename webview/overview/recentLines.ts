@@ -126,10 +126,13 @@ function episodesOf({ view, log, suspicions }: Happenings, nowMs: number): Episo
     return { name, id: row, atMs: fromMs, outcome, isOverWan, suspicion, bars: [own, ...bars] };
   });
 
-  const told = new Set(suspicions.map(({ row }) => row));
+  // A suspicion tells the rest of its own pool's events, but one over the WAN doesn't hide a failure in the LAN pool.
+  const toldInWan = new Set(suspicions.map(({ row }) => row));
+  const toldInLan = new Set(suspicions.flatMap(({ row, isOverWan }) => (isOverWan ? [] : row)));
   const others = [...lanes.values()].flatMap(({ member, spans }) => {
     const id = ids.get(member) ?? wanIds.get(member);
     const change = lastChangeIn(spans);
+    const told = ids.has(member) ? toldInLan : toldInWan;
     if (change === undefined || change.atMs < nowMs - RECENT_MS || told.has(id ?? -1)) return [];
 
     const name = id === undefined ? escapeControlChars(member) : shownName(view, id);

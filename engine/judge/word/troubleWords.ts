@@ -240,5 +240,7 @@ function membersOf(problem: Problem, place: Message, survey: Survey): Message {
   const areClients = hasRaft(survey.kind) && !survey.down.some(({ isServer }) => isServer);
   if (names.length > 1)
     return areClients ? msg`${names.length} clients of ${place}` : msg`${names.length} members of ${place}`;
+  if (survey.down.some(({ name, isServer }) => isServer && name === names[0]))
+    return msg`Server ${located(problem, survey)}`;
   return areClients ? msg`Client ${located(problem, survey)}` : msg`Member ${located(problem, survey)}`;
 }

@@ -81,12 +81,15 @@ it("lists that are catching up are part of the recovery, unless they last", () =
   expect(page.see(lagging, 20)).toEqual([RECOVERING, ...plain(lagging)]);
 });
 
-it("a server that isn't ready is no trace of a client's repair", () => {
+it.each([
+  ["serverUnready", "fra-s1"],
+  ["returned", "fra-c2"],
+] as const)("%s of %s is no trace of another member's repair", (kind, name) => {
   const page = after(reportOn(withFinding(FRA, "udpBlocked", /c1/), WAN));
   page.see(WELL, 40);
 
-  const subject = { kind: "members", names: ["fra-s1"], datacenters: ["fra"] } as const;
-  const gaps = [{ kind: "serverUnready", sentence: "fra-s1 hasn't caught up.", subject } as const];
+  const subject = { kind: "members", names: [name], datacenters: ["fra"] } as const;
+  const gaps = [{ kind, sentence: `${name} has only just started.`, subject }];
   const unready = makeReport({ cluster: wholeOf(FRA, WAN), gaps });
   expect(page.see(unready, 5)).toEqual(plain(unready));
 });

@@ -76,6 +76,17 @@ it.each([
   expect(recentLines({ view: whole.view, log, story: [], suspicions }, SAMPLE_MS)).toMatchObject([{ text }]);
 });
 
+it("doesn't let a suspicion over the WAN hide a failure in the LAN pool", () => {
+  const wan = poolOf("wan", { a: "s1" });
+  const whole = wholeOf(view, wan);
+  const logs = { [wan.info.id]: logOf(eventsOf("-9 s1.a Suspected, -6 s1.a Refuted"), [["s1.a", "alive"]]) };
+  const suspicions = recentSuspicions(whole, (id) => logs[id]);
+
+  const log = whole.log(logOf(eventsOf("-12 s1 Failed, -7 s1 Joined"), [["s1", "alive"]]), logs);
+  const lines = recentLines({ view: whole.view, log, story: [], suspicions }, SAMPLE_MS);
+  expect(lines.map(({ text }) => text)).toContain("s1 was gone, and came back");
+});
+
 it("keeps an old incident that goes on, even if there is room for only one line", () => {
   const outage = {
     kind: "incident",
