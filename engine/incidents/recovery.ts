@@ -107,6 +107,9 @@ export function recoveryOf(
   if (report.explained.some((problem) => isSame(symptom, symptomOf(problem)))) return "bad";
   if (doRequestsFail(symptom, report)) return "bad";
 
+  // An agent that is cut off lists every member as failed, the stranger too.
+  if (symptom.topic === "merge" && report.problems.some(mayBeOwnCut)) return "unread";
+
   const fate = fateOf(symptom, report);
   if (fate === "forgotten") return "unread";
 
@@ -117,6 +120,10 @@ export function recoveryOf(
     ([fact, place]) => !gone.includes(place) && !(fact === "links" && gone.length > 0),
   );
   return areRead(needs, report) ? "good" : "unread";
+}
+
+function mayBeOwnCut(problem: Problem): boolean {
+  return problem.check !== "wan" && isKind(problem, "quorumLost", "cutOff");
 }
 
 export function areRead(needs: readonly FactReading[], report: Report): boolean {

@@ -153,7 +153,11 @@ function arrivedBetweenLists({ servers }: RaftGroup, pool: Pool, all: Pools): Si
 }
 
 /** A leader adds each server of its datacenter within seconds, unless that server has a leader of its own. */
-function outsideOfRaft({ servers, outside }: RaftGroup, pool: Pool, { evidence }: Pools): Sign | undefined {
+function outsideOfRaft(group: RaftGroup, pool: Pool, { evidence }: Pools): Sign | undefined {
+  // Autopilot drops a-4 and a-5 while they are down. When they return, they are outside for a moment too.
+  const { servers } = group;
+  const outside = group.outside.filter(({ name }) => pool.earlierVoters?.has(name) !== true);
+
   // Raft has a-1 to a-3, while b-1 and b-2 run too.
   if (outside.length < 2 || servers.length - outside.length < 3) return undefined;
 

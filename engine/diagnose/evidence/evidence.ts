@@ -47,6 +47,8 @@ export interface MemberList {
   /** The pool's only datacenter when watching began; "" if unknown, or if there were several. */
   readonly beganAs: string;
   readonly pauses?: readonly Pause[];
+  /** Only in a watch: the names of the servers that it has seen with a vote. */
+  readonly earlierVoters?: ReadonlySet<string>;
   readonly members: readonly Member[];
   /** Members that a watched ring no longer lists, but may still try to reach. */
   readonly dropped?: readonly Member[];

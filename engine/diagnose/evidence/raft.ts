@@ -5,7 +5,7 @@ import { hasRaft, isWanPool, NOMAD, rpcPortOf, type PoolKind, type PoolType } fr
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { RaftAnswer, WrongEntry } from "../../view/pool/raft.ts";
 import type { RaftPeer, ReportedRaft } from "../../view/pool/poolView.ts";
-import { ALL_READ, type RaftConfiguration } from "./evidence.ts";
+import { ALL_READ, type MemberList, type RaftConfiguration } from "./evidence.ts";
 import { clusterName, isServer, type Member } from "./member.ts";
 
 type Peers = Pick<RaftConfiguration, "peers">;
@@ -57,6 +57,19 @@ export function wrongEntryOf(
 
 export function isPeer(member: Member, { peers }: Peers): boolean {
   return peers.some((peer) => isSameServer(peer, member));
+}
+
+const VOTERS_KEPT = 100;
+
+/** The names of the servers that have a vote, or had one earlier in the watch. */
+export function votersSoFar(
+  { members, earlierVoters = new Set() }: MemberList,
+  rafts: readonly Peers[],
+): Set<string> {
+  const peers = rafts.flatMap((raft) => raft.peers.filter(({ voter }) => voter));
+  const voters = members.filter((member) => isServer(member) && isPeer(member, { peers }));
+  const names = new Set([...earlierVoters, ...voters.map(({ name }) => name)]);
+  return new Set([...names].slice(-VOTERS_KEPT));
 }
 
 type Sides = Readonly<Record<"a" | "b", readonly Member[]>>;

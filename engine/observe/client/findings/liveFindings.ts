@@ -8,7 +8,7 @@ import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnos
 import { countLinks, datacentersAt, passes, type LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";
-import { configurationsOf } from "../../../diagnose/evidence/raft.ts";
+import { configurationsOf, votersSoFar } from "../../../diagnose/evidence/raft.ts";
 import type { PoolSignals } from "../../../diagnose/evidence/signals.ts";
 import { outagesAfter } from "../../../diagnose/health/outages.ts";
 import { examine } from "../../../diagnose/examine/examine.ts";
@@ -70,6 +70,7 @@ export class LiveFindings {
   private stores: readonly SeenStore[] = [];
   private pods: readonly PodList[] = [];
   private surprises: readonly Surprise[] = [];
+  private voters: ReadonlySet<string> = new Set();
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
@@ -229,7 +230,8 @@ export class LiveFindings {
       reporters.length > 0 &&
       reporters.every(({ partial }) => partial !== undefined) &&
       !isOnePartition({ problems: this.viewBuilder.get("problems") });
-    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses: this.contact.pauses };
+    const { pauses } = this.contact;
+    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses, earlierVoters: this.voters };
     const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
     this.gaps = gaps;
     const evidence = {
@@ -249,6 +251,7 @@ export class LiveFindings {
       returns: this.returns.list(this.nameOf, nowMs),
     };
     this.isTimed = reporters.length > 1 || evidence.raft.length > 1 || evidence.returns.length > 0;
+    this.voters = votersSoFar(list, evidence.raft);
 
     const { all, findings, servers } = examine(evidence);
     this.signals.outages = outagesAfter(this.signals.outages, findings, servers);
