@@ -245,7 +245,7 @@ function serversAndClients(
   const restCount = rest.filter((row) => !hasLeft(stateOf(whole.view.columns.state[row]))).length;
   const restRow = {
     ...folded("clients", clientsText(datacenter, restCount), rest),
-    description: worstMarkText(whole, report, rest),
+    description: restCount === 0 ? t`${rest.length}{1 has|# have} left` : worstMarkText(whole, report, rest),
   };
   const observerRows = memberRows(whole, report, observers, parent.id);
   if (troubled.size === 0) return [...serverRows, restRow, ...observerRows];

@@ -67,6 +67,11 @@ it("shows a failed client without a click, folds what is healthy, and gives the 
   ]);
 });
 
+it("says what is folded below “no clients”", () => {
+  const rows = drawn(topOf(poolOf("lan", { a: "a-s1 a-c1:left a-c2:left" })));
+  expect(rows.at(-1)).toBe("    [group] no clients: 2 have left");
+});
+
 it("keeps a crashed server red after Autopilot has marked it as left, for as long as it is missed", () => {
   const view = poolOf("lan", { a: "a-s1:left a-s2 a-s3" });
   view.columns.wasDown[0] = 1;
