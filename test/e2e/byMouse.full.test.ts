@@ -175,6 +175,9 @@ describe.skipIf(isSkipped)("real Consul", () => {
     await clickOnRow("dc2-server-1", "Start Member");
     await page.getByText("Active fault").waitFor({ state: "detached" });
 
+    // A datacenter folds when its trouble is over.
+    await row("dc2-server-1").waitFor({ state: "detached" });
+    await row("dc2").click();
     await clickOnRow("dc2-server-1", "Open Log");
     await workbench.page.locator(".tab.active", { hasText: "dc2-server-1.log" }).waitFor();
     await workbench.page.locator(".tab", { hasText: "consul" }).click();
