@@ -70,15 +70,16 @@ export function troublesOf(report: Report, incidents: readonly Incident[], nowMs
 }
 
 /**
- * Whether to add an incident that the report no longer shows. An unread one is always added. A recovering one is added
- * unless one of these holds:
+ * Whether to add an incident that the report no longer shows. An unread one is added, unless the report has an outage of
+ * the same incident. A recovering one is added unless one of these holds:
  * - The report has another error that belongs to the same incident.
  * - It has been gone for `GOOD_MS.trouble`, and none of its traces is left.
  */
 function isWorthShowing({ incident, goodSinceMs }: Lead, listed: readonly Lead[], nowMs: number): boolean {
-  if (goodSinceMs === undefined) return true;
-
   const own = listed.filter((each) => each.incident?.id === incident?.id);
+  if (goodSinceMs === undefined)
+    return !own.some((each) => rankOf(each) === "urgent" && each.problem.tone === "outage");
+
   if (own.some((each) => rankOf(each) === "urgent")) return false;
   return nowMs - goodSinceMs < GOOD_MS.trouble || own.some(({ state }) => state === "recovering");
 }

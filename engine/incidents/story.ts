@@ -131,7 +131,7 @@ export function continueStory(
     .filter((entry) => !wasFirstSign(entry, tracking, report, nowMs))
     .map((entry) =>
       entry.kind === "incident" && entry.state !== "over"
-        ? followed(entry, tracking, report, events, wasAway)
+        ? followed(entry, tracking, report, events, wasAway, nowMs)
         : entry,
     );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
@@ -269,12 +269,19 @@ function followed(
   report: Report,
   events: readonly IncidentEvent[],
   wasAway: boolean,
+  nowMs: number,
 ): IncidentEntry {
   const incident = open.find(({ id }) => id === entry.incident);
   const symptoms = incident?.symptoms.filter((symptom) => !entry.isOutage || isOutage(symptom)) ?? [];
   if (incident === undefined || symptoms.length === 0) {
     const end = events.find((each) => each.incident.id === entry.incident);
-    return { ...entry, state: "over", ...(end?.kind === "ended" && end.isUnlisted && { isUnlisted: true }) };
+    return {
+      ...entry,
+      state: "over",
+      // An outage ends without a time of recovery if the leader is back, and a server has vanished.
+      ...(entry.state !== "recovering" && { toMs: nowMs, ...(wasAway && { isEndUnseen: true }) }),
+      ...(end?.kind === "ended" && end.isUnlisted && { isUnlisted: true }),
+    };
   }
 
   const worst = problemOf(incident, report);
@@ -292,7 +299,8 @@ function followed(
       ...(isUnlisted(incident, report) && { isUnlisted: true }),
       ...(wasAway && { isEndUnseen: true }),
     };
-  if (incident.unreadSinceMs !== undefined) return { ...entry, state: "unread", isEndUnseen: true };
+  if (incident.unreadSinceMs !== undefined && !isStillDown)
+    return { ...entry, state: "unread", isEndUnseen: true };
 
   // Only the entry of an outage, or of two merged pools, is reworded as more becomes known.
   const mayChange = entry.isOutage || incident.topic === "merge";

@@ -66,6 +66,19 @@ it("an outage is recovering for a while, with its start and without its advice",
   expect(page.see(WELL, 20)).toEqual([RECOVERING, ...plain(WELL)]);
 });
 
+it("an outage that names fewer servers is still one outage, and isn't in doubt", () => {
+  const view = poolOf("lan", { fra: "fra-s1 fra-s2 fra-s3" });
+  const summary = { cluster: "fra", size: 3, running: 1, mayFail: undefined, areFollowersRead: false };
+  const page = after(
+    reportOn(withFinding({ ...view, servers: [{ ...summary, leader: "" }] }, "quorumLost", /s[12]/)),
+  );
+  page.see(reportOn(withFinding(view, "quorumLost", /s2/)), 1);
+  expect(page.shown?.problems.filter(({ tone }) => tone === "outage")).toHaveLength(1);
+  expect(page.story.entries.map((entry) => textOf(entryText(entry)))).toEqual([
+    "Quorum lost in fra (ongoing)",
+  ]);
+});
+
 it("it keeps its start through a relapse and a reload", () => {
   const page = after(CUT);
   page.see(WELL, 5);

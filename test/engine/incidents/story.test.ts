@@ -125,6 +125,15 @@ it("survives a reload, marks that time, and doesn't claim to know when the outag
   expect(window.see(FRA, 100)[0]).toBe("Quorum lost in fra (recovered within 2 h)");
 });
 
+it("gives an outage its duration, although a server never comes back", () => {
+  const window = new Window();
+  const summary = { cluster: "fra", size: 3, leader: "", mayFail: undefined, areFollowersRead: true };
+  window.see({ ...LOST, servers: [{ ...summary, running: 1 }] }, 180);
+  const rest = poolOf("lan", { fra: "fra-s1 fra-s3 mail" });
+  const led = { ...rest, servers: [{ ...summary, size: 2, running: 2, leader: "fra-s1" }] };
+  expect(window.see(led, 60)[0]).toBe("Quorum lost in fra (recovered after 3 min)");
+});
+
 it("takes being away for time that wasn't watched, and for no incident", () => {
   const window = new Window();
   window.see(FRA, 10);
