@@ -318,7 +318,7 @@ function untriedLinks({ kind, clusters, remote, poolTypes, links }: Survey, stat
   const others = clusters.length + remote.length - 1;
   if (status !== "ok" || !hasWanPool(kind)) return [];
   if (others > 0 && !poolTypes.includes("wan")) return [{ what: msg`WAN gossip` }];
-  return others > 1 ? [{ what: msg`WAN links` }] : [];
+  return others > 1 ? [{ what: msg`some WAN links` }] : [];
 }
 
 /** The part of the WAN row about the other datacenters' servers: `ams  3 of 3 servers, led by ams-server-1`. */
