@@ -120,12 +120,9 @@ describe.skipIf(isSkipped)("two merged Serf pools, and a user who slips twice", 
       .getByRole("button", { name: "Cancel" })
       .click();
 
-    await workbench.until(workbench.row("Separate 10.77.1.0/24 | 10.77.2.0/24"), async () => {
-      await (await scene.tab("Overview")).getByRole("button", { name: "Finish Separating…" }).click();
-      await workbench.choice("iptables and ip6tables").waitFor();
-      await workbench.screenshot("lkf-slips-format");
-      await workbench.answer();
-    });
+    await (await scene.tab("Overview")).getByRole("button", { name: "Finish Separating…" }).click();
+    await workbench.choice("Two pools have become one").click();
+    await workbench.row("Separate 10.77.1.0/24 | 10.77.2.0/24").waitFor();
     await scene.finish();
   }, 900_000);
 });
