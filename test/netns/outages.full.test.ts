@@ -163,7 +163,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
     pool: consulPool,
     begin: stop("a2", "b1"),
     finds: "quorumLost:a2,b1",
-    checked: /dc1 has lost its quorum/,
+    checked: /dc1 has (lost its quorum|no leader), so writes fail: a2 and b1 are down/,
     isTrouble: true,
   },
   zone: {
@@ -209,7 +209,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
     finds: "quorumLost:a2,b1",
     // The survivor misses its leader a minute before gossip has both others as failed.
     onTheWay: /^(serversDown|noLeader):/,
-    checked: /eu has lost its quorum/,
+    checked: /eu has (lost its quorum|no leader), so writes fail: a2 and b1 are down/,
     isTrouble: true,
   },
   amLoop: {
