@@ -30,7 +30,7 @@ interface Rated {
  * - `elsewhere`: an error in another datacenter.
  * - `wan`: a problem in the WAN row.
  * - `failedClients`: clients that have just failed, if that is no error.
- * - `unsteady`: servers that run, but are or were suspected.
+ * - `unsteady`: servers that run, but are or were suspected, or have just come back.
  * - `clients`: any other state of clients only, if that is no error.
  * - `thisMachine`: members don't answer us, which may be this machine's fault.
  * - `longGone`: all servers of another datacenter failed earlier.
@@ -102,7 +102,7 @@ function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[numb
 
   const isOfClients = reason.isOfClients === true && check !== "wan" && !survey.hasLogs;
   if (isOfClients) return kind === "failed" ? "failedClients" : "clients";
-  if (kind === "unsteady" || kind === "offWan") return "unsteady";
+  if (kind === "unsteady" || kind === "offWan" || kind === "returned") return "unsteady";
   if (kind === "thisMachine") return "thisMachine";
   return check === "wan" ? "wan" : "home";
 }

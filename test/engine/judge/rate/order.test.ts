@@ -33,6 +33,12 @@ it("puts a failed client before a server that it has suspected", () => {
   });
 });
 
+it("puts a failed client before a server that has just come back", () => {
+  const returnedAtMs = FAILED.columns.returnedAtMs.slice().fill(FAILED.atMs - 5_000, 0, 1);
+  const view = { ...FAILED, columns: { ...FAILED.columns, returnedAtMs } };
+  expect(newsOf(view).kinds).toEqual(["failed", "returned"]);
+});
+
 it("goes on naming a failed client that still answers us", () => {
   const { kinds, headline } = newsOf(askedAt(FAILED, "fra-c4"));
   expect(kinds).toEqual(["failed", "unsteady"]);
