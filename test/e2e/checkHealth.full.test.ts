@@ -5,6 +5,7 @@ import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
+import { members } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
@@ -38,6 +39,7 @@ it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { time
   expect(report).toMatch(/dc1 LAN.*dc2 LAN/s);
   expect(report).toContain("Checked 15 of 15 members");
   expect(await dashboard.locator(".headline").innerText()).not.toContain("healthy");
+  expect(await members(dashboard).innerText()).toMatch(/^33 alive \(2 (flagged by a check|broken link)\)$/);
   expect(await seriousFindings(dashboard)).toEqual([]);
   await workbench.run("Help: Welcome");
   await eventually("the page to be discarded", () => Promise.resolve(dashboard.isDetached()));

@@ -247,6 +247,7 @@ function warningWord({ kind, finding, label }: Problem): string {
   // These kinds need words of their own, because their labels don't describe a member, or repeat its name.
   if (kind === "unsteady") return t`unsteady`;
   if (kind === "oneApart") return t`apart`;
+  if (kind === "earlierCheck") return t`flagged by a check`;
   if (kind === "gap" || kind === "serverUnready" || (finding !== undefined && countsServers(finding)))
     return t`not ready`;
   if (finding === undefined) return textOf(label);

@@ -11,6 +11,7 @@ import { hasRaft } from "../../../engine/base/products.ts";
 import { RECENT_MS } from "../../../engine/view/cluster/recentSuspicions.ts";
 import { leadershipOf, ownServers } from "../../../engine/view/cluster/survey.ts";
 import { stateAt, type WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
+import { isKind } from "../../../engine/view/kinds/problemKinds.ts";
 import type { Check } from "../../../engine/view/kinds/reportParts.ts";
 import type { EventLog } from "../../../engine/view/pool/event.ts";
 import { countStates, memberDatacenter, type MemberId } from "../../../engine/view/pool/poolView.ts";
@@ -136,7 +137,10 @@ function leaders({ isOld }: WholeCluster, report: Report, isFederated: boolean):
     title: all.length > 1 ? t`Leaders` : t`Leader`,
     ...judged(report, isFederated ? ["leader", "servers"] : ["leader"], led < all.length ? "doubt" : "well"),
   };
-  if (read.length === 0) return { ...count, value: UNKNOWN, detail: t`not checked` };
+  if (read.length === 0) {
+    const isMissed = report.problems.some((problem) => isKind(problem, "noLeader", "quorumLost"));
+    return { ...count, value: UNKNOWN, detail: isMissed && !isFederated ? t`none seen` : t`not checked` };
+  }
 
   const unknown = all.length - read.length;
   const missing = isFederated

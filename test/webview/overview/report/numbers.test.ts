@@ -53,6 +53,10 @@ it("doesn't pass a server that runs without its vote", () => {
   expect(shown([east({ mayFail: undefined })])[1]).toContain("3 of 3 run · votes not checked");
 });
 
+it("doesn't call the leader unchecked while the report misses it", () => {
+  expect(shown([withFinding(GOSSIP, "noLeader", /s[123]/)])[2]).toBe("Leader: – none seen [outage]");
+});
+
 it("counts nothing as current once the pool is silent", () => {
   expect(shown([{ view: east(), isFailing: true }])).toEqual([
     "Members, last known: 4 alive · 0 failed [silent]",
