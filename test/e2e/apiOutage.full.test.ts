@@ -57,11 +57,12 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
     await closeDrawer(page);
     await page.getByRole("button", { name: /^Contact Members in/ }).click();
     await page.getByRole("button", { name: /^Contact Members in/ }).waitFor({ state: "detached" });
-    await workbench
-      .row(/^dc1\d members$/)
-      .first()
-      .waitFor();
+    await page.locator(".group-counts", { hasText: "3 of 3 servers" }).waitFor();
+    await workbench.row(/^dc1members may be missing$/).waitFor();
+    await openChecks(page);
+    await page.getByRole("heading", { name: "Leader: passed" }).waitFor();
     await note.waitFor({ state: "detached" });
+    await closeDrawer(page);
   });
 
   it("hears of the outage from the server that is left", async () => {
