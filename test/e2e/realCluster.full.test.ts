@@ -111,7 +111,13 @@ describe.skipIf(isSkipped)("a custom cluster of built-in members", () => {
     await workbench.screenshot("real-fault-menu");
     await workbench.choice("ams is cut off from nyc").click();
     await headline(/WAN/);
+    const page = await dashboard();
+    await page
+      .locator(".link-label:not(.kind-well)")
+      .getByRole("button", { name: /ams.*nyc/ })
+      .waitFor();
     await workbench.screenshot("real-link-cut");
+    expect(await page.locator(".link-label.kind-well").count()).toBe(2);
 
     await click("Merge the Pools");
     await headline(/merged/);
