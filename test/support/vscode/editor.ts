@@ -112,11 +112,14 @@ export class Editor {
   /** The tooltips of a tree view's top rows. */
   async tooltips(view: string): Promise<unknown[]> {
     const tree = this.trees.get(view);
+    if (tree === undefined) return [];
+
     const rows = await this.children(view, undefined);
     return Promise.all(
-      rows.map(
-        async (row) => (await tree?.resolveTreeItem?.({}, row, {} as vscode.CancellationToken))?.tooltip,
-      ),
+      rows.map(async (row) => {
+        const item = await tree.getTreeItem(row);
+        return (await tree.resolveTreeItem?.(item, row, {} as vscode.CancellationToken))?.tooltip;
+      }),
     );
   }
 
