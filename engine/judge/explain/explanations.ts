@@ -316,5 +316,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     keepsRow: true,
   },
   { causes: ["serversDown"], effects: ["unheard"], share: "members", keepsRow: true },
+  // An agent passes some of our requests, such as the one for peerings, to any server. They hang if that one is unreachable.
+  { causes: ["notFollowing"], effects: ["gap"], share: "source", keepsRow: true },
   { causes: LEADERLESS, effects: ["clientsDown", "networkDown"], share: "datacenter", keepsRow: true },
 ];

@@ -62,10 +62,7 @@ export const SHARED = {
   /** The cause is a merge whose sides a firewall now separates, and the effect is about members of the far side. */
   block: isBehindBlock,
   /** The effect is that we can't read one of our sources, which is in the cause's datacenter or is reached through it. */
-  source: (cause, effect) =>
-    effect.subject?.kind === "source" &&
-    effect.effect?.status !== "warning" &&
-    (effect.effect?.check === "wan" ? isOnRoute(cause, effect) : shareDatacenter(cause, effect)),
+  source: isAboutSource,
 } satisfies Record<string, (cause: Reason, effect: Reason) => boolean>;
 
 export type Shared = keyof typeof SHARED;
@@ -124,6 +121,14 @@ function isOnRoute(cause: Reason, { route = [] }: Reason): boolean {
   // A request from fra to the leader of fra crosses no link.
   if (cause.subject?.kind === "link") return to !== from && cause.subject.between.includes(to);
   return route.includes("") || placesOf(cause).some((place) => route.includes(place));
+}
+
+function isAboutSource(cause: Reason, effect: Reason): boolean {
+  if (effect.subject?.kind !== "source" || effect.effect?.status === "warning") return false;
+
+  // A WAN pool is in no datacenter.
+  const isWanPool = effect.effect?.check === "wan" && placesOf(effect).length === 0;
+  return isWanPool ? isOnRoute(cause, effect) : shareDatacenter(cause, effect);
 }
 
 function isAccusedAcross(cut: Reason, effect: Reason): boolean {

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { stepOf } from "../../../../engine/incidents/words.ts";
+import { peeringsUnknown } from "../../../../engine/observe/client/connection/apiProblems.ts";
 import { type Problem } from "../../../../engine/view/report/report.ts";
 import { explainedBlocks } from "../../../../engine/view/report/reportDocument.ts";
 import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
@@ -35,6 +36,25 @@ it("lets an outage explain the silence of its own datacenter only, which still m
   };
   expect(causesWithout("west")).toEqual(["no answer from west LAN ← west unreachable"]);
   expect(causesWithout("north")).toEqual(["no answer from north LAN"]);
+});
+
+it.each([
+  ["east", "notFollowing"],
+  ["west", undefined],
+])("while a server of %s doesn't follow, east's unread peerings are explained by %s", (name, cause) => {
+  const unread = peeringsUnknown({ kind: "timeout", message: "No answer.", advice: "" });
+  const servers = [
+    { cluster: "east", size: 1, running: 1, leader: "east-s1", mayFail: 0, areFollowersRead: true },
+  ];
+  const east = {
+    ...askedAt(poolOf("lan", { east: "east-s1" }), "east-s1", "api"),
+    servers,
+    problems: [unread],
+  };
+  const other = withFinding(poolOf("lan", { [name]: `${name}-s2 ${name}-s3` }), "notFollowing", /s3/);
+
+  const gap = reportOn(east, other).problems.find(({ kind }) => kind === "gap") ?? expect.fail();
+  expect([gap.check, gap.explainedBy?.kind]).toEqual(["wan", cause]);
 });
 
 it("still asks about one datacenter's groups while another datacenter has merged", () => {
