@@ -39,7 +39,9 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
     if (!isKind(reason, "clientsDown", "networkDown")) return false;
     // Ignore a client that the problem still names, but that has come back.
     const names = fullNamesIn(reason, home).filter((name) => failed.has(name));
-    return names.length > 0 && names.every((name) => failedUnseen.has(name));
+    const seen = names.filter((name) => !failedUnseen.has(name)).length;
+    // An agent with an outdated list can make a dead client seem to fail again. A few of those don't make the rest news.
+    return seen < names.length && (reason.kind === "clientsDown" ? !isWave(seen, 0) : seen === 0);
   };
   const reclassified = reasons.map((reason): Reason => {
     if (!isUnseenMassFailure(reason)) return reason;

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
+import { numbered, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
+import { reportOn } from "../../view/judged.ts";
 import { LivedIn, named } from "../livedIn.ts";
 
 const OLD = named("web", 101, 116);
@@ -35,6 +37,17 @@ it("many leftovers of unknown age are an error that ranks behind a dead server",
 
   consul.set("failed", "srv-3").watch(1);
   expect(textOf(consul.report.headline)).toBe("Server srv-3 (10.1.0.3) is down");
+});
+
+it.each([
+  [1, "manyLeftovers"],
+  [5, "clientsDown"],
+])("eleven failed clients, of which another source saw %i fail, are %s", (seen, kind) => {
+  const failed = numbered("east-c", 11).replace(/\d+/g, "$&:failed");
+  const pool = poolOf("lan", { east: `${failed} east-s1 east-c20` });
+  pool.columns.stateSinceMs.fill(0, seen);
+
+  expect(reportOn(withFinding(pool, "clientsDown", /-c(\d|1\d)$/)).problems[0]?.kind).toBe(kind);
 });
 
 describe("a wave", () => {
