@@ -63,7 +63,10 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
 
   // A gap in a WAN pool that is read in addition to the user's own pool marks the WAN row, and not the Members row.
   const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD, route: [ownDatacenter(cluster.own)] };
-  if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };
+  if (pool.isStale) {
+    const lost = cluster.pools.every(isSilent) ? silence(pool) : unheard(pool);
+    yield { ...lost, cause: outdatedKey(lost, cluster) ?? lost.cause, ...row };
+  }
 
   if (mayLackMembers(view) && !hasListByGossip) {
     const sentence = msg`Can't tell whether pools have merged, because members may be missing from this list.`;
@@ -180,6 +183,12 @@ function lostApi(pool: ClusterPool): Reason {
 function causeOf({ reporters }: PoolView): PoolProblem | undefined {
   const problems = reporters.flatMap(({ problem }) => problem ?? []);
   return problems.find(({ cause }) => cause === "ownKey") ?? problems[0];
+}
+
+/** A pool of one member can't tell whose key is wrong. A larger pool of the cluster may have found that it is ours. */
+function outdatedKey({ cause }: Reason, { pools }: WholeCluster): PoolProblem | undefined {
+  if (cause?.kind !== "wrongKey") return undefined;
+  return pools.map(({ view }) => causeOf(view)).find((each) => each?.cause === "ownKey");
 }
 
 function whyNoList({ problems }: PoolView): Message | undefined {
