@@ -54,9 +54,9 @@ it.skipIf(isMissing("pre-commit"))(
 it.skipIf(isMissing("promtool"))(
   "Prometheus fires the alert of a pool that is mixed, failing or unwatched",
   () => {
-    const series = (name: string, labels: string, value: number): object => ({
+    const series = (name: string, labels: string, values: number | string): object => ({
       series: `lanekeeper_${name}{${labels}}`,
-      values: `${value}x20`,
+      values: typeof values === "string" ? values : `${values}x20`,
     });
     const firing = (alertname: string, severity: string, pool: string, more = ""): object => ({
       labels: `ALERTS{alertname="${alertname}",alertstate="firing",severity="${severity}",pool="${pool}"${more}}`,
@@ -67,6 +67,10 @@ it.skipIf(isMissing("promtool"))(
       input_series: [
         series("findings", 'pool="sure",kind="P",certainty="certain"', 1),
         series("mixed", 'pool="sure"', 1),
+        series("findings", 'pool="blocked",kind="P",certainty="likely"', "1 1 stale"),
+        series("mixed", 'pool="blocked"', 1),
+        series("findings", 'pool="undone",kind="P",certainty="likely"', "1 1 stale"),
+        series("mixed", 'pool="undone"', "1x5 0x15"),
         series("mixed", 'pool="unsure"', 1),
         series("mixed", 'pool="fine"', 0),
         series("members", 'pool="fine",dc="dc1",state="failed"', 1),
@@ -88,6 +92,7 @@ it.skipIf(isMissing("promtool"))(
           eval_time: "10m",
           exp_samples: [
             firing("GossipPoolsMixed", "critical", "sure"),
+            firing("GossipPoolsMixed", "critical", "blocked"),
             firing("GossipPoolsPerhapsMixed", "warning", "unsure"),
             firing("GossipMembersFailed", "critical", "sick", ',dc="dc1"'),
             firing("GossipPoolsMayMerge", "critical", "next", ',kind="reusedAddress"'),

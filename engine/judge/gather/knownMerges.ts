@@ -37,6 +37,7 @@ import {
   type Separation,
 } from "../../view/separation/knownMerge.ts";
 import { sidesOfFinding } from "../../view/separation/sides.ts";
+import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { mergeLabel } from "../../view/text/formatting.ts";
 import { ofFinding, type Reason } from "../reason.ts";
 
@@ -220,13 +221,15 @@ function toFinish({ near, far }: Separation, { info }: PoolView): Step {
   const open = [near, far].filter((side) => !isClean(side)).map(({ name }) => name);
   if (open.length === 0)
     return [{ text: msg`Keep any firewall rules for one more minute.`, caution: "always" }];
+
+  const isUpToUser = isClean(near) && !far.isRead;
   return [
     {
       text: msg`If a firewall blocks the two sides, keep its rules until both are clean. Otherwise the pools merge again.`,
       caution: "always",
     },
     {
-      text: msg`On ${listed(open)}, remove each failed member of the other side with \`${forceLeave}\`.`,
+      text: msg`On ${listed(open)}, remove each failed member of the other side with \`${forceLeave}\`.${isUpToUser ? withValues(CLI.endMerge, far.name) : ""}`,
     },
   ];
 }

@@ -7,7 +7,11 @@ groups:
   - name: lanekeeper
     rules:
       - alert: GossipPoolsMixed
-        expr: max without (kind, certainty) (lanekeeper_findings{kind=~"[PRWMHB]", certainty=~"certain|likely"}) > 0
+        # A firewall or a dead server ends the finding, but not the merge. The second part keeps the alert until it is undone.
+        expr: |
+          max without (kind, certainty) (lanekeeper_findings{kind=~"[PRWMHB]", certainty=~"certain|likely"}) > 0
+          or lanekeeper_mixed == 1
+            and ignoring (alertname, alertstate, severity) ALERTS{alertname="GossipPoolsMixed", alertstate="firing"}
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.pool }} is mixed with another gossip pool."

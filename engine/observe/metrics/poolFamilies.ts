@@ -152,7 +152,7 @@ function stateFamilies(seen: readonly ShownReading[]): MetricFamily[] {
     family(
       "lanekeeper_mixed",
       "gauge",
-      "1 while a finding says that the pool has merged, or may have. A federation that may be intended doesn't count.",
+      "1 while the pool has merged, or may have, until that is undone. A federation that may be intended doesn't count.",
       seen.map(({ labels, report }) => gauge(labels, mergesIn(report).length > 0 ? 1 : 0)),
     ),
     family(

@@ -48,6 +48,7 @@ export const CLI = {
   acceptOne: term("add `--accept {0}`"),
   acceptId: term("restart this watch, which then forgets the old ID"),
   acceptMove: term("restart this watch, which then forgets the other cluster"),
+  endMerge: term(" If {0} is clean, or gone for good, restart this watch to end the alarm."),
   via: term(" Behind a bastion, use `--via ssh://BASTION`."),
   cidr: term("--cidr"),
   notCounted: term("They count only with --federation."),

@@ -127,6 +127,9 @@ describe("a merge that was seen", () => {
 
     expect(watch.headline).toBe(WERE_MERGED);
     expect(sentence(watch)).toContain("queue can't be read from here");
+    expect(textOf(watch.report.step.at(-1)?.text ?? "")).toContain(
+      "If queue is clean, or gone for good, restart",
+    );
   });
 
   it("is over once both sides were read clean", () => {
