@@ -14,8 +14,11 @@ export const federation: Detector = {
     if (pool.poolType !== "wan" || !hasRaft(pool.product)) return;
 
     // The pool had only dc1 when we began to watch, and now has dc2 too.
-    const all = byCluster(pool, hasWanPool(pool.product) ? pool.present.filter(isWanSelf) : pool.present);
-    const original = new Map([...all].filter(([, servers]) => wasThereAtFirst(servers, pool)));
+    const all = serversByCluster(pool, pool.present);
+    // Servers that are gone count too, or dc1 would seem new once all of its servers have been replaced.
+    const everSeen = [...pool.members, ...(pool.reaped ?? [])];
+    const ever = serversByCluster(pool, everSeen);
+    const original = new Map([...all].filter(([name]) => wasThereAtFirst(ever.get(name) ?? [], everSeen)));
     const own = ownDatacenter(pool, original.size === 0 ? all : original);
 
     for (const [datacenter, members] of all)
@@ -32,8 +35,12 @@ export const federation: Detector = {
   },
 };
 
-function wasThereAtFirst(servers: readonly Member[], pool: Pool): boolean {
-  const seenAfterMs = (firstSeen(servers) ?? 0) - (firstSeen(pool.members) ?? 0);
+function serversByCluster(pool: Pool, members: readonly Member[]) {
+  return byCluster(pool, hasWanPool(pool.product) ? members.filter(isWanSelf) : members);
+}
+
+function wasThereAtFirst(servers: readonly Member[], everSeen: readonly Member[]): boolean {
+  const seenAfterMs = (firstSeen(servers) ?? 0) - (firstSeen(everSeen) ?? 0);
 
   // A datacenter may also join in our first seconds. Only the pool's clock shows that.
   const mayBeOriginal = servers.some(({ origin }) => origin === undefined || origin === "inviter");

@@ -52,6 +52,8 @@ export interface MemberList {
   readonly members: readonly Member[];
   /** Members that a watched ring no longer lists, but may still try to reach. */
   readonly dropped?: readonly Member[];
+  /** Servers that a watched WAN pool has listed, and no longer does. */
+  readonly reaped?: readonly Member[];
   readonly coverage: InputCoverage;
 }
 

@@ -53,6 +53,7 @@ export class ViewReader {
       isLoose: false,
       isFromApi: view.info.attach === "api",
       ...(isRingView(view) ? { ring: "members" } : {}),
+      ...(view.info.poolType === "wan" && { reaped: reapedIds(view).map((id) => this.member(view, id)) }),
       beganAs: beganAs(members),
       members,
       coverage: ALL_READ,
@@ -61,10 +62,8 @@ export class ViewReader {
 
   /** The members of a ring that were reaped so lately that the others still send to their addresses. */
   dropped(view: ViewRows, nowMs: number): Member[] {
-    const { state, stateSinceMs } = view.columns;
-    const ids = Array.from({ length: isRingView(view) ? view.count : 0 }, (_, id) => id);
-    return ids
-      .filter((id) => stateOf(state[id]) === "reaped")
+    const { stateSinceMs } = view.columns;
+    return (isRingView(view) ? reapedIds(view) : [])
       .filter((id) => nowMs - (stateSinceMs[id] ?? 0) <= retriesMs(systemOf(view, id) === ALERTMANAGER))
       .map((id) => this.member(view, id));
   }
@@ -118,6 +117,10 @@ export class ViewReader {
     const tagSet = view.columns.tags[id] ?? 0;
     return (this.facts[tagSet] ??= agentFacts(tagRecord(view, id)));
   }
+}
+
+function reapedIds({ count, columns }: ViewRows): MemberId[] {
+  return Array.from({ length: count }, (_, id) => id).filter((id) => stateOf(columns.state[id]) === "reaped");
 }
 
 /** The datacenter of the first answer, if that named several members, all in the same one. */

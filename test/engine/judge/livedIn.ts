@@ -40,6 +40,11 @@ export class LivedIn {
     return this;
   }
 
+  prune(...names: string[]): this {
+    for (const name of names) this.states.delete(name);
+    return this;
+  }
+
   /** Starts a new process with these values of `--accept`. It inherits the open incidents. */
   restart(...accepted: string[]): this {
     const info = { kind: "consul", environment: "unknown", attach: "api", encrypted: true } as const;

@@ -9,6 +9,7 @@ import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { pictureOf } from "../../../../webview/overview/picture/picture.ts";
 import { askedAt, poolOf } from "../../../webview/overview/scenes.ts";
 import { reportOn, wholeOf } from "../../view/judged.ts";
+import { LivedIn, named } from "../livedIn.ts";
 
 function server(number: number, more: Partial<FederatedServer> = {}): FederatedServer {
   const node = `ams-s${number}`;
@@ -105,4 +106,19 @@ it("says what wasn't read, without a problem", () => {
   );
   expect(toCheckVerdict(reportOn(view))).toBe("healthy");
   expect(textOn(told({ areClientsRead: false }))).toContain("Not checked: failed clients of ams");
+});
+
+it.each(["left", "pruned"])("a datacenter whose first servers have all %s isn't newly federated", (fate) => {
+  const consul = new LivedIn(2, "ams");
+  consul.watch(2);
+  for (const at of [1, 2, 3]) {
+    consul.set("alive", `srv-${at + 3}.ams`).watch(3);
+    consul.set("left", `srv-${at}.ams`).watch(1);
+    if (fate === "pruned") consul.prune(`srv-${at}.ams`);
+    consul.watch(12);
+  }
+  expect(consul.report.problems.map(({ kind }) => kind)).toEqual([]);
+
+  consul.set("alive", ...named("srv", 1, 3).map((name) => `${name}.lon`)).watch(1);
+  expect(consul.report.problems.map(({ kind }) => kind)).toEqual(["newFederation"]);
 });
