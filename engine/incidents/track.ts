@@ -116,7 +116,8 @@ export function track(
     const earlier = before.pending.filter((each) => isOneTrouble(each, symptom));
     const sinceMs = Math.min(nowMs, ...earlier.map((each) => each.sinceMs));
     const joined =
-      incidentFor(problem, symptom, sinceMs, incidents) ?? incidentOfEffect(problem, report, incidents);
+      incidentFor(problem, symptom, sinceMs, incidents) ??
+      incidentOfEffect(problem, sinceMs, report, incidents);
     if (joined === undefined && isExplained(problem, incidents)) continue;
 
     // Wait longer if the problem may only come from member lists that lag behind a repair (see `Pending`).
@@ -294,6 +295,7 @@ function incidentFor(
  */
 function incidentOfEffect(
   cause: Problem,
+  sinceMs: number,
   report: Report,
   incidents: readonly Incident[],
 ): Incident | undefined {
@@ -312,7 +314,10 @@ function incidentOfEffect(
     known.topic === "blind"
       ? effects.some((each) => isSame(known, symptomOf(each)))
       : ofRings.some((each) => isOneTrouble(known, each));
-  return incidents.find(({ symptoms }) => symptoms.every(isEffect));
+  // A source that was lost long before has another cause. It would keep this trouble's page open after the repair.
+  const isEarlier = ({ topic, startedAtMs }: Incident): boolean =>
+    topic === "blind" && sinceMs - startedAtMs >= LOST_TOGETHER_MS;
+  return incidents.find((incident) => !isEarlier(incident) && incident.symptoms.every(isEffect));
 }
 
 /**

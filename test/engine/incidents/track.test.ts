@@ -286,6 +286,18 @@ describe("a watch that loses its API", () => {
     expect(play(...reports)).toEqual(["opened", "opened", "ended"]);
   });
 
+  it("gives an outage its own incident and end, if the API was lost long before", () => {
+    const blind = reportOn(FRA, silent(api));
+    const down = reportOn(outage(FRA, "quorumLost", "fra"), silent(api));
+    expect(play(blind, down)).toEqual(["opened", "worsened"]);
+    expect(play(blind, blind, down, reportOn(led(FRA), silent(api)))).toEqual([
+      "opened",
+      "",
+      "opened",
+      "ended",
+    ]);
+  });
+
   it("pages once for sources that it loses together, in the same way", () => {
     expect(play(reportOn(FRA, silent(api), silent(AMS)))).toEqual(["opened changed"]);
   });
