@@ -67,7 +67,7 @@ async function beOnCall(): Promise<boolean> {
   if (LK_SCENES === undefined)
     await referee.operation("quiet end", () => pause(Math.max(0, endMs - Date.now())));
 
-  table.close(watcher.usage, watcher.leaks(pager.alerts));
+  table.close(watcher.longestUsage, watcher.leaks(pager.alerts));
   return table.misses === 0;
 }
 

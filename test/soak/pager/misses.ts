@@ -4,12 +4,16 @@ import type { Usage } from "./watcher.ts";
 
 export const PAGE_WITHIN_MS = 45_000;
 export const END_WITHIN_MS = 120_000;
+/** For when Consul itself takes longer than that to recover. Until it has, the page is right to stay. */
+const END_AFTER_WHOLE_MS = 60_000;
 export const GREEN_WITHIN_MS = 60_000;
 const GROWTH_MAX: Usage = { megabytes: 30, descriptors: 5 };
 
 export interface Expected {
   /** What the first page must say. */
   readonly place: RegExp;
+  /** What a page must come to say, although the first may know only a part. */
+  readonly later?: RegExp;
   /** What no page may ever say. */
   readonly never?: RegExp;
   /** Labels that the first page must have. */
@@ -25,6 +29,7 @@ export interface Expected {
 export interface Course {
   readonly startMs: number;
   readonly repairMs: number;
+  readonly wholeMs: number;
   readonly alerts: readonly Alert[];
 }
 
@@ -34,10 +39,10 @@ export function missesOfOperation(alerts: readonly Alert[]): string[] {
 
 export function missesOfTrouble(
   expected: Expected,
-  { startMs, repairMs, alerts }: Course,
+  { startMs, repairMs, wholeMs, alerts }: Course,
   retired: readonly string[],
 ): string[] {
-  const { place, never, labels = {}, mayBeQuiet = false, rule } = expected;
+  const { place, later, never, labels = {}, mayBeQuiet = false, rule } = expected;
   const pages = alerts.filter(isFromWebhook);
   const [first] = pages;
   if (first === undefined) return thoseThatHold({ "no page": !mayBeQuiet });
@@ -49,11 +54,13 @@ export function missesOfTrouble(
     "several incidents": countIncidents(pages) > 1,
     "the same page twice": new Set(pages.map(({ fingerprint }) => fingerprint)).size < pages.length,
     "wrong place": !isPlaced(first, place),
+    "never told in full": later !== undefined && !texts.some((text) => later.test(text)),
     "wrong labels": Object.entries(labels).some(([name, value]) => first.labels[name] !== value),
     "false or risky words": texts.some((text) => never?.test(text)),
     "names a retired server": texts.some((text) => text.split(/\W/).some((word) => retired.includes(word))),
     "ended before the repair": lastEndMs(pages) < repairMs,
-    "ended late": lastEndMs(alerts.filter(isPage)) - repairMs > END_WITHIN_MS,
+    "ended late":
+      lastEndMs(alerts.filter(isPage)) > Math.max(repairMs + END_WITHIN_MS, wholeMs + END_AFTER_WHOLE_MS),
     "its rule didn't fire": rule !== undefined && !alerts.some((each) => each.labels["alertname"] === rule),
   });
 }

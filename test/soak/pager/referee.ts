@@ -82,12 +82,12 @@ export class Referee {
     const wholeMs = Date.now();
     await until(wholeMs + END_WITHIN_MS + GRACE_MS, () => lastEndMs(pages()) < Infinity);
 
-    const course = { startMs, repairMs, alerts: this.alertsSince(beforeMs) };
+    const course = { startMs, repairMs, wholeMs, alerts: this.alertsSince(beforeMs) };
     const misses = [
       ...missesOfTrouble(trouble, course, consul.retired),
       ...thoseThatHold({ "Consul felt nothing": !wasReal && !trouble.isOurOwn }),
     ];
-    this.record({ title, place, wholeMs, misses, ...course, ...readings });
+    this.record({ title, place, misses, ...course, ...readings });
   }
 
   /** Writes a row if a scene broke off, or if an alert came while it was being set up. */

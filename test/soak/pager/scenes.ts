@@ -218,8 +218,10 @@ const CLIENTS: Scenes = {
 
     await referee.trouble("half of the clients crash, beside the leftovers", {
       cause: () => Promise.all(hosts.map((host) => lab.stop(host))),
+      // Five are a wave already, and gossip may not have missed the other two yet.
+      place: new RegExp(`[5-9] of 1[2-7] clients.*${anyOf(hosts).source}`, "s"),
       // The background may add a client or two to either number.
-      place: new RegExp(`[7-9] of 1[4-7] clients.*${anyOf(hosts).source}`, "s"),
+      later: /[7-9] of 1[4-7] clients/,
       never: /\ba7\d\b/,
     });
     await Promise.all(consul.clients.splice(-hosts.length).map((host) => lab.stop(host, "SIGTERM")));
@@ -281,27 +283,6 @@ const LAST: Scenes = {
       }
     }),
 
-  async strayServer({ referee, consul, lab }) {
-    // With a later term than the stranger's, the cluster keeps its own data.
-    await consul.transferTo(await consul.follower());
-    const stray = await consul.newHost();
-    await consul.start(stray, { server: true, bootstrapExpect: 1, join: [] });
-    await consul.leader(stray);
-
-    await referee.trouble("stray server merges", {
-      cause: () => consul.command(["join", lab.ip(NAMED)], stray),
-      async repair() {
-        await lab.stop(stray);
-        await consul.untilListed(stray, "gone");
-        await consul.command(["force-leave", "-prune", stray]);
-      },
-      ...IN_FRA,
-      labels: { alertname: "GossipPoolsMixed" },
-    });
-    // The WAN pool remembers the stranger for longer, which must not page either.
-    await pause(20_000);
-  },
-
   async urlGone({ referee, consul, lab }) {
     if ((await consul.leader()) === NAMED) await consul.transferTo(await consul.follower());
     const substitute = await consul.newHost();
@@ -324,6 +305,30 @@ const LAST: Scenes = {
       repair: () => consul.replace(substitute, NAMED),
       place: new RegExp(`${lab.ip(NAMED)}:8501`),
       labels: { finding: "silent" },
+    });
+  },
+
+  async strayServer({ referee, consul, lab, watcher }) {
+    // With a later term than the stranger's, the cluster keeps its own data.
+    await consul.transferTo(await consul.follower());
+    const stray = await consul.newHost();
+    await consul.start(stray, { server: true, bootstrapExpect: 1, join: [] });
+    await consul.leader(stray);
+
+    await referee.trouble("stray server merges", {
+      cause: () => consul.command(["join", lab.ip(NAMED)], stray),
+      async beforeRepair() {
+        await lab.stop(stray);
+        await consul.untilListed(stray, "gone");
+        await consul.command(["force-leave", "-prune", stray]);
+        await consul.untilWhole();
+        await pause(120_000);
+      },
+      // Nobody can read a dead side clean, so its page stays until the user confirms that by a restart.
+      repair: () => watcher.restart(),
+      later: /restart this watch/,
+      ...IN_FRA,
+      labels: { alertname: "GossipPoolsMixed" },
     });
   },
 };

@@ -14,7 +14,7 @@ import { isFromWebhook, type Alert } from "./pager.ts";
 import type { Usage } from "./watcher.ts";
 import type { Write } from "./writer.ts";
 
-export interface Row extends Course {
+export interface Row extends Omit<Course, "wholeMs"> {
   readonly title: string;
   readonly place?: RegExp;
   readonly wholeMs?: number;

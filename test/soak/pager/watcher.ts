@@ -13,6 +13,8 @@ export interface Usage {
 export class Watcher {
   /** Since its last start. */
   usage: Usage[] = [];
+  /** Of the process that has lived longest. */
+  longestUsage = this.usage;
   metrics = "";
   private readonly series = new Set<string>();
   private readonly secrets = new Set<string>();
@@ -74,6 +76,7 @@ export class Watcher {
     const kilobytes = Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
     const descriptors = readdirSync(`/proc/${pid}/fd`).length;
     this.usage.push({ megabytes: Math.round(kilobytes / 1_024), descriptors });
+    if (this.usage.length > this.longestUsage.length) this.longestUsage = this.usage;
   }
 
   /** The outputs that have ever had a gossip key, a token, or the key of the certificate. */
