@@ -5,10 +5,11 @@ import path from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { entryText } from "../../engine/incidents/story.ts";
+import { makeReport } from "../../engine/judge/makeReport.ts";
 import { PoolSecrets } from "../../extension/pools/secrets.ts";
 import { Stories } from "../../extension/pools/stories.ts";
 import { StoredState, TITLES } from "../../extension/workbench/storedState.ts";
-import { reportOn } from "../engine/view/judged.ts";
+import { reportOn, wholeOf } from "../engine/view/judged.ts";
 import { Editor, Memento, Secrets } from "../support/vscode/editor.ts";
 import { numbered, poolOf } from "../webview/overview/scenes.ts";
 import { listening, STORED, User } from "./user.ts";
@@ -111,6 +112,32 @@ it("keeps a stored outage open until as many servers run as before", () => {
   };
 
   expect([watch(2), watch(3)]).toEqual([1, 0]);
+});
+
+it("goes on with the block of a stored merge", async () => {
+  const editor = open(demo, {
+    workspace: { ...storedIn("vscode-merge.json"), "lanekeeper.attachedPools": [] },
+  });
+  await expect
+    .poll(() => editor.rows("lanekeeper.remediation"), { timeout: 10_000 })
+    .toEqual(
+      expect.arrayContaining([
+        "Separate east | west: pool not observed · 1 of 8: Isolate",
+        "west: west-1, west-2",
+      ]),
+    );
+  expect(editor.said).toEqual([]);
+});
+
+it("remembers a stored merge, although the other side is no longer listed", () => {
+  const background = new Stories(new Memento(storedIn("vscode-merge.json"))).backgroundOf([POOL]);
+  const east = poolOf("lan", { east: "east-1 east-2 east-3" }, background.merges?.[0]?.sinceMs);
+
+  const [problem] = makeReport({ cluster: wholeOf(east), background }).problems;
+  expect([problem?.kind, problem?.merge?.sides.map(({ name }) => name)]).toEqual([
+    "pastMerge",
+    ["east", "west"],
+  ]);
 });
 
 it("remembers which pools were observed last", async () => {
