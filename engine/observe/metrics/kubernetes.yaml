@@ -35,7 +35,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: lanekeeper
-          image: registry.example.com/lanekeeper:0.4.0
+          image: registry.example.com/lanekeeper:0.5.0
           args:
             - observe
             # The URL shows the leader and its followers. The gossip address shows the network, and the pods in --cidr.
