@@ -52,7 +52,7 @@ export class Background {
     }
   }
 
-  /** Stops the rounds during a key rotation. A client that missed a step of it would be real trouble. */
+  /** Stops the rounds for a while. */
   async hold(during: () => Promise<void>): Promise<void> {
     this.isHeld = true;
     try {

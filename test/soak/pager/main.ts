@@ -9,7 +9,7 @@ import { Background } from "./background.ts";
 import { Federation } from "./federation.ts";
 import { Pager } from "./pager.ts";
 import { MONITORING, Referee } from "./referee.ts";
-import { KEY_ROTATIONS, SCENES } from "./scenes.ts";
+import { WITHOUT_CHURN, SCENES } from "./scenes.ts";
 import { Table } from "./table.ts";
 import { Watcher } from "./watcher.ts";
 import { Writer } from "./writer.ts";
@@ -76,7 +76,7 @@ async function play(name: string): Promise<void> {
   const failures: string[] = [];
   const scene = async (): Promise<void> => SCENES[name]?.({ lab, consul, watcher, referee });
   try {
-    await (KEY_ROTATIONS.includes(name) ? background.hold(scene) : scene());
+    await (WITHOUT_CHURN.includes(name) ? background.hold(scene) : scene());
   } catch (error) {
     failures.push(`the scene broke off: ${String(error).replace(/\s+/g, " ")}`);
     await consul.repair();

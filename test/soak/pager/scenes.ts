@@ -342,7 +342,8 @@ export const SCENES: Scenes = {
   ...LAST,
 };
 
-export const KEY_ROTATIONS = ["keyRotation", "forgottenKeyFile", "halfRotation"];
+/** A client that missed a step of a key rotation, or the prune of a stranger, would be real trouble. */
+export const WITHOUT_CHURN = ["keyRotation", "forgottenKeyFile", "halfRotation", "strayServer"];
 
 /** The first half of a rotation. The watcher's file gets the key before the agents do. */
 async function useNewKey(consul: Federation, watcher: Watcher): Promise<string> {
