@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { defineConfig } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const isFull = process.env["LK_FULL"] === "1";
 const PACKAGE_TEST = "test/packaging/vsix.full.test.ts";
@@ -61,8 +62,19 @@ const projects = [
   { name: "package", include: [PACKAGE_TEST] },
 ];
 
+/** It waits for as long as all other files of its project take. Vitest would start it late, because it is short. */
+const SLOWEST = "test/e2e/twoCleanPools.test.ts";
+
+class SlowestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => (moduleId.endsWith(SLOWEST) ? 0 : 1);
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+  }
+}
+
 export default defineConfig({
   test: {
+    sequence: { sequencer: SlowestFirst },
     maxWorkers: 2,
     projects: projects.map(({ exclude = [], env = {}, ...project }, index) => ({
       test: {
