@@ -40,6 +40,7 @@ import { sidesOfFinding } from "../../view/separation/sides.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { mergeLabel } from "../../view/text/formatting.ts";
 import { ofFinding, type Reason } from "../reason.ts";
+import { surveyPool } from "./surveyPools.ts";
 
 const HOUR_MS = 3_600_000;
 /**
@@ -216,8 +217,8 @@ function whatRemains({ isMixed, near, far }: Separation, cure: Cure | undefined)
     : msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} isn't known to be clean, and may still try to reconnect.`;
 }
 
-function toFinish({ near, far }: Separation, { info }: PoolView): Step {
-  const forceLeave = PRODUCTS[info.kind].commands?.forceLeave ?? "force-leave";
+function toFinish({ near, far }: Separation, pool: PoolView): Step {
+  const forceLeave = PRODUCTS[surveyPool(pool).kind].commands?.forceLeave ?? "force-leave";
   const open = [near, far].filter((side) => !isClean(side)).map(({ name }) => name);
   if (open.length === 0)
     return [{ text: msg`Keep any firewall rules for one more minute.`, caution: "always" }];

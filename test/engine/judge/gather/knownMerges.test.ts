@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { RunbookMerge } from "../../../../engine/incidents/merges.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { wholeOf } from "../../view/judged.ts";
 import { CACHE, MergedWatch, QUEUE } from "./mergedWatch.ts";
 import { withKnownAddresses } from "../../../../engine/remediate/firewall/roster.ts";
 import { member, roster } from "../../remediate/firewall/rosters.ts";
@@ -212,4 +214,20 @@ describe("a merge with a runbook", () => {
 it("sides whose names tell nothing are called after their members", () => {
   const { headline } = reportOn(withMerge(poolOf("lan", { dc1: "a-1 a-2 a-3" }), "dc1", "dc1", /3/));
   expect(textOf(headline)).toMatch(/^Pools side A \(a-1 and 1 more\) and a-3 have/);
+});
+
+it("a merge of Consul agents names Consul's command, although the pool was observed as Serf's", () => {
+  const east = poolOf("lan", { east: "east-s1 east-c1" });
+  const build = east.strings.length;
+  const tagSets = east.tagSets.map((set) => [...set, build, build + 1]);
+  const pool = { ...east, tagSets, strings: [...east.strings, "build", "1.21.4"] };
+  const sides = [
+    { name: "ours", members: ["east-s1"] },
+    { name: "theirs", members: ["stray"] },
+  ] as const;
+  const merges = [{ poolType: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity }] as const;
+
+  const cluster = wholeOf({ ...pool, info: { ...pool.info, kind: "serf" } });
+  const { step } = makeReport({ cluster, background: { accepted: [], inWaves: [], merges } });
+  expect(textOf(step.at(-1)?.text ?? "")).toContain("`consul force-leave`");
 });
