@@ -12,6 +12,7 @@
  */
 import { listed, msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
+import { SETTLED_MS } from "../../view/members/timings.ts";
 import { isWave, NEWS_MS, type Background } from "../../view/report/background.ts";
 import { hasNature, isDoubt, isKind, PROBLEMS } from "../../view/kinds/problemKinds.ts";
 import { isOrWasMerge } from "../../view/report/report.ts";
@@ -27,11 +28,15 @@ export function withLeftovers(gathered: Gathered, background: Background): Gathe
   // `survey` summarizes what was read, and `home` is the datacenter whose address the user gave.
   const home = homeOf(survey);
   const keyOf = ({ name, cluster }: MentionedMember): string => fullName(name, cluster || home);
-  const old = oldFailedClients(gathered);
-  if (old.length === 0) return gathered;
+  // In a merged or split datacenter, a member that is listed as failed may be running on the other side.
+  const divisions = reasons.filter((reason) => isOrWasMerge(reason) || hasNature(reason, "split"));
+  const old = oldFailedClients(gathered, divisions);
+  // A mass failure is still old if it is all on our side. Otherwise a merge would page for it.
+  const ofOurSide = oldFailedClients(gathered, divisions, isOnNearSide);
+  if (ofOurSide.length === 0) return gathered;
 
   // The clients that had already failed when we began to observe, as `web-7.fra`.
-  const failedUnseen = new Set(old.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
+  const failedUnseen = new Set(ofOurSide.filter(({ seenForMs }) => seenForMs === undefined).map(keyOf));
   const failed = new Set(
     reasons.flatMap(({ kind, member }) => (kind === "failed" && member ? keyOf(member) : [])),
   );
@@ -76,18 +81,30 @@ function asLeftovers(massFailure: Reason): Reason {
   return { ...massFailure, kind: "manyLeftovers", effect };
 }
 
+/** Whether a client that had failed before we began to observe is of our side. It is if the other side came later. */
+function isOnNearSide(division: Reason, { member }: Reason): boolean {
+  const { merge, live } = division;
+  if (merge?.separation.near.members.includes(member?.name ?? "") === true) return true;
+
+  const beganMs = live?.view.columns.firstSeenMs[0] ?? Infinity;
+  return isOrWasMerge(division) && (merge?.sinceMs ?? live?.finding.sinceMs ?? 0) > beganMs + SETTLED_MS;
+}
+
 /**
- * The failed clients that we didn't see fail in the last ten minutes. Leaves out merged or split datacenters, where a
- * member that is listed as failed may be running on the other side.
+ * The failed clients that we didn't see fail in the last ten minutes. Leaves out the datacenters of `divisions`, except
+ * for the clients that `isUnaffected` accepts.
  */
-function oldFailedClients({ reasons, survey }: Gathered): MentionedMember[] {
+function oldFailedClients(
+  { reasons, survey }: Gathered,
+  divisions: readonly Reason[],
+  isUnaffected?: (division: Reason, failed: Reason) => boolean,
+): MentionedMember[] {
   if (!hasWanPool(survey.kind)) return [];
-  const divisions = reasons.filter((reason) => isOrWasMerge(reason) || hasNature(reason, "split"));
+  const isDivided = (failed: Reason): boolean =>
+    divisions.some((each) => SHARED.datacenter(each, failed) && isUnaffected?.(each, failed) !== true);
 
   return reasons
-    .filter(
-      (reason) => reason.kind === "failed" && !divisions.some((each) => SHARED.datacenter(each, reason)),
-    )
+    .filter((reason) => reason.kind === "failed" && !isDivided(reason))
     .flatMap(({ member }) => member ?? [])
     .filter((member) => (member.seenForMs ?? Infinity) >= NEWS_MS)
     .filter((member) => isKnownClient({ ...member, cluster: member.cluster || homeOf(survey) }, survey));

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { numbered, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
-import { reportOn } from "../../view/judged.ts";
+import { reportOn, wholeOf } from "../../view/judged.ts";
 import { LivedIn, named } from "../livedIn.ts";
 
 const OLD = named("web", 101, 116);
@@ -48,6 +49,40 @@ it.each([
   pool.columns.stateSinceMs.fill(0, seen);
 
   expect(reportOn(withFinding(pool, "clientsDown", /-c(\d|1\d)$/)).problems[0]?.kind).toBe(kind);
+});
+
+it.each([
+  ["our", "manyLeftovers", 0],
+  ["the other", "clientsDown", 1],
+])("after a merge, clients of %s side that had failed before the watch began are %s", (_, kind, side) => {
+  const names = numbered("east-c", 6).split(" ");
+  const pool = poolOf("lan", { east: `east-s1 ${names.map((name) => `${name}:failed`).join(" ")}` });
+  pool.columns.stateSinceMs.fill(0);
+  const sides = [
+    { name: "ours", members: ["east-s1", ...(side === 0 ? names : [])] },
+    { name: "theirs", members: ["stray", ...(side === 1 ? names : [])] },
+  ] as const;
+  const merges = [{ poolType: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity }] as const;
+
+  const cluster = wholeOf(withFinding(pool, "clientsDown", /-c/));
+  const { problems, explained } = makeReport({ cluster, background: { accepted: [], inWaves: [], merges } });
+  expect([...problems, ...explained].map((each) => each.kind)).toEqual(
+    expect.arrayContaining(["pastMerge", kind]),
+  );
+});
+
+it.each([
+  [60_000, "manyLeftovers"],
+  [0, "clientsDown"],
+])("beside a possible merge that began %i ms into the watch, old failures are %s", (afterMs, kind) => {
+  const pool = poolOf("lan", { east: `east-s1 stray ${numbered("east-c", 6).replace(/\d+/g, "$&:failed")}` });
+  pool.columns.stateSinceMs.fill(0);
+  const sinceMs = (pool.columns.firstSeenMs[0] ?? 0) + afterMs;
+  const merged = withFinding(pool, "raft", /stray/, { certainty: "possible", sinceMs });
+
+  expect(reportOn(withFinding(merged, "clientsDown", /-c/)).problems.map((each) => each.kind)).toContain(
+    kind,
+  );
 });
 
 describe("a wave", () => {
