@@ -3,6 +3,7 @@ import { withoutPort } from "../../base/hostPort.ts";
 import { ENGLISH, listed, msg, textOf } from "../../base/message.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { isListedTogether } from "../census/raftState.ts";
+import type { Evidence } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
@@ -66,6 +67,21 @@ function* betweenReporters(pool: Pool, { evidence }: Pools): Generator<Detection
   };
 }
 
+/**
+ * Whether a member of one side, asked itself, lists one of the other. After a1 has joined b1, b2 can miss the news until its
+ * next push/pull, half a minute later. But b1 lists a1 at once, so that merge has two sides.
+ */
+function anyLists(side: readonly Member[], others: readonly Member[], { signals }: Evidence): boolean {
+  const reporters = new Set(side.map(({ name }) => name));
+  const names = new Set(others.map(({ name }) => name));
+  return signals
+    .flatMap((pool) => pool.signals)
+    .some(
+      (each) =>
+        each.kind === "list" && reporters.has(each.reporter) && each.alive.some((name) => names.has(name)),
+    );
+}
+
 /** The shorter list may just be older, so a difference counts only between two agents, or if a log has refusals. */
 function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Generator<Detection> {
   const missing = missingFrom(smaller, larger);
@@ -90,6 +106,7 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
     ...oneSided(missing, shared),
     raft: raftBetween(larger, missing, shared, evidence.raft),
     certainty: isRefused ? "certain" : likelihood,
+    otherExplanation: refusal === undefined && anyLists(shared, missing, evidence) ? "spreading" : undefined,
     evidence: [
       msg`${larger.from} names both ${namesOf(missing)} and ${namesOf(shared)}`,
       msg`${smaller.from} names ${shared.length}{one member|# members} of them and none of ${namesOf(missing)}`,

@@ -33,6 +33,8 @@ const SAME = {
   difference: () => true,
   /** The loser rests on gossip that couldn't be decrypted. */
   undecrypted: (_, { otherExplanation }) => otherExplanation === "otherKey",
+  /** The loser is a member that hasn't heard of the winner's merge yet. */
+  spreading: (_, { otherExplanation }) => otherExplanation === "spreading",
   /** The loser has only a log's word for what the winner has read. */
   outage: (winner, loser) => loser.isEffect === true && winner.isEffect !== true,
 } satisfies Record<string, (winner: Candidate, loser: Candidate) => boolean>;
@@ -44,6 +46,8 @@ const UNREACHABLE = {
   atLeast: "likely",
   atMost: "likely",
 } as const;
+
+const SPREADING = { kinds: ["one-sided"], same: "spreading", atLeast: "likely" } as const;
 
 // An unhealthy member shows more than one symptom, and accuses healthy ones. Each group includes the one above it.
 const UNSTEADY = ["flapping", "clientsDown", "notReporting"] as const;
@@ -78,9 +82,10 @@ function surerMerge(atLeast: Certainty, atMost: Certainty, ...kinds: readonly Fi
 
 const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>> = {
   // It never replaces a merged Raft, whose first step is more careful.
-  pools: [surerMerge("certain", "likely", "pools")],
+  pools: [surerMerge("certain", "likely", "pools"), SPREADING],
   raft: [
     surerMerge("certain", "likely", "pools", "raft"),
+    SPREADING,
     surerMerge("likely", "possible", "raft", "one-sided"),
   ],
   "lan-wan": [

@@ -141,6 +141,7 @@ export interface StepFacts {
    * - `otherKey`: the refused agent belongs here, but has another gossip key.
    * - `ownLeader`: servers that don't follow the leader belong to another cluster.
    * - `scraper`: the refused connections come from a health check or a scraper.
+   * - `spreading`: the merge has two sides, and one member hasn't heard of it yet.
    * - `thisMachine`: UDP is blocked only between the members and the machine that Lanekeeper runs on.
    */
   readonly otherExplanation?:
@@ -152,6 +153,7 @@ export interface StepFacts {
     | "otherKey"
     | "ownLeader"
     | "scraper"
+    | "spreading"
     | "thisMachine"
     | undefined;
 }

@@ -391,6 +391,22 @@ it("reports merged pools, although every member reaches all others", () => {
   expect(scene.check([n(1)], { isOnePool: true }).verdict).toBe("healthy");
 });
 
+it("doesn't call a merge one-sided because one member hasn't heard of it yet", () => {
+  const scene = new Scene(0, {
+    datacenters: ["dc1", "dc2"].map((name) => ({ name, servers: 0, clients: 3 })),
+  });
+  // By chance it would miss the gossip in about one join of six. This way it misses it every time.
+  const cidrsAllowed = [{ base: scene.address("dc2-client-3").ip, prefixBits: 24 }];
+  Object.assign(scene.nodeOf("dc2-client-3")?.node.swim["config"] ?? {}, { cidrsAllowed });
+  const [one, other] = [n(1), "dc2-client-1"].map((name) => scene.cluster.agent(name));
+  if (one !== undefined && other !== undefined) scene.cluster.joinThrough(one, other);
+  scene.runtime.runFor(2_000);
+
+  const report = scene.check();
+  expect(printedCheck(report, { isVerbose: true })).toMatch(/dc2-client-3 .* - - - /);
+  expect(report.findings.map(({ id }) => id)).toEqual(["mix/P/dc1/dc2"]);
+});
+
 it("waits for the slower answers of a WAN pool", () => {
   const datacenters = ["dc1", "dc2"].map((name) => ({ name, servers: 3, clients: 0 }));
   const scene = new Scene(0, { product: "consul", datacenters });
