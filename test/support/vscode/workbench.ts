@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { chromium, type Browser, type Frame, type Locator, type Page } from "playwright-core";
+import { chromium, type Browser, type Frame, type Locator, type Page, type Request } from "playwright-core";
 import { eventually } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
 import { bootServer, installServer } from "../../buildScripts/vscodeServer.mjs";
@@ -25,6 +25,7 @@ export const CHROMIUM = existsSync(SHELL) ? SHELL : "/usr/bin/chromium";
 export const PATIENCE_MS = Number(process.env["LK_PATIENCE_MS"] ?? 120_000);
 /** How long to wait for what may need a second try. It doubles, so that a busy machine gets there too. */
 const FIRST_TRY_MS = 1_500;
+const FIRST_LOAD_MS = 60_000;
 const SCREENSHOTS = ".vscode-test/screenshots";
 
 /** Whether this machine can run VS Code in Chromium. */
@@ -165,8 +166,7 @@ export class Workbench {
           (name) => Object.assign(globalThis, { _VSCODE_NLS_LANGUAGE: name }),
           language,
         );
-      await page.goto(server.url());
-      await workbench.loaded();
+      await workbench.reload(server.url());
       Workbench.running.add(workbench);
       return workbench;
     } catch (error) {
@@ -175,16 +175,34 @@ export class Workbench {
     }
   }
 
-  /** `url` may lead to the same server by another way. */
-  async reload(url?: string): Promise<void> {
-    await (url === undefined ? this.page.reload() : this.page.goto(url));
-    await this.loaded();
-  }
-
-  private async loaded(): Promise<void> {
-    await this.page.locator('.statusbar [id="status.host"]').waitFor();
+  /**
+   * `url` may lead to the same server by another way. A page that doesn't come up is loaded once more. That happens before
+   * any extension runs, as when Chromium drops a request for a script because a network interface has changed.
+   */
+  async reload(url = this.page.url()): Promise<void> {
+    await this.load(url, FIRST_LOAD_MS).catch(() => this.load(url, PATIENCE_MS));
     // A spinner would be drawn sixty times a second.
     await this.page.addStyleTag({ content: "* { animation: none !important }" });
+  }
+
+  private async load(url: string, timeout: number): Promise<void> {
+    const { page } = this;
+    const errors: string[] = [];
+    const note = (request: Request): number =>
+      errors.push(`${request.failure()?.errorText} ${request.url()}`);
+    page.on("requestfailed", note);
+    try {
+      await page.goto(url);
+      await page.locator('.statusbar [id="status.host"]').waitFor({ timeout });
+    } catch (cause) {
+      const error = new Error(`VS Code didn't load. Failed requests: ${errors.join(", ") || "none"}`, {
+        cause,
+      });
+      console.warn(error.message);
+      throw error;
+    } finally {
+      page.off("requestfailed", note);
+    }
   }
 
   async close(): Promise<void> {
