@@ -10,6 +10,7 @@
  * There is one exception. If Lanekeeper alerted on those 20 clients and was then restarted, the mass failure is still an
  * open incident, and stays as it is. `Background` has the clients of such incidents.
  */
+import { memoize } from "../../base/collections.ts";
 import { listed, msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
@@ -84,11 +85,13 @@ function asLeftovers(massFailure: Reason): Reason {
 /** Whether a client that had failed before we began to observe is of our side. It is if the other side came later. */
 function isOnNearSide(division: Reason, { member }: Reason): boolean {
   const { merge, live } = division;
-  if (merge?.separation.near.members.includes(member?.name ?? "") === true) return true;
+  if (merge !== undefined && setOf(merge.separation.near.members).has(member?.name ?? "")) return true;
 
   const beganMs = live?.view.columns.firstSeenMs[0] ?? Infinity;
   return isOrWasMerge(division) && (merge?.sinceMs ?? live?.finding.sinceMs ?? 0) > beganMs + SETTLED_MS;
 }
+
+const setOf = memoize((names: readonly string[]) => new Set(names));
 
 /**
  * The failed clients that we didn't see fail in the last ten minutes. Leaves out the datacenters of `divisions`, except

@@ -24,7 +24,7 @@ import type { Step } from "../../view/kinds/reportParts.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { datacentersIn, distinctDatacenters } from "../../view/kinds/subject.ts";
 import { LISTED_MS } from "../../view/members/timings.ts";
-import { memberName, type PoolView } from "../../view/pool/poolView.ts";
+import { idsByName, type PoolView } from "../../view/pool/poolView.ts";
 import { isCompared } from "../../view/report/places.ts";
 import {
   areOneMerge,
@@ -188,7 +188,7 @@ function pastMerge(
   pool: PoolView,
 ): Reason {
   const { isMixed, far } = separation;
-  const inPool = new Set(Array.from({ length: pool.count }, (_, id) => memberName(pool, id)));
+  const inPool = idsByName(pool);
   const names = far.members.filter((name) => inPool.has(name));
   return {
     kind: "pastMerge",

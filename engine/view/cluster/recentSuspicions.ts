@@ -10,7 +10,7 @@
 import { t } from "../../base/message.ts";
 import type { EventLog, PoolEvent } from "../pool/event.ts";
 import { clockText, durationText } from "../text/formatting.ts";
-import { memberName, shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
+import { idsByName, shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
 import { stateAt, type WholeCluster } from "./wholeCluster.ts";
 
 /** How long a suspicion stays on the screen after its outcome. */
@@ -77,10 +77,6 @@ export function recentSuspicions(
 /** The member's accuser according to the view. Gossip may name one after a member list has already shown the suspicion. */
 function openAccuser({ accusations }: PoolView, id: MemberId): MemberId | undefined {
   return accusations.find(({ accused }) => accused === id)?.accuser;
-}
-
-function idsByName(view: PoolView): Map<string, MemberId> {
-  return new Map(Array.from({ length: view.count }, (_, id) => [memberName(view, id), id]));
 }
 
 /** The latest suspicion of each member, by name. Events after `nowMs` are skipped, for a page that shows a past moment. */

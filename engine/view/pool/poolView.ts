@@ -463,6 +463,22 @@ export function findMember({ columns, strings, count }: PoolView, name: string):
   return id < 0 ? undefined : id;
 }
 
+/** For many names. A delta that brings no new member or text keeps the column and the strings, and so this map. */
+export function idsByName({ columns, strings, count }: PoolView): ReadonlyMap<string, MemberId> {
+  const known = namesIndexed.get(columns.name);
+  if (known?.strings === strings && known.count === count) return known.ids;
+
+  const ids = new Map<string, MemberId>();
+  for (let id = 0; id < count; id += 1) ids.set(strings[columns.name[id] ?? 0] ?? "", id);
+  namesIndexed.set(columns.name, { strings, count, ids });
+  return ids;
+}
+
+const namesIndexed = new WeakMap<
+  Uint32Array,
+  Pick<PoolView, "strings" | "count"> & { readonly ids: ReadonlyMap<string, MemberId> }
+>();
+
 /** "" for a member without one. */
 export function memberDatacenter({ columns, strings }: PoolView, id: MemberId): string {
   return strings[columns.datacenter[id] ?? 0] ?? "";

@@ -9,12 +9,14 @@
  * A "runbook" is the guided procedure that separates the sides. A "view" is the member table of one pool, and its
  * `reporters` are the agents that we asked for their member lists.
  */
+import { memoize } from "../../base/collections.ts";
 import type { Message } from "../../base/message.ts";
 import { withoutDatacenter } from "../kinds/subject.ts";
 import { reportedState } from "../members/beliefs.ts";
 import { ownDatacenter } from "../members/datacenters.ts";
 import { hasLeft, isActive, isDown } from "../members/memberStates.ts";
 import {
+  idsByName,
   memberName,
   stateOf,
   type FindingRow,
@@ -23,7 +25,7 @@ import {
   type PoolView,
   type Reporter,
 } from "../pool/poolView.ts";
-import { compareNames } from "../text/nameOrder.ts";
+import { sortedNames } from "../text/nameOrder.ts";
 
 /** Plain JSON, because the editor stores it. */
 export interface KnownMerge {
@@ -100,11 +102,14 @@ export function areOneMerge(one: KnownMerge, other: KnownMerge): boolean {
   const there = other.datacenters;
   if (here.length > 0 && there.length > 0 && !here.some((name) => there.includes(name))) return false;
 
-  const namesOf = ({ members }: KnownSide): string[] =>
-    members.map((name) => withoutDatacenter(name, [...here, ...there]));
+  const datacenters = [...here, ...there];
+  const plain = (name: string): string => withoutDatacenter(name, datacenters);
   const overlap = (a: KnownSide, b: KnownSide): boolean => {
-    const names = new Set(namesOf(a));
-    return namesOf(b).some((name) => names.has(name));
+    // The usual case, which saves a set of thousands of names in every report.
+    if (a.members.length > 0 && b.members.includes(a.members[0] ?? "")) return true;
+
+    const names = new Set(a.members.map(plain));
+    return b.members.some((name) => names.has(plain(name)));
   };
   const [a, b] = one.sides;
   const [c, d] = other.sides;
@@ -120,18 +125,23 @@ export function isPoolOf({ poolType, datacenters }: KnownMerge, view: PoolView):
 }
 
 /** The rows of each side in a view. Members that the view no longer has are left out. */
-export function rowsOfSides({ sides: [a, b] }: KnownMerge, view: PoolView): [MemberId[], MemberId[]] {
-  const rows = new Map(Array.from({ length: view.count }, (_, id) => [memberName(view, id), id]));
-  const rowsOf = ({ members }: KnownSide): MemberId[] => members.flatMap((name) => rows.get(name) ?? []);
-  return [rowsOf(a), rowsOf(b)];
+export function rowsOfSides({ sides: [a, b] }: KnownMerge, view: PoolView): RowsOfSides {
+  const rowsOf = rowsIn(idsByName(view));
+  return [rowsOf(a.members), rowsOf(b.members)];
 }
+
+type RowsOfSides = readonly [readonly MemberId[], readonly MemberId[]];
+
+const rowsIn = memoize((ids: ReadonlyMap<string, MemberId>) =>
+  memoize((names: readonly string[]) => names.map((name) => ids.get(name)).filter((id) => id !== undefined)),
+);
 
 /** Whether a member of either side has failed or left since the merge was first reported. */
 export function hasLostMembers(merge: KnownMerge, view: PoolView): boolean {
   const { state, stateSinceMs } = view.columns;
-  return rowsOfSides(merge, view)
-    .flat()
-    .some((id) => !isActive(stateOf(state[id])) && (stateSinceMs[id] ?? 0) >= merge.sinceMs);
+  const isLost = (id: MemberId): boolean =>
+    (stateSinceMs[id] ?? 0) >= merge.sinceMs && !isActive(stateOf(state[id]));
+  return rowsOfSides(merge, view).some((ids) => ids.some(isLost));
 }
 
 /**
@@ -150,7 +160,7 @@ export function separationOf(
     return {
       ...merge.sides[side],
       isRead: own.some(({ isWhole }) => isWhole),
-      stillLists: [...new Set(own.flatMap(({ stillLists }) => stillLists))].sort(compareNames),
+      stillLists: sortedNames(new Set(own.flatMap(({ stillLists }) => stillLists))),
       downAtHome: [...new Set(own.flatMap(({ downAtHome }) => downAtHome))],
     };
   };

@@ -74,17 +74,14 @@ export function sidesOfFinding(view: PoolView, finding: FindingRow): KnownMerge[
 
   // "this pool" and "the other pool" will do in a picture, but not as names in a sentence.
   const shown = shownSidesOf(view, finding);
-  const byMembers = shown.map((side) => ({
-    ...side,
-    title: firstAndMore(side.ids.map((id) => memberName(view, id))),
-  }));
-  const sides = shown.some(({ isUnnamed }) => isUnnamed) ? named(view, byMembers) : shown;
+  const namesOf = (ids: readonly MemberId[]): string[] => ids.map((id) => memberName(view, id));
+  const byMembers = (side: ShownSide): ShownSide => ({ ...side, title: firstAndMore(namesOf(side.ids)) });
+  const sides = shown.some(({ isUnnamed }) => isUnnamed) ? named(view, shown.map(byMembers)) : shown;
 
-  const [a, b] = sides.map(({ title, ids }) => ({
-    name: title,
-    members: ids.filter(isOnSide).map((id) => memberName(view, id)),
-    addresses: ids.filter(isOnSide).map((id) => addressOf(view, id)),
-  }));
+  const [a, b] = sides.map(({ title, ids }) => {
+    const own = ids.filter(isOnSide);
+    return { name: title, members: namesOf(own), addresses: own.map((id) => addressOf(view, id)) };
+  });
   return a?.members.length && b?.members.length ? [a, b] : undefined;
 }
 
@@ -95,7 +92,7 @@ export function sidesOfFinding(view: PoolView, finding: FindingRow): KnownMerge[
  * - Otherwise, the finding's members are one side, and the datacenter's other members are the other.
  */
 function shownSidesOf(view: PoolView, finding: FindingRow): ShownSide[] {
-  const all = [...Array(view.count).keys()];
+  const all = Array.from({ length: view.count }, (_, id) => id);
   const { from = ownDatacenter(view), to = from } = edgeOfFinding(view, finding) ?? {};
   if (from !== to)
     return [from, to].map((title) => ({

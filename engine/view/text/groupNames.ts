@@ -3,7 +3,7 @@
  * pools that have merged by mistake, or the halves of a pool that has split. For example, prod-s1 and prod-web1 against
  * stage-s1 and stage-web1 become `prod-*` and `stage-*`, or just `prod` and `stage`.
  */
-import { compareNames } from "./nameOrder.ts";
+import { sortedNames } from "./nameOrder.ts";
 
 /** Matches a word in a name. Includes the number in `env1-web`, but not a trailing host number as in `blue1`. */
 const WORD = /(?<![a-z\d])[a-z]+(?:\d*[-_.]|(?=\d*$))/gi;
@@ -67,7 +67,7 @@ export function isListOf(selector: string, members: Names): boolean {
  * names of its sides, and must not change with the user's language.
  */
 export function firstAndMore(members: Names): string {
-  const [first = "", ...others] = [...new Set(members)].sort(compareNames);
+  const [first = "", ...others] = sortedNames(new Set(members));
   const host = first.replace(/(?<=[a-z].*)\..*/i, "");
   return others.length === 0 ? host : `${host} and ${others.length} more`;
 }

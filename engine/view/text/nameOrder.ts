@@ -18,9 +18,15 @@ export function compareSortKeys(a: string, b: string): number {
   return a > b ? 1 : 0;
 }
 
-/** For a few names. To sort many, compute `sortText` once for each. */
+/** For a few names. To sort many, use `sortedNames`. */
 export function compareNames(a: string, b: string): number {
   return compareSortKeys(sortText(a), sortText(b)) || compareSortKeys(a, b);
+}
+
+export function sortedNames(names: Iterable<string>): string[] {
+  return Array.from(names, (name) => ({ name, key: sortText(name) }))
+    .sort((a, b) => compareSortKeys(a.key, b.key) || compareSortKeys(a.name, b.name))
+    .map(({ name }) => name);
 }
 
 /** Cached by the column of names, which is replaced only if there are new members. */
