@@ -9,11 +9,12 @@
  * was read of a pool. A "merge" is two pools that have become one by accident.
  */
 import { isMerge } from "../view/kinds/findingKinds.ts";
-import { hasNature, isKind, isPeering } from "../view/kinds/problemKinds.ts";
+import { isKind, isPeering } from "../view/kinds/problemKinds.ts";
 import { isApiOf } from "../view/cluster/sameCluster.ts";
 import { shownName, type PoolView } from "../view/pool/poolView.ts";
-import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
-import { type ClusterPool } from "../view/cluster/wholeCluster.ts";
+import type { ClusterPool, WholeCluster } from "../view/cluster/wholeCluster.ts";
+import { isOrWasMerge } from "../view/report/report.ts";
+import { isPoolOf } from "../view/separation/knownMerge.ts";
 import { silence } from "./gather/poolGaps.ts";
 import { isAbout, type Gathered, type Reason } from "./reason.ts";
 import { isSilent, surveyPool } from "./gather/surveyPools.ts";
@@ -22,14 +23,15 @@ import { isSilent, surveyPool } from "./gather/surveyPools.ts";
 export function shareFor(pool: ClusterPool, reasons: readonly Reason[], cluster: WholeCluster): Gathered {
   const own = reasons.filter((reason) => concerns(reason, pool.view, cluster));
   return {
-    reasons: isSilent(pool) ? [silence(pool), ...own.filter((reason) => hasNature(reason, "merge"))] : own,
+    reasons: isSilent(pool) ? [silence(pool), ...own.filter(isOrWasMerge)] : own,
     survey: surveyPool(pool.view),
   };
 }
 
 function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolean {
-  const { kind, finding, subject, pool, names = [] } = reason;
-  if (pool === view) return true;
+  const { kind, finding, merge, subject, pool, names = [] } = reason;
+  // Gossip and an API may both show the pool of a remembered merge, while neither has a finding any more.
+  if (pool === view || (merge !== undefined && isPoolOf(merge, view))) return true;
   if (finding !== undefined && isMerge(finding))
     return cluster.findings.some((each) => each.view === view && isMerge(each.finding));
   // The problem is that we can't read an address (a "source"). If it has no `pool`, show it for the user's own pool and

@@ -6,7 +6,7 @@ import { wholeOf } from "../../view/judged.ts";
 import { CACHE, MergedWatch, QUEUE } from "./mergedWatch.ts";
 import { withKnownAddresses } from "../../../../engine/remediate/firewall/roster.ts";
 import { member, roster } from "../../remediate/firewall/rosters.ts";
-import { knownMergesIn, overallTone } from "../../../../engine/view/report/report.ts";
+import { knownMergesIn, mergesIn, overallTone, shareOf } from "../../../../engine/view/report/report.ts";
 import { poolOf, withMerge } from "../../../webview/overview/scenes.ts";
 import { reportOn } from "../../view/judged.ts";
 
@@ -230,4 +230,22 @@ it("a merge of Consul agents names Consul's command, although the pool was obser
   const cluster = wholeOf({ ...pool, info: { ...pool.info, kind: "serf" } });
   const { step } = makeReport({ cluster, background: { accepted: [], inWaves: [], merges } });
   expect(textOf(step.at(-1)?.text ?? "")).toContain("`consul force-leave`");
+});
+
+it.each([false, true])("each reading of the pool has its remembered merge (silent: %s)", (isFailing) => {
+  const gossip = poolOf("lan", { east: "east-s1 east-c1 stray:failed" });
+  const api = { ...gossip, info: { ...gossip.info, id: "api", attach: "api" } } as const;
+  const west = poolOf("lan", { west: "west-s1 west-c1" });
+  const { findings } = withMerge(gossip, "east", "east", /stray/);
+  const sides = [
+    { name: "ours", members: ["east-s1", "east-c1"] },
+    { name: "theirs", members: ["stray"] },
+  ] as const;
+  const merges = [
+    { poolType: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity, finding: findings[0] },
+  ] as const;
+
+  const cluster = wholeOf(gossip, { view: api, isFailing }, west);
+  const report = makeReport({ cluster, background: { accepted: [], inWaves: [], merges } });
+  expect([gossip, api, west].map((view) => mergesIn(shareOf(report, view)).length)).toEqual([1, 1, 0]);
 });
