@@ -163,9 +163,9 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
     expect(stdout).toMatch(/prod\/prod-consul +2 servers/);
     expect(code).toBe(3);
     // Only its owner knows the side of the client that failed.
-    const plan = await run(
-      `${/lanekeeper unmix plan .*/.exec(stdout)?.[0] ?? "false"} --assign node-1=apart`,
-    );
+    const printedPlan = /lanekeeper unmix plan .*/.exec(stdout)?.[0] ?? "";
+    expect(printedPlan).toContain("--assign node-1=A_OR_B");
+    const plan = await run(printedPlan.replace("A_OR_B", "apart"));
     expect(plan.code, plan.stderr).toBe(0);
     const next = /lanekeeper unmix next .*--kube dev\/dev-consul/.exec(plan.stdout)?.[0] ?? "false";
     const second = await run(next);
