@@ -15,6 +15,11 @@ const RESTLESS: Readonly<Record<string, number>> = {
   // Each of three crashes is told, before they count as flapping.
   "sfo-server-1 keeps crashing and restarting": 10,
   "sfo-client-1 keeps crashing and restarting": 10,
+  // It is suspected, its own suspicions make gossip unsteady, it is declared failed, and then it is found to run.
+  "sfo-server-1 is cut off from all members": 4,
+  "sfo-client-1 is cut off from all members": 4,
+  // The two clients are declared failed one after the other.
+  "sfo-server-1, sfo-server-2 and sfo-server-3 are cut off from sfo-client-1 and sfo-client-2": 4,
   // The loss is named first, and the cut once members are declared failed.
   "all packets from sfo-server-1 to all members are lost": 4,
   "all packets from sfo-client-1 to all members are lost": 4,
@@ -44,6 +49,8 @@ describe.each(["sfo", "sfo-server-1", "sfo-client-1"])("the headline after a fau
   it.each(faults)("settles on the right place when %s", (text, fault) => {
     const changes = changesAfter(fault);
     expect(changes.length, changes.join("\n")).toBeLessThanOrEqual(RESTLESS[text] ?? CHANGES_MAX);
+    if (!text.includes("keeps crashing"))
+      expect(changes, "no headline comes back").toEqual([...new Set(changes)]);
     if (HARMLESS.test(text) || (BY_CHANCE.test(text) && changes.length === 0)) return;
 
     expect(changes.at(-1)).toContain(who);
@@ -56,14 +63,14 @@ it("blames only the datacenter that is cut off, first as a suspicion and then as
     changesAfter({ kind: "partition", from: ["sfo"], to: ["fra", "ams", "nyc", "syd"], isOneWay: false }),
   ).toEqual([
     "Gossip over the WAN is unsteady",
-    "sfo may be cut off from the other datacenters.",
-    "sfo is cut off from the other datacenters.",
+    "sfo may be cut off from the other datacenters",
+    "sfo is cut off from the other datacenters",
   ]);
 });
 
 it.each([2, 3, 4, 5])("blames no single server of a datacenter that can only receive (seed %i)", (seed) => {
   const fault: Fault = { kind: "partition", from: ["sfo"], to: ["fra", "ams", "nyc", "syd"], isOneWay: true };
   const [, ...verdicts] = headlinesAfter({ fault }, DATACENTERS, WATCHED_S, seed);
-  expect(verdicts.at(-1)).toBe("sfo is cut off from the other datacenters.");
+  expect(verdicts.at(-1)).toBe("sfo is cut off from the other datacenters");
   for (const verdict of verdicts) expect(verdict).toMatch(/^sfo (may be|is) cut off/);
 });

@@ -53,6 +53,15 @@ it("tells of a stopped server in one sentence, until it is down", () => {
   ]);
 });
 
+it("keeps a failed client in the headline while it suspects the servers in turn", () => {
+  const fault = { kind: "partition", from: ["sfo-client-1"], to: ["all"], isOneWay: false } as const;
+  const headlines = headlinesAfter({ fault }, DATACENTERS, 70, 1, pageScreen());
+  expect(headlines.slice(headlines.findIndex((each) => each.endsWith("is down")))).toEqual([
+    "Client sfo-client-1 (127.77.3.4) is down",
+    "sfo-client-1 runs, but is probably cut off from sfo",
+  ]);
+});
+
 it("on a page, a repaired cut is recovering, and then healthy", () => {
   const fault = { kind: "partition", from: ["sfo"], to: ["fra", "ams"], isOneWay: false } as const;
   const headlines = headlinesAfter({ fault, forMs: 100_000 }, DATACENTERS, 240, 1, pageScreen());

@@ -55,7 +55,7 @@ export function inOrder(rated: readonly Rated[], survey: Survey): Problem[] {
   const problems = rated.map(({ problem }) => problem);
   const ranked = rated.map(({ reason, problem: plain }, at) => {
     const problem = aheadOfOutageItCauses(plain, at, problems);
-    return { problem, tier: TIERS.indexOf(tierOf({ reason, problem }, survey)) };
+    return { problem, tier: TIERS.indexOf(tierOf({ reason, problem }, problems, survey)) };
   });
 
   return ranked
@@ -87,7 +87,7 @@ function rankOfStatus(problem: Problem): number {
   return isLeftovers(problem) && problem.status !== "error" ? MARKS.length : MARKS.indexOf(problem.status);
 }
 
-function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[number] {
+function tierOf({ reason, problem }: Rated, all: readonly Problem[], survey: Survey): (typeof TIERS)[number] {
   const { kind, tone, check, status, subject } = problem;
   if (hasNature(problem, "merge") || isMergeInDoubt(problem)) return "merge";
   if (isLeftovers(problem)) return "leftovers";
@@ -102,9 +102,18 @@ function tierOf({ reason, problem }: Rated, survey: Survey): (typeof TIERS)[numb
 
   const isOfClients = reason.isOfClients === true && check !== "wan" && !survey.hasLogs;
   if (isOfClients) return kind === "failed" ? "failedClients" : "clients";
-  if (kind === "unsteady" || kind === "offWan" || kind === "returned") return "unsteady";
+  if (isUnsteady(problem, all) || kind === "returned") return "unsteady";
   if (kind === "thisMachine") return "thisMachine";
   return check === "wan" ? "wan" : "home";
+}
+
+/**
+ * Whether the problem is only that members suspect each other. One suspected server may have crashed. But while several are
+ * suspected, or others have just refuted a suspicion, the accuser may be the one at fault.
+ */
+export function isUnsteady({ kind, names, check }: Problem, all: readonly Problem[]): boolean {
+  if (kind !== "suspect") return kind === "unsteady" || kind === "offWan";
+  return names.length > 1 || all.some((each) => each.kind === "unsteady" && each.check === check);
 }
 
 /**

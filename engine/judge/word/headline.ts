@@ -26,6 +26,7 @@ import {
   type Survey,
 } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
+import { isUnsteady } from "../rate/order.ts";
 import { isAbout, isMergeInDoubt } from "../reason.ts";
 import { located, question, serversDown, trouble } from "./troubleWords.ts";
 
@@ -159,16 +160,9 @@ function unheardDatacenter({ kind, subject, check }: Problem): string[] {
  * every few seconds, and the one that suspects may be the one at fault. The rows have the names.
  */
 function unsteady(first: Problem, problems: readonly Problem[], survey: Survey): Message | undefined {
-  const { kind, names, check, subject } = first;
-  const running = problems.flatMap((each) =>
-    each.kind === "unsteady" && each.check === check ? each.names : [],
-  );
-  const isUnsteady =
-    kind === "unsteady" ||
-    kind === "offWan" ||
-    (kind === "suspect" && (names.length > 1 || running.length > 0));
-  if (!isUnsteady) return undefined;
+  if (!isUnsteady(first, problems)) return undefined;
 
+  const { check, subject } = first;
   const places = datacentersIn(subject);
   return check === "wan" && hasWanPool(survey.kind)
     ? msg`Gossip over the WAN is unsteady`

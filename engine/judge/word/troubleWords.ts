@@ -13,7 +13,7 @@ import { isKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import { isCompared } from "../../view/report/places.ts";
 import type { Problem } from "../../view/report/report.ts";
-import { leadershipOf, placeOf, type Survey } from "../../view/cluster/survey.ts";
+import { isKnownClient, leadershipOf, placeOf, type Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn, withoutDatacenter } from "../../view/kinds/subject.ts";
 
 /** The pieces from which the headline for a finding is made. */
@@ -237,7 +237,11 @@ function withIp(who: Message, { kind, ips, names: [name = "", another] }: Proble
 /** `Client web-7 (10.1.0.57)`, `2 members of fra` */
 function membersOf(problem: Problem, place: Message, survey: Survey): Message {
   const { names } = problem;
-  const areClients = hasRaft(survey.kind) && !survey.down.some(({ isServer }) => isServer);
+  const clients = new Set(
+    survey.down.filter((member) => isKnownClient(member, survey)).map(({ name }) => name),
+  );
+  const isNoServerDown = !survey.down.some(({ isServer }) => isServer);
+  const areClients = hasRaft(survey.kind) && (isNoServerDown || names.every((name) => clients.has(name)));
   if (names.length > 1)
     return areClients ? msg`${names.length} clients of ${place}` : msg`${names.length} members of ${place}`;
   if (survey.down.some(({ name, isServer }) => isServer && name === names[0]))
