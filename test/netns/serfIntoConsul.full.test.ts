@@ -34,7 +34,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
       await operator.follow(`lanekeeper observe ${lab.ip("a1")}:8301 --once`, 12);
 
       const transcript = operator.transcript();
-      expect(transcript).toContain("3 members of cache are in the LAN pool of east");
+      expect(transcript).toContain("[FAIL] Pools east and cache have merged");
       expect(transcript).not.toMatch(/keep it from starting again|has no server/);
       for (const host of EAST) {
         const alive = [...(await consul.statuses(host))].filter(([, state]) => state === "alive");
