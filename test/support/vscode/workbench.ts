@@ -179,20 +179,21 @@ export class Workbench {
    * `url` may lead to the same server by another way. A page that doesn't come up is loaded once more. That happens before
    * any extension runs, as when Chromium drops a request for a script because a network interface has changed.
    */
-  async reload(url = this.page.url()): Promise<void> {
+  async reload(url?: string): Promise<void> {
     await this.load(url, FIRST_LOAD_MS).catch(() => this.load(url, PATIENCE_MS));
     // A spinner would be drawn sixty times a second.
     await this.page.addStyleTag({ content: "* { animation: none !important }" });
   }
 
-  private async load(url: string, timeout: number): Promise<void> {
+  private async load(url: string | undefined, timeout: number): Promise<void> {
     const { page } = this;
     const errors: string[] = [];
     const note = (request: Request): number =>
       errors.push(`${request.failure()?.errorText} ${request.url()}`);
     page.on("requestfailed", note);
     try {
-      await page.goto(url);
+      // Only after a real reload does VS Code restore its side bar.
+      await (url === undefined ? page.reload() : page.goto(url));
       await page.locator('.statusbar [id="status.host"]').waitFor({ timeout });
     } catch (cause) {
       const error = new Error(`VS Code didn't load. Failed requests: ${errors.join(", ") || "none"}`, {
