@@ -224,9 +224,10 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
 
   it("is red, with one notification, once the quorum is lost", async () => {
     await agents.get("fra-server-2")?.stop();
+    // The notification goes by itself after some seconds.
+    await expect.poll(() => workbench.notice("Outage in fra").count(), { timeout: PATIENCE_MS }).toBe(1);
     await expectOutage();
     await page.locator(".banner", { hasText: "Don't force-leave a server" }).waitFor();
-    await expect.poll(() => workbench.notice("Outage in fra").count(), { timeout: PATIENCE_MS }).toBe(1);
     await look("4-quorum", "1 of 3 servers");
     // Only the step's beginning is cut short. `scrollWidth` would round away what is missing.
     const missing = await page.locator(".banner-time, .banner .is-caution").evaluateAll((parts) =>

@@ -110,7 +110,7 @@ describe.skipIf(isSkipped)("a custom cluster of built-in members", () => {
     await workbench.choice("ams is cut off from nyc").waitFor();
     await workbench.screenshot("real-fault-menu");
     await workbench.choice("ams is cut off from nyc").click();
-    await headline(/WAN/);
+    await headline(/nyc (may be|is) cut off from ams/);
     const page = await dashboard();
     await page
       .locator(".link-label:not(.kind-well)")
