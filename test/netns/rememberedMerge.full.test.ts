@@ -36,6 +36,7 @@ it.skipIf(isSkipped)(
     await serf.stays(HOSTS, "two pools", (host) => serf.foreignAre(host, HOSTS, ["absent"]), 45_000);
     await serf.serf("a2", "join", serf.address("b1"));
     await printed(/mixFound/);
+    await serf.everywhere(HOSTS, "one pool", (host) => serf.foreignAre(host, HOSTS, ["alive"]));
 
     await lab.exec("rt", "sysctl", ["-qw", "net.ipv4.ip_forward=0"]);
     await printed(/were merged/);
