@@ -25,9 +25,8 @@ for (const product of ["consul", "nomad"] as const)
 
           await killed;
           await cluster.start(victim);
-          expect(await cluster.run("lanekeeper check-pool --ok-to-stop --wait 5m", victim)).toMatchObject({
-            code: 0,
-          });
+          const again = await cluster.run("lanekeeper check-pool --ok-to-stop --wait 5m", victim);
+          expect(again.code, again.out).toBe(0);
         }
       });
 
