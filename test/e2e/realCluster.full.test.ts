@@ -116,6 +116,8 @@ describe.skipIf(isSkipped)("a custom cluster of built-in members", () => {
       .locator(".link-label:not(.kind-well)")
       .getByRole("button", { name: /ams.*nyc/ })
       .waitFor();
+    // The cluster has just started, so its other links may not have been tried yet.
+    await page.locator(".link-label.kind-well").nth(1).waitFor();
     await workbench.screenshot("real-link-cut");
     expect(await page.locator(".link-label.kind-well").count()).toBe(2);
 
