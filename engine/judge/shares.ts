@@ -11,7 +11,7 @@
 import { isMerge } from "../view/kinds/findingKinds.ts";
 import { isKind, isPeering } from "../view/kinds/problemKinds.ts";
 import { isApiOf } from "../view/cluster/sameCluster.ts";
-import { shownName, type PoolView } from "../view/pool/poolView.ts";
+import { allIds, shownName, type PoolView } from "../view/pool/poolView.ts";
 import type { ClusterPool, WholeCluster } from "../view/cluster/wholeCluster.ts";
 import { isOrWasMerge } from "../view/report/report.ts";
 import { isPoolOf } from "../view/separation/knownMerge.ts";
@@ -56,6 +56,6 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
 
   // The WAN pool gets the reasons that name one of its members, which are the servers of all datacenters.
   const named = new Set(names);
-  const rows = [...Array(view.count).keys()].flatMap((id) => cluster.rowOf({ view, id }) ?? []);
+  const rows = allIds(view).flatMap((id) => cluster.rowOf({ view, id }) ?? []);
   return rows.some((row) => named.has(shownName(cluster.view, row)));
 }

@@ -9,6 +9,7 @@ import {
   type PoolView,
 } from "../../engine/index.ts";
 import { toChosen } from "../../engine/view/cluster/chosenMembers.ts";
+import { allIds } from "../../engine/view/pool/poolView.ts";
 import { suspectedMerge } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import type { Params } from "../../webview/protocol.ts";
@@ -91,9 +92,7 @@ async function chooseMember(
 }
 
 function placesOf(view: PoolView, state: MemberState): MemberRef[] {
-  return [...Array(view.count).keys()].flatMap((id) =>
-    stateOf(view.columns.state[id]) === state ? [{ view, id }] : [],
-  );
+  return allIds(view).flatMap((id) => (stateOf(view.columns.state[id]) === state ? [{ view, id }] : []));
 }
 
 async function showSides(services: Services, click: Click): Promise<void> {

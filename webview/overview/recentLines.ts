@@ -15,11 +15,17 @@ import { endingText, RECENT_MS, type RecentSuspicion } from "../../engine/view/c
 import { fullName } from "../../engine/view/kinds/subject.ts";
 import { shownDatacenter } from "../../engine/view/members/datacenters.ts";
 import type { EventLog } from "../../engine/view/pool/event.ts";
-import { memberName, shownName, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
+import {
+  idsByName,
+  memberName,
+  shownName,
+  type MemberId,
+  type PoolView,
+} from "../../engine/view/pool/poolView.ts";
 import { escapeControlChars } from "../../engine/view/text/formatting.ts";
 import { compareNames } from "../../engine/view/text/nameOrder.ts";
 import { listed, t, textOf } from "../l10n.ts";
-import { endOf, memberIds, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
+import { endOf, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
 import type { SignKind } from "./signs.ts";
 
 export interface Bar extends TimeWindow {
@@ -114,7 +120,7 @@ function ofEntry(entry: StoryEntry, nowMs: number): RecentLine[] {
 
 function episodesOf({ view, log, suspicions }: Happenings, nowMs: number): Episode[] {
   const lanes = new Map(swimlanesOf(log, nowMs).map((lane) => [lane.member, lane]));
-  const ids = memberIds(view, log);
+  const ids = idsByName(view);
   // The log has what only the WAN pool saw under a name such as srv-1.fra.
   const wanNameOf = (row: MemberId): string => fullName(memberName(view, row), shownDatacenter(view, row));
   const wanIds = new Map([...(view.wanRows ?? [])].map((row) => [wanNameOf(row), row]));

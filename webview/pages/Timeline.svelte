@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The Timeline page: what happened first, and who suspects whom? */
   import type { PoolEvent } from "../../engine/view/pool/event.ts";
-  import { shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
+  import { idsByName, shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
   import { withStory } from "../../engine/incidents/story.ts";
   import Button from "../controls/Button.svelte";
@@ -20,7 +20,6 @@
     isWithin,
     marksOf,
     marksWithStory,
-    memberIds,
     swimlanesOf,
     swimlanesWithin,
   } from "../timeline/swimlanes.ts";
@@ -43,7 +42,7 @@
   const log = $derived({ ...dashboard.log, events: withStory(dashboard.log.events, story) });
   const all = $derived({ fromMs: log.fromMs, toMs: Math.max(pool.lastMs, log.events.at(-1)?.atMs ?? 0) });
   const shown = $derived(windowOf(zoom, all));
-  const ids = $derived(memberIds(view, log));
+  const ids = $derived(idsByName(view));
   const events = $derived(log.events.filter((event) => isMatching(event) && isWithin(event.atMs, shown)));
   const lanes = $derived(
     swimlanesOf(log, all.toMs, titleOf).filter((lane) => hasKnownState(lane) && isShown(lane.member)),

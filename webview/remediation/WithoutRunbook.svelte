@@ -5,7 +5,7 @@
   import { liveAmong } from "../../engine/view/report/places.ts";
   import { mergesIn, shareOf } from "../../engine/view/report/report.ts";
   import { isRingView } from "../../engine/view/members/ringRoles.ts";
-  import { memberName, stateOf, type PoolView } from "../../engine/view/pool/poolView.ts";
+  import { allIds, memberName, stateOf, type PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
@@ -26,7 +26,7 @@
   const failed = $derived(
     isRingView(view) || !hasForceLeave(view.info.kind) || edges.length > 0
       ? []
-      : [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) === "failed"),
+      : allIds(view).filter((id) => stateOf(view.columns.state[id]) === "failed"),
   );
 
   /** Another pool of the cluster may have merged. */

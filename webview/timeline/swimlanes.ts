@@ -3,7 +3,7 @@
  * member's state before its first event is not known, it is drawn as unknown, not as alive.
  */
 import { stateAfter, type EventLog, type PoolEvent } from "../../engine/view/pool/event.ts";
-import type { MemberId, MemberState, PoolView } from "../../engine/view/pool/poolView.ts";
+import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { clockText, durationText } from "../../engine/view/text/formatting.ts";
 import { entryText, type StoryEntry } from "../../engine/incidents/story.ts";
 import { t, textOf } from "../l10n.ts";
@@ -174,20 +174,6 @@ export function swimlanesWithin(
 
 export function isWithin(atMs: number, { fromMs, toMs }: TimeWindow): boolean {
   return fromMs <= atMs && atMs <= toMs;
-}
-
-/** Ids of the members that events are about, by name. */
-export function memberIds(
-  { count, columns, strings }: PoolView,
-  log: EventLog,
-): ReadonlyMap<string, MemberId> {
-  const wanted = new Set(log.events.map(({ member }) => member));
-  const ids = new Map<string, MemberId>();
-  for (let id = 0; id < count; id += 1) {
-    const name = strings[columns.name[id] ?? 0] ?? "";
-    if (wanted.has(name)) ids.set(name, id);
-  }
-  return ids;
 }
 
 /** `web-17 at 14:02:11: suspect since 14:02:09, as srv-1 says. 3 flaps, refuted 2×.` */

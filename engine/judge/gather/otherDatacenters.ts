@@ -18,7 +18,7 @@ import {
 } from "../../view/pool/otherDatacenters.ts";
 import type { Omission } from "../../view/report/report.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
-import { findMember, memberDatacenter, type PoolView } from "../../view/pool/poolView.ts";
+import { allIds, findMember, memberDatacenter, type PoolView } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { stateReason } from "./memberStates.ts";
 import { ofFinding, type Reason } from "../reason.ts";
@@ -44,8 +44,7 @@ export function federatedProblems(cluster: WholeCluster): Reason[] {
 function isInWan(name: string, { pools }: WholeCluster): boolean {
   return pools.some(
     ({ view }) =>
-      view.info.poolType === "wan" &&
-      [...Array(view.count).keys()].some((id) => memberDatacenter(view, id) === name),
+      view.info.poolType === "wan" && allIds(view).some((id) => memberDatacenter(view, id) === name),
   );
 }
 

@@ -3,7 +3,7 @@ import { t } from "../../base/message.ts";
 import type { SidesRule } from "../../diagnose/census/sides.ts";
 import { placesOfChosen, toChosen } from "../../view/cluster/chosenMembers.ts";
 import type { MemberRef, WholeCluster } from "../../view/cluster/wholeCluster.ts";
-import { memberName, type PoolView } from "../../view/pool/poolView.ts";
+import { allIds, memberName, type PoolView } from "../../view/pool/poolView.ts";
 import type { Report } from "../../view/report/report.ts";
 import { refusedSheet, type ChosenMember, type LeaveSheet } from "../../view/separation/commandSheet.ts";
 import { refusalText } from "../../view/separation/mayForceLeave.ts";
@@ -62,9 +62,7 @@ export function sidesSheet(
   const refusals = sets.flatMap(({ refused }) => refused.map((each) => refusalText(each.name, each)));
 
   const names = new Set(ready.flatMap(({ targets }) => targets.map(({ name }) => name)));
-  const places = [...Array(view.count).keys()].flatMap((id) =>
-    names.has(memberName(view, id)) ? { view, id } : [],
-  );
+  const places = allIds(view).flatMap((id) => (names.has(memberName(view, id)) ? { view, id } : []));
   const inTest = sides.rest !== undefined && view.info.poolType === "lan" ? commandsInTest(places) : [];
   if (inTest.length > 0)
     return { summary: "", warnings: refusals, groups: inTest, notes: [], removes: places.map(toChosen) };

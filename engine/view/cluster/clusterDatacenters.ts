@@ -8,7 +8,7 @@ import { groupBy, memoize } from "../../base/collections.ts";
 import { listed, series, textOf } from "../../base/message.ts";
 import { ownDatacenter, shownDatacenter, type MemberGroup } from "../members/datacenters.ts";
 import { compareNames } from "../text/nameOrder.ts";
-import { stateOf, type MemberId, type PoolView } from "../pool/poolView.ts";
+import { allIds, stateOf, type MemberId, type PoolView } from "../pool/poolView.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
 
 /** `view` and `ids` refer to the datacenter's own LAN pool if that is observed, or else to the pool that lists it. */
@@ -19,7 +19,7 @@ export interface Datacenter extends MemberGroup {
 }
 
 const idsByDatacenter = memoize((view: PoolView) => {
-  const ids = [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) !== "reaped");
+  const ids = allIds(view).filter((id) => stateOf(view.columns.state[id]) !== "reaped");
   return groupBy(ids, (id) => shownDatacenter(view, id));
 });
 

@@ -17,7 +17,7 @@ import { isServer, shownDatacenter } from "../members/datacenters.ts";
 import { isActive } from "../members/memberStates.ts";
 import { hasCrashed } from "../members/poolFacts.ts";
 import { fullName } from "../kinds/subject.ts";
-import { addressOf, memberName, stateOf, type MemberId } from "../pool/poolView.ts";
+import { addressOf, allIds, memberName, stateOf, type MemberId } from "../pool/poolView.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
 
 /** The members at both ends of a path, as rows of the cluster's combined member list. */
@@ -37,7 +37,7 @@ export function endName({ view }: WholeCluster, row: MemberId): string {
 /** Fails unless the cluster's lists have both ends, with the addresses at which they exchange this traffic. */
 export function endsOf(path: ClosedPath, whole: WholeCluster): Result<Ends, string> {
   const { view } = whole;
-  const rows = [...Array(view.count).keys()].filter((row) => stateOf(view.columns.state[row]) !== "reaped");
+  const rows = allIds(view).filter((row) => stateOf(view.columns.state[row]) !== "reaped");
   const living = rows.filter((row) => isActive(stateOf(view.columns.state[row])));
 
   const unknown = [...path.at, ...path.to].find(

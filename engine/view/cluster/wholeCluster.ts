@@ -32,6 +32,7 @@ import { isForeign } from "../members/role.ts";
 import { fullName } from "../kinds/subject.ts";
 import {
   addressOf,
+  allIds,
   findMember,
   memberName,
   stateCode,
@@ -170,7 +171,7 @@ export class WholeCluster {
     const others = this.pools.filter(
       ({ view: { info } }) => info.id !== view.info.id && info.poolType === view.info.poolType,
     );
-    const gaps = [...Array(view.count).keys()].filter((id) => FACTS.some((fact) => lacks(view, id, fact)));
+    const gaps = allIds(view).filter((id) => FACTS.some((fact) => lacks(view, id, fact)));
 
     return others.reduce((known, { view: other }) => {
       const copies = gaps.flatMap((id): Copy | [] => {
@@ -382,7 +383,7 @@ function forwardedViews(source: PoolView, pools: readonly ClusterPool[]): PoolVi
 
 /** The members that aren't reaped. Memoized, because an update to one pool usually leaves the others unchanged. */
 const listedIn = memoize((view: PoolView) =>
-  [...Array(view.count).keys()]
+  allIds(view)
     .filter((id) => stateOf(view.columns.state[id]) !== "reaped")
     .map((id) => ({ id, fullName: fullName(memberName(view, id), shownDatacenter(view, id)) })),
 );

@@ -10,6 +10,7 @@
  * Many optional fields are absent in a recording: a file with a pool's history, which the user can play back. A "ring"
  * is a hash ring that Loki, Mimir or Tempo keep in their pool.
  */
+import { areSame, groupBy } from "../../base/collections.ts";
 import { withPort } from "../../base/hostPort.ts";
 import type { Message } from "../../base/message.ts";
 import type { PoolKind, PoolType } from "../../base/products.ts";
@@ -463,21 +464,46 @@ export function findMember({ columns, strings, count }: PoolView, name: string):
   return id < 0 ? undefined : id;
 }
 
-/** For many names. A delta that brings no new member or text keeps the column and the strings, and so this map. */
-export function idsByName({ columns, strings, count }: PoolView): ReadonlyMap<string, MemberId> {
-  const known = namesIndexed.get(columns.name);
-  if (known?.strings === strings && known.count === count) return known.ids;
-
+/** For many names. */
+export const idsByName = whileSameMembers((view): ReadonlyMap<string, MemberId> => {
   const ids = new Map<string, MemberId>();
-  for (let id = 0; id < count; id += 1) ids.set(strings[columns.name[id] ?? 0] ?? "", id);
-  namesIndexed.set(columns.name, { strings, count, ids });
+  for (let id = 0; id < view.count; id += 1) ids.set(memberName(view, id), id);
+  return ids;
+});
+
+/** Members can share a shown name, such as two that ran in the same pod. */
+export const idsByShownName = whileSameMembers((view): ReadonlyMap<string, readonly MemberId[]> =>
+  groupBy(allIds(view), (id) => shownName(view, id)),
+);
+
+/** `addressOf` of each member, by id. */
+export const allAddresses = whileSameMembers((view): readonly string[] =>
+  allIds(view).map((id) => addressOf(view, id)),
+);
+
+export function allIds({ count }: PoolView): MemberId[] {
+  const ids: MemberId[] = [];
+  for (let id = 0; id < count; id += 1) ids.push(id);
   return ids;
 }
 
-const namesIndexed = new WeakMap<
-  Uint32Array,
-  Pick<PoolView, "strings" | "count"> & { readonly ids: ReadonlyMap<string, MemberId> }
->();
+/**
+ * Caches what depends only on the members' names, addresses and pods. A delta that changes none of them, such as one
+ * with new states and round trips, keeps those columns and the strings.
+ */
+function whileSameMembers<T>(of: (view: PoolView) => T): (view: PoolView) => T {
+  const known = new WeakMap<Uint32Array, { readonly inputs: readonly unknown[]; readonly value: T }>();
+  return (view) => {
+    const { name, ip, port, pod } = view.columns;
+    const inputs = [view.count, view.strings, ip, port, pod];
+    const last = known.get(name);
+    if (last !== undefined && areSame(last.inputs, inputs)) return last.value;
+
+    const value = of(view);
+    known.set(name, { inputs, value });
+    return value;
+  };
+}
 
 /** "" for a member without one. */
 export function memberDatacenter({ columns, strings }: PoolView, id: MemberId): string {

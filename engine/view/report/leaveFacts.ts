@@ -20,6 +20,7 @@ import { isAnswering } from "../members/poolFacts.ts";
 import { isObserver } from "../members/role.ts";
 import {
   addressOf,
+  allIds,
   idsWith,
   memberName,
   stateCode,
@@ -94,7 +95,7 @@ export function factsForScript(
 /** Why these members can't all be force-left by the rest of the pool, as sentences; "" if they can. */
 export function whyNoForceLeave(view: PoolView, members: readonly MemberId[], context: LeaveContext): string {
   const chosen = new Set(members);
-  const rest = new Set([...Array(view.count).keys()].filter((id) => !chosen.has(id)));
+  const rest = new Set(allIds(view).filter((id) => !chosen.has(id)));
   const factsOf =
     members.length === 1
       ? (id: MemberId) => factsOfMember({ view, id }, context)

@@ -9,7 +9,7 @@
 import { ownDatacenter } from "../members/datacenters.ts";
 import type { Survey } from "../cluster/survey.ts";
 import { datacentersIn, whereIs, type Subject } from "../kinds/subject.ts";
-import { shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
+import { idsByShownName, type MemberId, type PoolView } from "../pool/poolView.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { Check } from "../kinds/reportParts.ts";
 import { divisionsIn, problemsIn, shareOf, type Problem, type Report } from "./report.ts";
@@ -122,10 +122,7 @@ export function rowsNamedBy(
   if (live !== undefined) return live.shown.members;
 
   const names = new Set(finding?.members ?? (subject.kind === "members" ? subject.names : []));
-  const rows: MemberId[] = [];
-  for (let row = 0; row < view.count && names.size > 0; row += 1)
-    if (names.has(shownName(view, row))) rows.push(row);
-  return rows;
+  return [...names].flatMap((name) => idsByShownName(view).get(name) ?? []).sort((a, b) => a - b);
 }
 
 export type LiveProblem = Problem & { readonly live: PoolFinding };

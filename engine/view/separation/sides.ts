@@ -17,7 +17,8 @@ import { unansweredQuestion, type MeantPool } from "./declaredPools.ts";
 import { isActive, isInPool } from "../members/memberStates.ts";
 import { opposingReporters, unjoinedReporters } from "../members/poolFacts.ts";
 import {
-  addressOf,
+  allAddresses,
+  allIds,
   memberDatacenter,
   memberName,
   stateOf,
@@ -78,9 +79,10 @@ export function sidesOfFinding(view: PoolView, finding: FindingRow): KnownMerge[
   const byMembers = (side: ShownSide): ShownSide => ({ ...side, title: firstAndMore(namesOf(side.ids)) });
   const sides = shown.some(({ isUnnamed }) => isUnnamed) ? named(view, shown.map(byMembers)) : shown;
 
+  const addresses = allAddresses(view);
   const [a, b] = sides.map(({ title, ids }) => {
     const own = ids.filter(isOnSide);
-    return { name: title, members: namesOf(own), addresses: own.map((id) => addressOf(view, id)) };
+    return { name: title, members: namesOf(own), addresses: own.map((id) => addresses[id] ?? "") };
   });
   return a?.members.length && b?.members.length ? [a, b] : undefined;
 }
@@ -92,13 +94,12 @@ export function sidesOfFinding(view: PoolView, finding: FindingRow): KnownMerge[
  * - Otherwise, the finding's members are one side, and the datacenter's other members are the other.
  */
 function shownSidesOf(view: PoolView, finding: FindingRow): ShownSide[] {
-  const all = Array.from({ length: view.count }, (_, id) => id);
   const { from = ownDatacenter(view), to = from } = edgeOfFinding(view, finding) ?? {};
   if (from !== to)
     return [from, to].map((title) => ({
       by: "merge",
       title,
-      ids: all.filter((id) => memberDatacenter(view, id) === title),
+      ids: allIds(view).filter((id) => memberDatacenter(view, id) === title),
     }));
 
   const isFirst = view.findings.find(hasTwoSides) === finding;
@@ -143,9 +144,7 @@ function endsOf(view: PoolView, { members, to }: Pick<EdgeRow, "members" | "to">
   // The origin `either` means that the member joined after the merge, and `unheard` that it has only just appeared.
   const isPlaced = (id: MemberId): boolean =>
     !["either", "unheard"].includes(ORIGINS[view.columns.origin[id] ?? 0] ?? "");
-  const own = [...Array(view.count).keys()].filter(
-    (id) => !came.has(id) && memberDatacenter(view, id) === to && isPlaced(id),
-  );
+  const own = allIds(view).filter((id) => !came.has(id) && memberDatacenter(view, id) === to && isPlaced(id));
   const [first, second] = titlesOf(view, [own, members]);
   return [
     { by: "merge", title: first ?? t`this pool`, ids: own },

@@ -3,6 +3,7 @@
  * pools that have merged by mistake, or the halves of a pool that has split. For example, prod-s1 and prod-web1 against
  * stage-s1 and stage-web1 become `prod-*` and `stage-*`, or just `prod` and `stage`.
  */
+import { flattened } from "../../base/collections.ts";
 import { sortedNames } from "./nameOrder.ts";
 
 /** Matches a word in a name. Includes the number in `env1-web`, but not a trailing host number as in `blue1`. */
@@ -13,7 +14,11 @@ type Names = readonly string[];
 /** A pattern per group, such as `prod-*` or `*prod*`. Undefined unless each group has a unique prefix or word. */
 export function groupNames(groups: readonly Names[]): string[] | undefined {
   const patterns = groups.flatMap(
-    (own) => patternOf(own, groups.filter((group) => group !== own).flat()) ?? [],
+    (own) =>
+      patternOf(
+        own,
+        flattened(groups, (group) => (group === own ? [] : group)),
+      ) ?? [],
   );
   return groups.length > 1 && patterns.length === groups.length ? patterns : undefined;
 }
@@ -42,7 +47,7 @@ export function nameSides(
     isListOf(selector, members) ? lettered(at, members) : selector,
   );
   const names = sides.map((side, at) => {
-    const others = sides.flatMap((other) => (other === side ? [] : other.members));
+    const others = flattened(sides, (other) => (other === side ? [] : other.members));
     const isPoor = NO_NAME.test(side.selector) || plain[at] !== side.selector;
     return (isPoor ? commonName(side.members, others) : undefined) ?? plain[at] ?? side.selector;
   });
@@ -55,7 +60,7 @@ export function nameSides(
  */
 export function isListOf(selector: string, members: Names): boolean {
   const terms = selector.split(selector.includes(",") ? "," : " ").map((term) => term.trim());
-  const names = new Set(members);
+  const names = new Set(terms.length > 1 ? members : []);
   const isHost = (term: string): boolean => ADDRESS.test(term) || names.has(term);
   const isList = terms.length > 1 && (selector.includes(",") ? terms.some(isHost) : terms.every(isHost));
   const hasManyPatterns = terms.filter((term) => term.includes("*")).length > 1;
@@ -80,7 +85,7 @@ function lettered(at: number, members: Names): string {
 }
 
 function commonName(own: Names, others: Names): string | undefined {
-  if (new Set(own).size === 1) return own[0];
+  if (own.length > 0 && own.every((name) => name === own[0])) return own[0];
   // Once the other side has left, any word would seem to tell the two apart.
   if (others.length === 0) return undefined;
 

@@ -5,6 +5,7 @@ import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
 import { isForeign, roleOf } from "../../../view/members/role.ts";
 import {
   addressOf,
+  allIds,
   findMember,
   idsWith,
   memberDatacenter,
@@ -45,7 +46,7 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
     ] as const;
   // Rounded down to the hour, so that the memory rarely changes and needs saving.
   const untilMs = view.atMs - (view.atMs % HOUR_MS) + SIDES_KEPT_MS;
-  return { ...memory, sides: { untilMs, origins: [...Array(view.count).keys()].map(entryOf) } };
+  return { ...memory, sides: { untilMs, origins: allIds(view).map(entryOf) } };
 }
 
 /** Undefined while no server of the agent's own datacenter names its peers. */

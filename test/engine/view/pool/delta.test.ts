@@ -1,7 +1,14 @@
 import { expect, it } from "vitest";
 import { applyDelta, type ViewDelta } from "../../../../engine/view/pool/delta.ts";
 import { pickRows } from "../../../../engine/view/pool/columns.ts";
-import { stateCode, stateOf } from "../../../../engine/view/pool/poolView.ts";
+import {
+  addressOf,
+  allAddresses,
+  idsByShownName,
+  shownName,
+  stateCode,
+  stateOf,
+} from "../../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
 const view = samplePool(20);
@@ -30,6 +37,22 @@ it("keeps the columns in which nothing changed, so that their readers need not l
   expect(after.columns.datacenter).toBe(view.columns.datacenter);
   expect(after.columns.rttMs).toBe(view.columns.rttMs);
   expect(after.columns.state).not.toBe(view.columns.state);
+});
+
+it("keeps what is cached about the members until a port, an address or a pod changes", () => {
+  const failed = applyDelta(view, delta([3]));
+  expect(allAddresses(failed)).toBe(allAddresses(view));
+  expect(idsByShownName(failed)).toBe(idsByShownName(view));
+
+  // Each value is one that the view has already, so only one column is new.
+  for (const column of ["port", "ip", "pod"] as const) {
+    const change = delta([3]);
+    change.rows.columns[column][0] = view.columns.ip[4] ?? 0;
+    const moved = applyDelta(view, change);
+    expect(allAddresses(moved)[3]).toBe(addressOf(moved, 3));
+    expect(idsByShownName(moved).get(shownName(moved, 3))).toEqual([3]);
+    expect(allAddresses(moved)).not.toBe(allAddresses(view));
+  }
 });
 
 it("makes room for members that are new", () => {
