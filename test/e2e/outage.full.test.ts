@@ -224,8 +224,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
 
   it("is red, with one notification, once the quorum is lost", async () => {
     await agents.get("fra-server-2")?.stop();
-    // The notification goes by itself after some seconds.
-    await expect.poll(() => workbench.notice("Outage in fra").count(), { timeout: PATIENCE_MS }).toBe(1);
+    await workbench.notice("Outage in fra").waitFor();
     await expectOutage();
     await page.locator(".banner", { hasText: "Don't force-leave a server" }).waitFor();
     await look("4-quorum", "1 of 3 servers");
@@ -238,6 +237,13 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
       }),
     );
     expect(Math.max(...missing)).toBeLessThan(0.02);
+
+    // A notification hides after some seconds, but stays in this list.
+    await workbench.run("Notifications: Show Notifications");
+    const notifications = workbench.page.locator(".notifications-center .notification-list-item");
+    await notifications.first().waitFor();
+    expect(await notifications.allInnerTexts()).toEqual([expect.stringContaining("Outage in fra")]);
+    await workbench.run("Notifications: Hide Notifications");
   });
 
   it("opens the recovery from its step", async () => {
