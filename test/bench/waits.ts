@@ -37,7 +37,7 @@ try {
   const dashboard = await workbench.webview(".drawing");
   const crashes = await repeat(() => crash(dashboard));
   reportTimes("from a crash to “failed” on the screen", crashes, "Consul's own log");
-  reportTimes("`check-pool` to its first answer", checks, "its end");
+  reportTimes("`check-pool` to its first line", checks, "its end");
   reportTimes("from a keystroke to its finding", keystrokes, "the typed character");
 } finally {
   await workbench.close();
