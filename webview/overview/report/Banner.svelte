@@ -70,8 +70,10 @@
       <h2 title={headline}><Sentence text={headline} /></h2>
     </div>
     <p class="banner-why" title={`${advice} ${cautions}`.trim()}>
-      {#if time !== ""}<span class="banner-time">{time}</span>{/if}
-      {#if advice !== ""}<span><Sentence text={advice} /></span>{/if}
+      <span class="banner-advice">
+        {#if time !== ""}<span class="banner-time">{time}</span>{/if}
+        {#if advice !== ""}<span><Sentence text={advice} /></span>{/if}
+      </span>
       {#if cautions !== ""}<span class="is-caution"><Sentence text={cautions} /></span>{/if}
     </p>
     <p class="banner-links">
