@@ -70,6 +70,8 @@ export class Lab {
       "-qw",
       "net.ipv4.ip_forward=1",
       "net.ipv6.conf.all.forwarding=1",
+      // Otherwise each link gets its IPv6 address a second or two late, and a Chromium here drops its requests then.
+      "net.ipv6.conf.default.accept_dad=0",
     );
     for (const subnet of [1, 2]) {
       await ip("-n", router, "link", "add", `br${subnet}`, "type", "bridge");

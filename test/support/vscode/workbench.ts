@@ -180,7 +180,11 @@ export class Workbench {
    * any extension runs, as when Chromium drops a request for a script because a network interface has changed.
    */
   async reload(url?: string): Promise<void> {
-    await this.load(url, FIRST_LOAD_MS).catch(() => this.load(url, PATIENCE_MS));
+    await this.load(url, FIRST_LOAD_MS).catch(async () => {
+      // Chromium's error page would interrupt the second try.
+      await this.page.waitForEvent("load", { timeout: FIRST_TRY_MS }).catch(() => undefined);
+      await this.load(url, PATIENCE_MS);
+    });
     // A spinner would be drawn sixty times a second.
     await this.page.addStyleTag({ content: "* { animation: none !important }" });
   }
