@@ -131,7 +131,15 @@ export class PoolStatuses implements vscode.Disposable {
   acceptChange(poolId: string): void {
     const session = this.sessions.get(poolId);
     if (session === undefined) throw new Error(t`Observe the pool again first.`);
+
+    // A merge of the accepted members is remembered too, and would outlast its finding. It may be only a moment old.
+    this.renew();
+    const accepted = (this.clusterOf(poolId)?.report.problems ?? []).flatMap(({ live, merge }) =>
+      live?.view.info.id === poolId && live.finding.mayAccept === true ? (merge ?? []) : [],
+    );
+
     this.watch.acceptChange(session);
+    for (const { sinceMs } of accepted) this.endMerge(poolId, sinceMs, false);
     this.renew();
   }
 

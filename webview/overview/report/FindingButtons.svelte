@@ -58,7 +58,7 @@
         }),
     ],
     acceptId: [t`Accept the New ID`, acceptChange],
-    acceptMembers: [t`They Belong Here`, acceptMembers],
+    acceptMembers: [t`They Belong Here`, acceptChange],
     copySummary: [t`Copy Incident Summary`, copySummary],
     saveReport: [t`Save Incident Report…`, command("saveReport")],
     checkHealth: [t`Check Pool Health…`, command("checkHealth")],
@@ -83,13 +83,6 @@
 
   function acceptChange(): void {
     dashboard.send("acceptChange", { pool: source.view.info.id });
-  }
-
-  /** The merge is remembered too, and would outlast its finding. */
-  function acceptMembers(): void {
-    const { merge } = dashboard.report.problems.find(({ live }) => live?.shown.id === finding.id) ?? {};
-    acceptChange();
-    if (merge !== undefined) dashboard.send("endMerge", { sinceMs: merge.sinceMs, isClean: false });
   }
 
   function showMembers(): void {
