@@ -59,6 +59,8 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
     await button("Pause east-client-2").click();
     await button("Stop west-client-3").click();
     await button("Force-Leave…").waitFor();
+    // While a text editor has the focus, the command asks for the pool.
+    await page.getByRole("tab", { name: /^demo — Lanekeeper/ }).click();
     await workbench.run("Lanekeeper: Force-Leave…");
     await dashboard
       .locator("dialog", { hasText: "consul force-leave west-client-3" })
