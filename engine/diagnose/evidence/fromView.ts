@@ -4,6 +4,7 @@ import { ORIGINS } from "../../view/pool/columns.ts";
 import { isActive } from "../../view/members/memberStates.ts";
 import { ALERTMANAGER, isRingView, retriesMs, ringRoles, systemOf } from "../../view/members/ringRoles.ts";
 import {
+  allIds,
   stateCode,
   stateOf,
   tagRecord,
@@ -119,8 +120,8 @@ export class ViewReader {
   }
 }
 
-function reapedIds({ count, columns }: ViewRows): MemberId[] {
-  return Array.from({ length: count }, (_, id) => id).filter((id) => stateOf(columns.state[id]) === "reaped");
+function reapedIds(view: ViewRows): MemberId[] {
+  return allIds(view).filter((id) => stateOf(view.columns.state[id]) === "reaped");
 }
 
 /** The datacenter of the first answer, if that named several members, all in the same one. */

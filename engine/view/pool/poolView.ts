@@ -481,7 +481,7 @@ export const allAddresses = whileSameMembers((view): readonly string[] =>
   allIds(view).map((id) => addressOf(view, id)),
 );
 
-export function allIds({ count }: PoolView): MemberId[] {
+export function allIds({ count }: Pick<PoolView, "count">): MemberId[] {
   const ids: MemberId[] = [];
   for (let id = 0; id < count; id += 1) ids.push(id);
   return ids;

@@ -1,5 +1,5 @@
 /** The natural order in which all screens sort names: `web-2` comes before `web-10`, and letter case is ignored. */
-import type { MemberId, PoolView } from "../pool/poolView.ts";
+import { allIds, type MemberId, type PoolView } from "../pool/poolView.ts";
 
 const DIGITS_PADDED = "000000000000";
 
@@ -37,8 +37,8 @@ export function ranksOfNames(view: PoolView): Uint32Array {
   const { strings, columns, count } = view;
   const known = namesRanked.get(columns.name);
   if (known !== undefined) return known;
-  const keys = Array.from({ length: count }, (_, id) => sortText(strings[columns.name[id] ?? 0] ?? ""));
-  const ids = Array.from({ length: count }, (_, id) => id);
+  const ids = allIds(view);
+  const keys = ids.map((id) => sortText(strings[columns.name[id] ?? 0] ?? ""));
   ids.sort((a, b) => compareSortKeys(keys[a] ?? "", keys[b] ?? "") || a - b);
   const ranks = new Uint32Array(count);
   ids.forEach((id, rank) => (ranks[id] = rank));
