@@ -245,8 +245,8 @@ export function requestSchemas() {
     whoChanged: v.strictObject({ path: v.string(), line: index, address: shortText }),
     /** The two sides of a doubtful merge are meant to be one pool, or not after all. */
     sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean(), pool }),
-    /** The pool's present ID and members are right, although others are remembered. */
-    acceptChange: v.strictObject({ pool }),
+    /** The ID or the members that a finding shows are right, although others are remembered. */
+    acceptChange: v.strictObject({ change: v.string(), pool }),
     /** Ends the remembered merge that began at this time: its sides are clean, or else meant to be one pool. */
     endMerge: v.strictObject({ sinceMs: v.number(), isClean: v.boolean() }),
     ...runbookSchemas(shortText, memberIds),

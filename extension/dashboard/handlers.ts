@@ -85,7 +85,8 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
       await vscode.env.clipboard.writeText(text);
     },
     sayOnePool: ({ pool = poolId, finding, isMeant }) => sessions.setMeant(pool, finding, isMeant),
-    acceptChange: ({ pool = poolId }) => Promise.resolve(services.statuses.acceptChange(pool)),
+    acceptChange: ({ pool = poolId, change }) =>
+      Promise.resolve(services.statuses.acceptChange(pool, change)),
     endMerge: ({ sinceMs, isClean }) => Promise.resolve(services.statuses.endMerge(poolId, sinceMs, isClean)),
     showLog: () => Promise.resolve(log.show()),
     closeResult: () => Promise.resolve(panel.closeResult()),

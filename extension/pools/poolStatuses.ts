@@ -127,18 +127,21 @@ export class PoolStatuses implements vscode.Disposable {
     this.renew();
   }
 
-  /** Remembers the pool's present ID and members in place of the earlier ones. */
-  acceptChange(poolId: string): void {
+  /** Remembers the ID and the members that a finding has shown in place of the earlier ones. */
+  acceptChange(poolId: string, change: string): void {
     const session = this.sessions.get(poolId);
     if (session === undefined) throw new Error(t`Observe the pool again first.`);
 
     // A merge of the accepted members is remembered too, and would outlast its finding. It may be only a moment old.
     this.renew();
     const accepted = (this.clusterOf(poolId)?.report.problems ?? []).flatMap(({ live, merge }) =>
-      live?.view.info.id === poolId && live.finding.mayAccept === true ? (merge ?? []) : [],
+      live?.view.info.id === poolId && live.finding.change === change ? (merge ?? []) : [],
     );
 
-    this.watch.acceptChange(session);
+    if (this.watch.acceptChange(session, change) === "outdated")
+      throw new Error(
+        t`Nothing was accepted, because the pool has just changed again. Look at it once more.`,
+      );
     for (const { sinceMs } of accepted) this.endMerge(poolId, sinceMs, false);
     this.renew();
   }

@@ -2,7 +2,14 @@
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import type { CensusView } from "../../view/pool/census.ts";
-import { areSeveral, isSameId, shortId, type IdReading, type Surprise } from "../../view/pool/clusterIds.ts";
+import {
+  areSeveral,
+  changeOf,
+  isSameId,
+  shortId,
+  type IdReading,
+  type Surprise,
+} from "../../view/pool/clusterIds.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { clusterName, isServer, type Member } from "../evidence/member.ts";
 import { aboutDatacenter, aboutSidesIn } from "../evidence/subjects.ts";
@@ -73,7 +80,7 @@ function twoRemembered(
       changed ? whatChanged(surprise, changed) : "",
     ]),
     evidence: lastSeen(surprise, pool),
-    mayAccept: true,
+    change: changeOf(surprise),
   };
 }
 
@@ -89,7 +96,7 @@ function strays(surprise: Surprise, foreign: readonly Member[], pool: Pool): Det
     evidence: lastSeen(surprise, pool),
     members: foreign,
     otherExplanation: "moved",
-    mayAccept: true,
+    change: changeOf(surprise),
   };
 }
 
@@ -104,7 +111,7 @@ function replaced(surprise: Surprise, changed: NonNullable<Surprise["changed"]>)
     evidence: [
       msg`${surprise.own.name} had the ID ${shortId(surprise.own.id)}, and has ${shortId(changed.to)}`,
     ],
-    mayAccept: true,
+    change: changeOf(surprise),
   };
 }
 

@@ -50,8 +50,8 @@ export interface Finding extends Pick<StepSituation, "isEffect" | "affected"> {
   readonly isByLooks?: boolean | undefined;
   /** Its log line has a cause on the agent's own host. */
   readonly isLocal?: boolean;
-  /** It rests on what is remembered of a cluster, and ends if the user accepts the change. */
-  readonly mayAccept?: true;
+  /** It rests on what is remembered of a cluster, and ends if the user accepts this change: see `changeOf`. */
+  readonly change?: string;
   /** For a failed start: the line with the error. */
   readonly start?: FailedStart;
 }
@@ -121,7 +121,7 @@ export function toPlain(finding: Finding): PlainFinding {
     certainty,
     ...(checks.includes("lanes") ? { needsLanes: true } : {}),
     ...(step === "cut" ? { mayCut: true } : {}),
-    ...(finding.mayAccept && { mayAccept: true }),
+    ...(finding.change !== undefined && { change: finding.change }),
     sentence: escape(finding.sentence),
     evidence: finding.evidence.map(escape),
     toBeCertain: escape(checksText(checks, finding.program)),

@@ -127,7 +127,7 @@ function ofFinding(
   if (
     isKind(problem, "datacenterCut", "forwardingFails", "thisMachine") ||
     finding.kind === "clientsDown" ||
-    (kind === "bridge" && finding.mayAccept) ||
+    (kind === "bridge" && finding.change !== undefined) ||
     (kind === "packetLoss" && subject.kind !== "members") ||
     (live !== undefined && isCompared(live))
   )

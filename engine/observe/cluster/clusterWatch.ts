@@ -79,10 +79,10 @@ export class ClusterWatch<Own extends Session> {
     return this.federatedPools.renew();
   }
 
-  /** The user says that this pool's members and ID are right as they are now. It shows after the next `renew`. */
-  acceptChange(session: Own): void {
+  /** The user says that the change which a finding shows is right. It takes effect at the next `renew`. */
+  acceptChange(session: Own, change: string): "accepted" | "outdated" {
     const seen = this.seenOf(session);
-    if (seen !== undefined) this.known.accept(seen);
+    return seen === undefined ? "outdated" : this.known.accept(seen, change);
   }
 
   clusters(): ObservedCluster<Own>[] {

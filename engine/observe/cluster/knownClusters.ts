@@ -12,7 +12,7 @@ import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { takesPart } from "../../view/members/memberStates.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
 import { roleOf } from "../../view/members/role.ts";
-import { idsIn, isSameId, type ClusterId, type Surprise } from "../../view/pool/clusterIds.ts";
+import { changeOf, idsIn, isSameId, type ClusterId, type Surprise } from "../../view/pool/clusterIds.ts";
 import { isTest, memberDatacenter, stateOf, type PoolView } from "../../view/pool/poolView.ts";
 
 /** One datacenter or region of one cluster. The editor stores these. */
@@ -71,20 +71,27 @@ export class KnownClusters {
     });
   }
 
-  /** The user says that all running members belong here, and that the present ID is right. */
-  accept(pool: SeenPool): void {
-    for (const seen of seenIn(pool)) {
-      const own = this.ownOf(seen);
-      const surprise = this.surpriseOf(seen);
-      if (own === undefined || surprise === undefined) continue;
+  /**
+   * The user has seen `change`, and says that those members belong here and that ID is right. If the pool has changed
+   * further, say by a foreign server that came just before a click meant for a stray client, nothing is accepted.
+   */
+  accept(pool: SeenPool, change: string): "accepted" | "outdated" {
+    const surprising = seenIn(pool).flatMap((seen) => {
+      const [own, surprise] = [this.ownOf(seen), this.surpriseOf(seen)];
+      return own && surprise ? { seen, own, surprise } : [];
+    });
+    const shown = surprising.find(({ surprise }) => changeOf(surprise) === change);
+    // With no surprise left, this is the second half of a double click.
+    if (shown === undefined) return surprising.length === 0 ? "accepted" : "outdated";
 
-      // If another cluster answers at the same address, or has the same node IDs, the earlier one may still exist.
-      const id = surprise.changed?.to ?? own.id;
-      const isContinued = !surprise.changed || (own.pools.includes(seen.poolId) && sharesMembers(own, seen));
-      const others = this.known.filter((each) => each !== own || !isContinued);
-      this.known = others.map((each) => without(each, seen));
-      this.put(withMembers(isContinued ? { ...own, id } : emptyCluster(seen, id), seen), seen);
-    }
+    // If another cluster answers at the same address, or has the same node IDs, the earlier one may still exist.
+    const { seen, own, surprise } = shown;
+    const id = surprise.changed?.to ?? own.id;
+    const isContinued = !surprise.changed || (own.pools.includes(seen.poolId) && sharesMembers(own, seen));
+    const others = this.known.filter((each) => each !== own || !isContinued);
+    this.known = others.map((each) => without(each, seen));
+    this.put(withMembers(isContinued ? { ...own, id } : emptyCluster(seen, id), seen), seen);
+    return "accepted";
   }
 
   /** Forgets the clusters that were read only through this pool. */

@@ -82,7 +82,7 @@ export function mapMessages(entry: RecordedUpdate, change: (message: Message) =>
     problem: reporter.problem && problemOf(reporter.problem),
     ...(reporter.partial === undefined ? {} : { partial: change(reporter.partial) }),
   });
-  const findingOf = ({ brief: _brief, ...finding }: FindingRow): FindingRow => ({
+  const findingOf = ({ brief: _brief, change: _change, ...finding }: FindingRow): FindingRow => ({
     ...finding,
     sentence: change(finding.sentence),
     evidence: finding.evidence.map((each) => change(each)),

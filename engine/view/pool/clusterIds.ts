@@ -40,6 +40,15 @@ export interface Surprise {
   readonly changed?: { readonly to: ClusterId; readonly owner: string | undefined };
 }
 
+/**
+ * Names what the user agrees to by accepting a surprise: the members of other clusters, and the new ID. The result
+ * changes when another foreign member arrives, but not when the cluster's own members come and go.
+ */
+export function changeOf({ cluster, others, changed }: Surprise): string {
+  const foreign = others.flatMap(({ nodeIds }) => nodeIds).sort();
+  return JSON.stringify([cluster, foreign, changed?.to]);
+}
+
 export function isSameId(a: ClusterId, b: ClusterId): boolean {
   return a.some((key) => b.includes(key));
 }

@@ -283,9 +283,9 @@ export interface FindingRow {
   readonly mayCut?: true;
   /**
    * Set if the finding is that the cluster differs from when we saw it earlier, such as by a new cluster ID. It ends if
-   * the user accepts the change. Absent in recordings.
+   * the user accepts this change, which `changeOf` has named. Absent in recordings.
    */
-  readonly mayAccept?: true;
+  readonly change?: string;
   /** The advice on what to do first. */
   readonly firstStep: Message;
   /** Absent in older recordings. */

@@ -82,7 +82,7 @@
   );
 
   function acceptChange(): void {
-    dashboard.send("acceptChange", { pool: source.view.info.id });
+    dashboard.send("acceptChange", { pool: source.view.info.id, change: source.finding.change ?? "" });
   }
 
   function showMembers(): void {

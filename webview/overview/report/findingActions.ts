@@ -58,10 +58,10 @@ export function actionsOf(view: PoolView, finding: FindingRow, situation: Action
 
 /**
  * For the finding in the page's headline: whether its buttons go into the banner, rather than on its card.
- * `mayAccept` marks a change that the user can confirm as intended, such as a new cluster ID.
+ * `change` marks what the user can confirm as intended, such as a new cluster ID.
  */
 export function leadsWithButtons(finding: FindingRow): boolean {
-  return isMerge(finding) || finding.mayAccept === true;
+  return isMerge(finding) || finding.change !== undefined;
 }
 
 /** Whether the config lines that join two pools belong to this finding: the first merge of the dashboard's own pool. */
@@ -76,7 +76,7 @@ function ofMerge(
   finding: FindingRow,
   { isObserved, hasRunbook, isOwn }: ActionContext,
 ): Offered {
-  const accept = isObserved && finding.mayAccept === true && "acceptMembers";
+  const accept = isObserved && finding.change !== undefined && "acceptMembers";
   if (isOwn === false) return ["otherPool", isObserved && mayBeOnePool(finding) && "onePool", accept];
   // A merge that was found only by comparing two observed pools names no members, so only the runbook applies.
   if (isCompared({ view, finding })) return [hasRunbook ? "openRunbook" : isObserved && "startRunbook"];
@@ -103,7 +103,7 @@ function ofMerge(
 }
 
 function ofOther(view: PoolView, finding: FindingRow, { isObserved }: ActionContext): Offered {
-  if (finding.mayAccept && isObserved) return ["acceptId", "timeline"];
+  if (finding.change !== undefined && isObserved) return ["acceptId", "timeline"];
   const check = isObserved && canPing(view) && isAboutHealth(finding) && "checkHealth";
   const members = finding.members.length > 0 && "members";
   // More pings can confirm a cause. Once it is certain, looking at the members is the better next step.

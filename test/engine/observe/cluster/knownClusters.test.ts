@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { memoryOfApi } from "../../../../engine/observe/client/connection/poolMemory.ts";
+import { mapMessages } from "../../../../engine/observe/recording/updateSink.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { KnownClusters, type KnownCluster } from "../../../../engine/observe/cluster/knownClusters.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
@@ -80,13 +81,18 @@ class Watch {
     });
     const surprises = this.known.compare(this.seen(pool));
     observer.raft.handleShared((this.nowMs += 1_000), { configurations: [], answers: [], surprises });
-    return this.seen(pool).view.findings.flatMap(({ kind, sentence, mayAccept }) =>
-      mayAccept ? `${kind}: ${textOf(sentence)}` : [],
+    return this.seen(pool).view.findings.flatMap(({ kind, sentence, change }) =>
+      change === undefined ? [] : `${kind}: ${textOf(sentence)}`,
     );
   }
 
-  accept(pool: string): void {
-    this.known.accept(this.seen(pool));
+  /** What a click on the pool's finding would accept now. */
+  shownChange(pool: string): string {
+    return this.seen(pool).view.findings.find(({ change }) => change !== undefined)?.change ?? "";
+  }
+
+  accept(pool: string, change = this.shownChange(pool)): string {
+    return this.known.accept(this.seen(pool), change);
   }
 
   forget(pool: string): void {
@@ -155,6 +161,41 @@ describe("members of two remembered clusters", () => {
     expect(watch.read("stage", "bbbb", STAGE)).toEqual([
       "bridge: node-102 was last seen in prod, and now runs in stage.",
     ]);
+  });
+
+  it.each([
+    ["a foreign server", "aaaa", [...PROD, 102, 2]],
+    ["another ID", "cccc", [...PROD, 102]],
+  ])("aren't accepted with a stray client if %s came just before the click", (_, id, members) => {
+    const watch = seenBoth();
+    watch.read("prod", "aaaa", [...PROD, 102]);
+    const shown = watch.shownChange("prod");
+    const findings = watch.read("prod", id, members);
+
+    expect(watch.accept("prod", shown)).toBe("outdated");
+    expect(watch.read("prod", id, members)).toEqual(findings);
+    expect(watch.accept("prod")).toBe("accepted");
+    expect(watch.read("prod", id, members)).toEqual([]);
+  });
+
+  it("are accepted although the cluster's own members came and went, and by a double click", () => {
+    const watch = seenBoth();
+    watch.read("prod", "aaaa", [...PROD, 102]);
+    const shown = watch.shownChange("prod");
+    watch.read("prod", "aaaa", [1, 3, 5, 102, 103]);
+
+    expect([watch.accept("prod", shown), watch.accept("prod", shown)]).toEqual(["accepted", "accepted"]);
+    expect(watch.read("prod", "aaaa", [...PROD, 102])).toEqual([]);
+  });
+
+  it("can't be accepted from a recording, which would get their node IDs unredacted", () => {
+    const watch = seenBoth();
+    watch.read("prod", "aaaa", [...PROD, 102]);
+    const live = { kind: "view", view: watch.seen("prod").view } as const;
+    const recorded = mapMessages(live, (message) => message) as typeof live;
+
+    const changes = [live, recorded].map(({ view }) => view.findings.flatMap(({ change }) => change ?? []));
+    expect(changes).toEqual([[expect.any(String)], []]);
   });
 
   it("name a stray client in a cluster that is seen for the first time", () => {
