@@ -7,7 +7,7 @@ import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
-import { expectCheck, openChecks } from "../support/vscode/overview.ts";
+import { closeDrawer, expectCheck, expectWholeWarning, openChecks } from "../support/vscode/overview.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -105,5 +105,18 @@ describe.skipIf(isSkipped)("two clusters that were both observed", () => {
     await page.getByText("has servers of 2 clusters").first().waitFor();
     await workbench.screenshot("cluster-ids-merged");
     expect(await page.locator("body").innerText()).toContain(`dc1 at ${ipOf(STAGE)}:8500`);
+  });
+
+  it("show the merge's whole warning in a narrow window", async () => {
+    const page = await pageWith("have merged");
+    await closeDrawer(page);
+    await page.locator(".banner .is-caution").waitFor();
+
+    for (const width of [820, 680]) {
+      await workbench.page.setViewportSize({ width, height: 900 });
+      await page.waitForFunction((most) => innerWidth < most, width - 200);
+      await workbench.screenshot(`cluster-ids-merged-${width}`);
+      await expectWholeWarning(page);
+    }
   });
 });

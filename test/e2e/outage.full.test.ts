@@ -12,7 +12,13 @@ import type { AgentOptions } from "../support/agents/options.ts";
 import { Security } from "../support/agents/secured.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { OBSERVE } from "../support/vscode/observing.ts";
-import { closeDrawer, expectCheck, members, openStep } from "../support/vscode/overview.ts";
+import {
+  closeDrawer,
+  expectCheck,
+  expectWholeWarning,
+  members,
+  openStep,
+} from "../support/vscode/overview.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -85,21 +91,9 @@ async function look(name: string, ...wanted: string[]): Promise<void> {
       await workbench.page.setViewportSize({ width, height: 900 });
       await page.waitForFunction((isWide) => innerWidth > 820 === isWide, width > 820);
       await workbench.screenshot(`outage-${name}-${kind}-${width}`);
-      expect(await page.locator(".banner .is-caution").evaluateAll(linesCutOff)).toBe(0);
+      await expectWholeWarning(page);
     }
   }
-}
-
-/** How many lines of the banner's warning lie below the part of it that is shown. */
-function linesCutOff([caution]: readonly Element[]): number {
-  if (!caution?.parentElement) return 0;
-
-  const text = document.createRange();
-  text.selectNodeContents(caution);
-  const end = Math.min(
-    ...[caution, caution.parentElement].map((each) => each.getBoundingClientRect().bottom),
-  );
-  return [...text.getClientRects()].filter(({ top, height }) => top + height / 2 > end).length;
 }
 
 /** One red cluster, whose step names the server that Raft still counts, and not the one that it has removed. */

@@ -55,3 +55,20 @@ export async function expectHeadline(
   expect(shown.join("\n")).not.toMatch(WRONG_ADVICE);
   return page;
 }
+
+/** No line of the banner's warning, if it has one, is cut off. */
+export async function expectWholeWarning(page: Frame | Page): Promise<void> {
+  expect(await page.locator(".banner .is-caution").evaluateAll(linesCutOff)).toBe(0);
+}
+
+/** How many lines of the banner's warning lie below the part of it that is shown. */
+function linesCutOff([caution]: readonly Element[]): number {
+  if (!caution?.parentElement) return 0;
+
+  const text = document.createRange();
+  text.selectNodeContents(caution);
+  const end = Math.min(
+    ...[caution, caution.parentElement].map((each) => each.getBoundingClientRect().bottom),
+  );
+  return [...text.getClientRects()].filter(({ top, height }) => top + height / 2 > end).length;
+}
