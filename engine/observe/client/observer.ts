@@ -132,6 +132,7 @@ export class Observer {
 
     const answer = this.handleRows(nowMs, reporter, rows, serf);
     if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, rows, serf);
+    this.handleOwnSide(nowMs, reporter, answer, (id) => this.partition.isGoneOnlyAcross(id, answer));
 
     if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, this.contact.pauses))
       this.findings.touch();
@@ -370,12 +371,18 @@ export class Observer {
     return answer;
   }
 
-  private handleOwnSide(nowMs: number, reporter: string, answer: ListedStates): void {
+  /** Takes back what the other side of a partition said of the members that `answer` has as alive. */
+  private handleOwnSide(
+    nowMs: number,
+    reporter: string,
+    answer: ListedStates,
+    appliesTo: (id: MemberId) => boolean = () => true,
+  ): void {
     const own = this.viewBuilder.get("accusations").filter(({ accuser }) => !isGone(answer.state(accuser)));
     const accused = new Set(own.map((accusation) => accusation.accused));
 
     for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
-      if (answer.state(id) !== "alive" || this.viewBuilder.state(id) === "alive") continue;
+      if (answer.state(id) !== "alive" || this.viewBuilder.state(id) === "alive" || !appliesTo(id)) continue;
       this.apply(nowMs, id, reporter, {
         kind: "ownSide",
         incarnation: answer.incarnation(id),

@@ -78,6 +78,20 @@ it("takes back what the other side said before the cut was noticed", () => {
   expect(pool.shown).toBe(CUT);
 });
 
+it("takes it back as soon as any member of its side has lost those who said it", () => {
+  const pool = new Pool().answers("a1", []).answers("b1", ["a2"]).answers("b2", ["a2"]);
+  expect(pool.answers("a2", ["b1"]).shown).toBe("a1 alive, a2 failed, b1 failed, b2 alive");
+  expect(pool.answers("a2", ["b1", "b2"]).shown).toBe(CUT);
+});
+
+it("takes nothing back for a list that is only behind, or from the other side", () => {
+  const behind = new Pool().answers("a1", []).answers("b1", ["a2"]).answers("b2", []).answers("a1", []);
+  expect(behind.shown).toBe("a1 alive, a2 failed, b1 alive, b2 alive");
+
+  const across = new Pool().answers("a1", []).answers("a2", ["b1"]).answers("a2", ["b1"]);
+  expect(across.answers("b2", ["a1", "a2"]).shown).toBe("a1 alive, a2 alive, b1 failed, b2 alive");
+});
+
 it("invents no join or refutation when it takes that back", () => {
   const pool = new Pool().answers("a1", []).answers("b1", ["a2"]);
   pool.observer.viewBuilder.takeEvents();
