@@ -77,6 +77,8 @@ export class Observer {
   readonly contact: Contact;
   readonly findings: LiveFindings;
   private readonly identities = new SeenIdentities();
+  /** For each failed member, who reported that: a reporter's address, or an accuser's name. */
+  private readonly failedBy = new Map<MemberId, string>();
   private readonly absences = new Absences();
   private readonly removals: Removals;
   private readonly origins: Origins;
@@ -132,7 +134,7 @@ export class Observer {
 
     const answer = this.handleRows(nowMs, reporter, rows, serf);
     if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, rows, serf);
-    this.handleOwnSide(nowMs, reporter, answer, (id) => this.partition.isGoneOnlyAcross(id, answer));
+    this.handleOwnSide(nowMs, reporter, answer, (id) => this.partition.hasLost(answer, this.witnessOf(id)));
 
     if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, this.contact.pauses))
       this.findings.touch();
@@ -265,6 +267,8 @@ export class Observer {
       const before = this.viewBuilder.state(id);
       const suspectedBy = before === "suspect" ? this.accusations.firstAccuser(id) : undefined;
       this.setBelief(nowMs, id, belief);
+      if (belief.state === "failed") this.failedBy.set(id, by);
+      else this.failedBy.delete(id);
       if (event === undefined) continue;
 
       // An event without a new state is about a higher incarnation.
@@ -390,6 +394,12 @@ export class Observer {
         isAccused: accused.has(id),
       });
     }
+  }
+
+  /** The member that reported this one as failed. */
+  private witnessOf(id: MemberId): MemberId | undefined {
+    const by = this.failedBy.get(id);
+    return by === undefined ? undefined : (this.reporters.memberAt(by) ?? this.viewBuilder.table.find(by));
   }
 
   /** Records the address that a reporter lists for a member. A lasting disagreement is a name conflict. */

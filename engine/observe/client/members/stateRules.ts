@@ -62,19 +62,15 @@ export class PartitionSide {
   }
 
   /**
-   * Whether `answer` is from the side that is shown, and has lost every reporter that lists this member as gone. For
-   * example, b1 gave up on a2 just after a cut, and now a3 lists a2 as alive and b1 as failed. This shows within seconds,
-   * whereas `isHome` waits for the turns of two particular members.
+   * Whether `answer` is from the side that is shown, and has lost `witness`. For example, b1 gave up on a2 just after a
+   * cut, and now a3 suspects b1. This shows within seconds, whereas `isHome` waits for the turns of two particular members.
    */
-  isGoneOnlyAcross(id: MemberId, answer: ListedStates): boolean {
-    const { reporters, home } = this;
-    const stateIn = (address: string): MemberState => {
-      const member = reporters.memberAt(address);
-      return member === undefined ? "unknown" : answer.state(member);
-    };
+  hasLost(answer: ListedStates, witness: MemberId | undefined): boolean {
+    const own = this.reporters.memberAt(this.home);
+    if (own === undefined || witness === undefined) return false;
 
-    const witnesses = reporters.reportersListing(id).filter((each) => isGone(reporters.stateOf(each, id)));
-    return stateIn(home) === "alive" && witnesses.length > 0 && witnesses.map(stateIn).every(isGone);
+    const state = answer.state(witness);
+    return answer.state(own) === "alive" && (state === "suspect" || isGone(state));
   }
 
   /** Whether the member that took over is cut off from all others. Its list would show a healthy pool as failed. */

@@ -78,10 +78,10 @@ it("takes back what the other side said before the cut was noticed", () => {
   expect(pool.shown).toBe(CUT);
 });
 
-it("takes it back as soon as any member of its side has lost those who said it", () => {
+it("takes it back as soon as any member of its side suspects the one who said it", () => {
   const pool = new Pool().answers("a1", []).answers("b1", ["a2"]).answers("b2", ["a2"]);
-  expect(pool.answers("a2", ["b1"]).shown).toBe("a1 alive, a2 failed, b1 failed, b2 alive");
-  expect(pool.answers("a2", ["b1", "b2"]).shown).toBe(CUT);
+  expect(pool.suspects("a2", "b2").shown).toBe("a1 alive, a2 failed, b1 alive, b2 suspect");
+  expect(pool.suspects("a2", "b1").shown).toBe("a1 alive, a2 alive, b1 suspect, b2 suspect");
 });
 
 it("takes nothing back for a list that is only behind, or from the other side", () => {
