@@ -77,8 +77,6 @@ export class Observer {
   readonly contact: Contact;
   readonly findings: LiveFindings;
   private readonly identities = new SeenIdentities();
-  /** For each failed member, who reported that: a reporter's address, or an accuser's name. */
-  private readonly failedBy = new Map<MemberId, string>();
   private readonly absences = new Absences();
   private readonly removals: Removals;
   private readonly origins: Origins;
@@ -130,11 +128,11 @@ export class Observer {
       this.rememberAnswer(nowMs, reporter, listedStates(), rings !== undefined);
       return this.findings.evaluate(nowMs);
     }
-    if (this.partition.isHome(reporter)) this.handleOwnSide(nowMs, reporter, listedStates());
+    if (this.partition.isHome(reporter)) this.handleOwnSide(nowMs, reporter, listedStates(), true);
 
     const answer = this.handleRows(nowMs, reporter, rows, serf);
     if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, rows, serf);
-    this.handleOwnSide(nowMs, reporter, answer, (id) => this.partition.hasLost(answer, this.witnessOf(id)));
+    this.handleOwnSide(nowMs, reporter, answer, false);
 
     if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, this.contact.pauses))
       this.findings.touch();
@@ -267,8 +265,7 @@ export class Observer {
       const before = this.viewBuilder.state(id);
       const suspectedBy = before === "suspect" ? this.accusations.firstAccuser(id) : undefined;
       this.setBelief(nowMs, id, belief);
-      if (belief.state === "failed") this.failedBy.set(id, by);
-      else this.failedBy.delete(id);
+      this.partition.noteChange(id, belief.state, by);
       if (event === undefined) continue;
 
       // An event without a new state is about a higher incarnation.
@@ -375,18 +372,14 @@ export class Observer {
     return answer;
   }
 
-  /** Takes back what the other side of a partition said of the members that `answer` has as alive. */
-  private handleOwnSide(
-    nowMs: number,
-    reporter: string,
-    answer: ListedStates,
-    appliesTo: (id: MemberId) => boolean = () => true,
-  ): void {
+  /** Takes back what the other side of a partition said. `isHome`: the partition is known, and this is the list that is followed. */
+  private handleOwnSide(nowMs: number, reporter: string, answer: ListedStates, isHome: boolean): void {
     const own = this.viewBuilder.get("accusations").filter(({ accuser }) => !isGone(answer.state(accuser)));
     const accused = new Set(own.map((accusation) => accusation.accused));
 
     for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
-      if (answer.state(id) !== "alive" || this.viewBuilder.state(id) === "alive" || !appliesTo(id)) continue;
+      if (answer.state(id) !== "alive" || this.viewBuilder.state(id) === "alive") continue;
+      if (!isHome && !this.partition.isFailedByOtherSide(id, answer, this.viewBuilder)) continue;
       this.apply(nowMs, id, reporter, {
         kind: "ownSide",
         incarnation: answer.incarnation(id),
@@ -394,12 +387,6 @@ export class Observer {
         isAccused: accused.has(id),
       });
     }
-  }
-
-  /** The member that reported this one as failed. */
-  private witnessOf(id: MemberId): MemberId | undefined {
-    const by = this.failedBy.get(id);
-    return by === undefined ? undefined : (this.reporters.memberAt(by) ?? this.viewBuilder.table.find(by));
   }
 
   /** Records the address that a reporter lists for a member. A lasting disagreement is a name conflict. */

@@ -77,7 +77,8 @@ export class KnownClusters {
    */
   accept(pool: SeenPool, change: string): "accepted" | "outdated" {
     const surprising = seenIn(pool).flatMap((seen) => {
-      const [own, surprise] = [this.ownOf(seen), this.surpriseOf(seen)];
+      const own = this.ownOf(seen);
+      const surprise = this.surpriseOf(seen);
       return own && surprise ? { seen, own, surprise } : [];
     });
     const shown = surprising.find(({ surprise }) => changeOf(surprise) === change);

@@ -22,6 +22,7 @@ export class PartitionSide {
   private chosen: string | undefined;
   /** A member on the other side has answered. */
   private isPartitioned = false;
+  private readonly failedBy = new Map<MemberId, string>();
 
   constructor(private readonly reporters: Reporters) {}
 
@@ -61,11 +62,20 @@ export class PartitionSide {
       .states.some((code, id) => stateOf(code) === "alive" && listed.state(id) === "failed");
   }
 
+  /** Remembers who has reported a member as failed. `by` is a reporter's address, or an accuser's name. */
+  noteChange(id: MemberId, state: MemberState, by: string): void {
+    if (state === "failed") this.failedBy.set(id, by);
+    else this.failedBy.delete(id);
+  }
+
   /**
-   * Whether `answer` is from the side that is shown, and has lost `witness`. For example, b1 gave up on a2 just after a
-   * cut, and now a3 suspects b1. This shows within seconds, whereas `isHome` waits for the turns of two particular members.
+   * Whether `answer` is from the side that is shown, and has lost the member that reported this one as failed. For
+   * example, b1 gave up on a2 just after a cut, and now a3 suspects b1. This shows within seconds, whereas `isHome`
+   * waits for the turns of two particular members.
    */
-  hasLost(answer: ListedStates, witness: MemberId | undefined): boolean {
+  isFailedByOtherSide(id: MemberId, answer: ListedStates, { table }: ViewBuilder): boolean {
+    const by = this.failedBy.get(id);
+    const witness = by === undefined ? undefined : (this.reporters.memberAt(by) ?? table.find(by));
     const own = this.reporters.memberAt(this.home);
     if (own === undefined || witness === undefined) return false;
 
