@@ -73,7 +73,7 @@ const MENTION = new RegExp(
 const TRUNCATION_MARK = /(?:…|\.{3}|(?<![<a-zA-Z_'-])>)$/;
 
 /** The beginning of a message tells what it means. The limit bounds the time that a pattern may take. */
-const MESSAGE_CHARS_MAX = 2_000;
+export const MESSAGE_CHARS_MAX = 2_000;
 const MORE_LINES_MAX = 100;
 
 /** The first line of a message, and its other lines without those that are empty or only close a quote. */

@@ -14,6 +14,7 @@ import { timeAsWritten, timeIn } from "./logLine.ts";
 import type { Meaning } from "../../catalog/lookup.ts";
 import { isStartError } from "./startErrors.ts";
 import { PREFIX_CHARS } from "../text/tokens.ts";
+import { MESSAGE_CHARS_MAX } from "./logMessage.ts";
 
 /** The first line of a start. */
 const BEGINS =
@@ -170,7 +171,8 @@ export class StartWatcher {
 
   /** Advances the state of the agent that wrote the message, and returns the start that the message belongs to. */
   follow(seen: MessageInContext): Start {
-    const { level, text, time } = seen.message;
+    const { level, time } = seen.message;
+    const text = seen.message.text.slice(0, MESSAGE_CHARS_MAX);
     const agent = this.agentOf(seen);
     const isPrinted = level === "ERROR" && isStartError(text);
     const isLogged = level !== "" && !isPrinted;
