@@ -102,7 +102,7 @@ function openPools(sessions: Sessions): string[] {
     .list()
     .filter(({ pool, view }) => {
       const isPlain = view?.info.encrypted !== true && pool.label === "" && !PRODUCTS[pool.kind].isTcpOnly;
-      return pool.api === undefined && pool.via === undefined && pool.poolType === "lan" && isPlain;
+      return pool.api === undefined && pool.via === undefined && pool.plane === "lan" && isPlain;
     })
     .map(({ pool }) => seedText(pool));
 }

@@ -16,7 +16,7 @@ export type RaftKind = (typeof RAFT_KINDS)[number];
 export type ProductId = PoolKind | RingProduct | "alertmanager" | "swarm" | "metallb" | "serfOrRing";
 export const RING_PRODUCTS = ["loki", "mimir", "tempo"] as const;
 type RingProduct = (typeof RING_PRODUCTS)[number];
-export type PoolType = "lan" | "wan";
+export type Plane = "lan" | "wan";
 
 // Names and commands have literal types, so that `term` accepts them as texts that need no redaction.
 type Name = Capitalize<Product | RingProduct | "alertmanager"> | "memberlist" | "Loki, Tempo, or Mimir";
@@ -426,29 +426,29 @@ export function hasForceLeave(kind: ProductId): boolean {
 }
 
 /** Whether it is the product's second pool. Nomad's only pool, or Serf's with WAN timing, is not. */
-export function isWanPool(kind: PoolKind, poolType: PoolType): boolean {
-  return poolType === "wan" && hasWanPool(kind);
+export function isWanPool(kind: PoolKind, plane: Plane): boolean {
+  return plane === "wan" && hasWanPool(kind);
 }
 
 /** `dc1 LAN`. Only Consul and Serf use these words, so other products get just the cluster's name. */
-export function poolTitle(cluster: string, kind: PoolKind, poolType: PoolType): string {
-  return hasWanPool(kind) || kind === "serf" ? `${cluster} ${poolType.toUpperCase()}` : cluster;
+export function poolTitle(cluster: string, kind: PoolKind, plane: Plane): string {
+  return hasWanPool(kind) || kind === "serf" ? `${cluster} ${plane.toUpperCase()}` : cluster;
 }
 
 /** The default gossip port of that pool. */
-export function gossipPortOf(kind: PoolKind, poolType: PoolType): number {
+export function gossipPortOf(kind: PoolKind, plane: Plane): number {
   const { gossipPort, wanPort = gossipPort } = PRODUCTS[kind];
-  return poolType === "wan" ? wanPort : gossipPort;
+  return plane === "wan" ? wanPort : gossipPort;
 }
 
 /** Which join list, LAN or WAN, names the servers of other clusters. */
-export function federationListOf(kind: PoolKind): PoolType {
+export function federationListOf(kind: PoolKind): Plane {
   return PRODUCTS[kind].onlyServersGossip ? "lan" : "wan";
 }
 
 /** Lists the members of that pool. */
-export function membersCommandOf(kind: PoolKind, poolType: PoolType): string {
-  return agentProductOf(kind).commands.members + (isWanPool(kind, poolType) ? " -wan" : "");
+export function membersCommandOf(kind: PoolKind, plane: Plane): string {
+  return agentProductOf(kind).commands.members + (isWanPool(kind, plane) ? " -wan" : "");
 }
 
 /** The product that gossips on this port by default. `serf` stands for every product on memberlist's port. */

@@ -62,8 +62,8 @@ export function serverOptions(command: Command): Command {
     .addOption(askServersOption());
 }
 
-export function poolTypeOption(description = "which gossip pool uses that address"): Option {
-  return new RenamedOption("poolType", "--plane <plane>", description).choices(["lan", "wan"]).default("lan");
+export function planeOption(description = "which gossip pool uses that address"): Option {
+  return new Option("--plane <plane>", description).choices(["lan", "wan"]).default("lan");
 }
 
 export function kubeOptions(command: Command): Command {
@@ -81,7 +81,7 @@ export function poolOptions(command: Command): Command {
     .addOption(viaOption())
     .addOption(keyFileOption())
     .addOption(labelOption())
-    .addOption(poolTypeOption())
+    .addOption(planeOption())
     .addOption(ringOption())
     .addOption(askServersOption())
     .addOption(
@@ -197,8 +197,7 @@ function readingOptions(command: Command): Command {
       "the pool belongs to Serf agents, although its hosts have names like those of Loki, Tempo or Mimir",
     )
     .addOption(
-      new RenamedOption(
-        "poolType",
+      new Option(
         "--plane <plane>",
         "which gossip pool uses HOST:PORT, or which lists of a file to read",
       ).choices(["lan", "wan"]),

@@ -60,7 +60,7 @@ export function poolJson(view: PoolView, report: Report): unknown {
     pool: {
       seed: pool.answeredBy,
       kind: pool.kind,
-      plane: pool.poolType,
+      plane: pool.plane,
       encrypted: pool.encrypted,
       members: pool.members,
       datacenters: pool.datacenters,
@@ -72,7 +72,7 @@ export function poolJson(view: PoolView, report: Report): unknown {
     raft: view.raft?.map(toPublicFields) ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
     census: view.census === undefined ? null : censusJson(view.census),
-    edges: view.edges.map((edge) => ({ ...toPublicFields(edge), members: namesOf(view, edge.members) })),
+    edges: view.edges.map((edge) => ({ ...edge, members: namesOf(view, edge.members) })),
     members: shownMembers(view).map((member) => {
       const { name, ip, port, state, tags, datacenter, versions } = member;
       const incarnation = knownIncarnation(member);

@@ -171,7 +171,7 @@ export function unlistedDatacenters(
 function isRetired(name: string, { pools }: WholeCluster): boolean {
   if (pools.some(({ view }) => view.removedDatacenters?.includes(name))) return true;
 
-  const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
+  const wan = pools.find(({ view }) => view.info.plane === "wan")?.view;
   if (wan === undefined) return false;
 
   const { state, wasRemoved } = wan.columns;

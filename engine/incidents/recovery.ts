@@ -80,7 +80,7 @@ export function readingsBehind(
   if (status === "unchecked" && subject.kind === "source") return [];
   if (isPeering({ kind })) return [["peerings", ""]];
 
-  const facts = [...NEEDED[finding === undefined ? check : PROBLEMS[kind].check], live?.view.info.poolType];
+  const facts = [...NEEDED[finding === undefined ? check : PROBLEMS[kind].check], live?.view.info.plane];
   // If a datacenter can forward requests to no other one, the facts of all datacenters are needed.
   const places = kind === "forwardingFails" && subject.kind !== "link" ? [] : placesOf(subject);
   return readingsIn(survey).filter(
@@ -206,7 +206,7 @@ function doRequestsFail({ subject, harms }: Symptom, { survey }: Report): boolea
 function readingsIn(survey: Survey): FactReading[] {
   const { lists = [], links, rings, unreadRings = [], servers } = survey;
   const ofAll = {
-    wan: lists.some(({ poolType }) => poolType === "wan"),
+    wan: lists.some(({ plane }) => plane === "wan"),
     links: links !== undefined && links.passing + links.failing > 0,
     rings: rings === "read" && survey.hasLoneIngester !== true && !unreadRings.some(({ isLost }) => isLost),
     peerings: servers.some(({ peerings }) => peerings !== undefined),
@@ -214,7 +214,7 @@ function readingsIn(survey: Survey): FactReading[] {
   return [
     ...readAt("", ofAll),
     ...lists
-      .filter(({ poolType }) => poolType === "lan")
+      .filter(({ plane }) => plane === "lan")
       .flatMap((each) =>
         readAt(each.datacenter, { list: true, wholeList: each.isWhole, gossip: each.isByGossip }),
       ),

@@ -93,7 +93,7 @@ export function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incid
 
 /** Whether the problem was seen in the WAN pool. `offWan`: a server runs, but that pool doesn't list it as alive. */
 export function isOfWanGossip({ kind, live }: Problem): boolean {
-  return kind === "offWan" || live?.view.info.poolType === "wan";
+  return kind === "offWan" || live?.view.info.plane === "wan";
 }
 
 /** How long the problem must last before it counts, ms. `own` is the open incident that it would join, if any. */
@@ -112,7 +112,7 @@ export function waitFor(
   // The WAN pool notices the servers of a dead datacenter one by one, so during an outage, wait longer for its number of
   // dead servers to settle.
   const isRecount =
-    own?.symptoms.some(isOutage) && live?.view.info.poolType === "wan" && countsServers(live.finding);
+    own?.symptoms.some(isOutage) && live?.view.info.plane === "wan" && countsServers(live.finding);
   if (isRecount) return WAIT_MS.state;
   return finding !== undefined || kind === "election" ? WAIT_MS.finding : WAIT_MS.state;
 }

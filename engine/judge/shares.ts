@@ -41,7 +41,7 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
     return kind === "unheard" && isApiOf(view, pool);
   }
 
-  const isWan = view.info.poolType === "wan";
+  const isWan = view.info.plane === "wan";
   if (isKind(reason, "offWan", "wanUnreachable", "datacenterCut")) return isWan;
   if (isPeering(reason)) return surveyPool(view).servers.some(({ peerings }) => peerings !== undefined);
 

@@ -59,7 +59,7 @@ export function rosterOfLanes(
     roster: {
       name: t`as configured`,
       kind: product,
-      poolType: "lan",
+      plane: "lan",
       members: assigned.map(({ member }, id) => ({ ...member, id })),
       unread: [],
       bystanders: [...new Set(others)].filter((ip) => !memberIps.has(ip)),
@@ -113,8 +113,8 @@ function membersOf(agent: Agent, lane?: ConfigLane): LaneMember[] {
 
 function literalIps({ addresses }: Agent): string[] {
   const literal = addresses.filter(
-    ({ host, isName, poolType }) =>
-      !isName && poolType !== "wan" && !isLoopbackHost(host) && !isUnspecified(host) && !isLinkLocal(host),
+    ({ host, isName, plane }) =>
+      !isName && plane !== "wan" && !isLoopbackHost(host) && !isUnspecified(host) && !isLinkLocal(host),
   );
   return [...new Set(literal.map(({ host }) => host))];
 }

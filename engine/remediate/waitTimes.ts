@@ -5,7 +5,7 @@
  * memberlist's LAN or WAN defaults.
  */
 import { lan, suspicionTimeoutMs, wan, type SwimConfig } from "../protocol/swim/config.ts";
-import type { PoolType } from "../view/pool/poolView.ts";
+import type { Plane } from "../view/pool/poolView.ts";
 
 /** The shortest and the longest time. */
 export interface Window {
@@ -32,8 +32,8 @@ export function freshMs(agents: number): number {
  * The wait after the last failure. Until it ends, agents still gossip to failed members, so a force-leave may
  * not reach every agent. Source: memberlist config.go, GossipToTheDeadTime.
  */
-export function settleMs(poolType: PoolType): number {
-  return poolType === "lan" ? 30_000 : 60_000;
+export function settleMs(plane: Plane): number {
+  return plane === "lan" ? 30_000 : 60_000;
 }
 
 /**
@@ -49,15 +49,15 @@ export function settleMs(poolType: PoolType): number {
  *
  * Source: memberlist state.go, probe and suspectNode; awareness.go, ScaleTimeout; suspicion.go.
  */
-export function failureWindow(own: number, others: number, poolType: PoolType): Window {
-  const { probeIntervalMs, awarenessMaxMultiplier } = configOf(poolType);
+export function failureWindow(own: number, others: number, plane: Plane): Window {
+  const { probeIntervalMs, awarenessMaxMultiplier } = configOf(plane);
   const n = own + others;
   // Solves others · (1 − partOfRound)^own = 1 / RUNS_PER_MISS, the chance that some member is still unprobed.
   const partOfRound = 1 - (RUNS_PER_MISS * Math.max(1, others)) ** (-1 / Math.max(1, own));
   const probingMs = partOfRound * (n - 1) * awarenessMaxMultiplier * probeIntervalMs;
   return {
-    fromMs: probeIntervalMs + shortestSuspicionMs(n, poolType),
-    toMs: Math.ceil(probingMs + longestSuspicionMs(n, poolType)),
+    fromMs: probeIntervalMs + shortestSuspicionMs(n, plane),
+    toMs: Math.ceil(probingMs + longestSuspicionMs(n, plane)),
   };
 }
 
@@ -68,29 +68,29 @@ const RUNS_PER_MISS = 10;
  * The time after which to give up: if a member of the other side is still alive then, the rules don't block it. The limit
  * is twice the upper end of `failureWindow`, because busy machines are slow.
  */
-export function failureLimitMs(own: number, others: number, poolType: PoolType): number {
-  return 2 * failureWindow(own, others, poolType).toMs;
+export function failureLimitMs(own: number, others: number, plane: Plane): number {
+  return 2 * failureWindow(own, others, plane).toMs;
 }
 
 /**
  * A second reason to give up, in a pool of `n` members: if no further member has failed for this long, the rules don't
  * block those that are still alive.
  */
-export function quietLimitMs(n: number, poolType: PoolType): number {
-  return 2 * longestSuspicionMs(n, poolType);
+export function quietLimitMs(n: number, plane: Plane): number {
+  return 2 * longestSuspicionMs(n, plane);
 }
 
-function shortestSuspicionMs(n: number, poolType: PoolType): number {
-  const { suspicionMult, probeIntervalMs } = configOf(poolType);
+function shortestSuspicionMs(n: number, plane: Plane): number {
+  const { suspicionMult, probeIntervalMs } = configOf(plane);
   return suspicionTimeoutMs(suspicionMult, n, probeIntervalMs);
 }
 
-function longestSuspicionMs(n: number, poolType: PoolType): number {
-  return configOf(poolType).suspicionMaxTimeoutMult * shortestSuspicionMs(n, poolType);
+function longestSuspicionMs(n: number, plane: Plane): number {
+  return configOf(plane).suspicionMaxTimeoutMult * shortestSuspicionMs(n, plane);
 }
 
-function configOf(poolType: PoolType): SwimConfig {
-  return poolType === "lan" ? lan() : wan();
+function configOf(plane: Plane): SwimConfig {
+  return plane === "lan" ? lan() : wan();
 }
 
 /**

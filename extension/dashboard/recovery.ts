@@ -15,8 +15,7 @@ export async function openRecovery(
 
   // A client's API or the WAN pool may have found the outage, but a guest of the LAN pool has each server's answer.
   const guest = current.find(
-    (view) =>
-      view.info.attach !== "api" && view.info.poolType === "lan" && ownDatacenter(view) === datacenter,
+    (view) => view.info.attach !== "api" && view.info.plane === "lan" && ownDatacenter(view) === datacenter,
   );
   const view = guest ?? current.find(({ info }) => info.id === poolId);
   if (view === undefined)

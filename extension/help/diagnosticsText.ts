@@ -49,7 +49,7 @@ function poolLine({ view, problemKind, isMember }: DiagnosedPool, index: number)
   const { info, count, reporters, findings, problems, revision, traffic } = view;
   const answered = reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
   return [
-    `- pool ${index + 1}: ${info.kind} ${info.poolType}, ${info.attach}, ${count} rows, revision ${revision}`,
+    `- pool ${index + 1}: ${info.kind} ${info.plane}, ${info.attach}, ${count} rows, revision ${revision}`,
     `${answered} of ${reporters.length} vantages answered`,
     `findings ${kinds(findings)}, problems ${kinds(problems)}${problemText(problemKind)}`,
     `${traffic.packetsOut} packets out, ${traffic.packetsIn} in, ${traffic.packetsUnasked} unasked`,

@@ -150,7 +150,7 @@ function askAddress(cluster: string): Thenable<string | undefined> {
 function argumentsOf(pool: KnownPool, to: string, hasKey: boolean): string[] {
   return [
     "check-join",
-    ...["--plane", pool.poolType],
+    ...["--plane", pool.plane],
     ...(pool.kind === "ring" ? ["--ring"] : []),
     ...(pool.label === "" ? [] : ["--label", pool.label]),
     ...(pool.via === undefined ? [] : ["--via", formatVia(pool.via)]),

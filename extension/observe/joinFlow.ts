@@ -66,7 +66,7 @@ async function poolToJoin(services: Services, chosen: KnownPool): Promise<KnownP
   if (refusal === undefined) return chosen.api === undefined ? chosen : addGossipAddress(sessions, chosen);
 
   const text = t`${refusal.message} ${refusal.advice}`;
-  const mayJoinLan = refusalOfPool({ ...poolInfo(chosen), poolType: "lan" }) === undefined;
+  const mayJoinLan = refusalOfPool({ ...poolInfo(chosen), plane: "lan" }) === undefined;
   if (!mayJoinLan) return void showInformation(text);
   return (await askInNotification(text, t`Join a LAN Pool…`)) ? chooseLanPool(services, chosen) : undefined;
 }
@@ -75,7 +75,7 @@ async function poolToJoin(services: Services, chosen: KnownPool): Promise<KnownP
 async function chooseLanPool(services: Services, wan: KnownPool): Promise<KnownPool | undefined> {
   const { sessions, secrets } = services;
   const pools = sessionsOf(services, wan).map(({ pool }) => pool);
-  const lans = pools.filter(({ poolType, api }) => poolType === "lan" && api === undefined);
+  const lans = pools.filter(({ plane, api }) => plane === "lan" && api === undefined);
   if (lans.length === 0) return addGossipAddress(sessions, wan);
 
   const lan = await chooseOne(lans, t`Which pool?`, ({ name }) => ({ label: name }));

@@ -77,7 +77,7 @@ async function pickPool(sessions: Sessions): Promise<KnownPool | undefined> {
   if (chosen === undefined) return undefined;
 
   const api = { kind: "kubernetes", context, target: chosen.label } as const;
-  const place = { host: chosen.label, port: 0, poolType: "lan", label: "", api } as const;
+  const place = { host: chosen.label, port: 0, plane: "lan", label: "", api } as const;
   const kind = chosen.product === "consul" ? "consul" : "ring";
   return { ...place, id: poolId(place), name: chosen.label, kind, confirmedCidrs: [] };
 }

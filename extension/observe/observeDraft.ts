@@ -78,9 +78,7 @@ export type ObserveStep = (
 
 /** An empty draft, or one with the values of a remembered pool. */
 export function startDraft(known: KnownPool | undefined): ObserveDraft {
-  const choice = POOL_CHOICES.find(
-    ({ kind, poolType }) => kind === known?.kind && poolType === known.poolType,
-  );
+  const choice = POOL_CHOICES.find(({ kind, plane }) => kind === known?.kind && plane === known.plane);
   const way = known?.api?.kind ?? "gossip";
   const sourceKind = way === "kubernetes" ? "gossip" : way;
   const url = known?.api?.kind === "consulHttp" ? { url: known.api.url } : {};
@@ -117,10 +115,8 @@ export function resumeDraft(known: KnownPool, sessions: Sessions): ObserveDraft 
 export function recall(draft: ObserveDraft, pools: readonly KnownPool[]): void {
   const typed = poolOf(draft);
   // A Consul server's API serves both of its pools, and by itself means the LAN.
-  const mayBeMeant = ({ id, kind, poolType, api }: KnownPool): boolean =>
-    draft.isKindOpen &&
-    id === poolId({ ...typed, poolType }) &&
-    !(api && kind === "consul" && poolType === "wan");
+  const mayBeMeant = ({ id, kind, plane, api }: KnownPool): boolean =>
+    draft.isKindOpen && id === poolId({ ...typed, plane }) && !(api && kind === "consul" && plane === "wan");
   draft.known = pools.find(({ id }) => id === typed.id) ?? pools.find(mayBeMeant);
   if (draft.known === undefined) return;
 
@@ -137,7 +133,7 @@ export function setReport(draft: ObserveDraft, report: PreflightReport): void {
   if (!draft.isKindOpen || draft.known !== undefined || !isTold) return;
 
   const ofKind = POOL_CHOICES.filter(({ kind }) => kind === report.kind);
-  draft.choice = ofKind.find(({ poolType }) => poolType === report.poolType) ?? ofKind[0] ?? draft.choice;
+  draft.choice = ofKind.find(({ plane }) => plane === report.plane) ?? ofKind[0] ?? draft.choice;
 }
 
 /** Sets the address. If it is a new one, the answers about the old one are cleared. */
@@ -170,7 +166,7 @@ export function poolOf(draft: ObserveDraft): KnownPool {
     ...(draft.via === undefined ? {} : { via: draft.via }),
   };
 
-  const location = { poolType: choice.poolType, host, port, label, ...way };
+  const location = { plane: choice.plane, host, port, label, ...way };
   const id = poolId(location);
   const known = draft.addition?.pool ?? (draft.known?.id === id ? draft.known : undefined);
 
@@ -200,7 +196,7 @@ function nameOf(
   known: KnownPool | undefined,
   location: Parameters<typeof poolName>[2],
 ): string {
-  const isNamed = known?.poolType === choice.poolType && !known.name.includes(seedText(known));
+  const isNamed = known?.plane === choice.plane && !known.name.includes(seedText(known));
   return isNamed ? known.name : poolName(choice, report, location);
 }
 

@@ -17,7 +17,7 @@ import {
   parseHostPort,
   type FleetSummary,
   type PoolKind,
-  type PoolType,
+  type Plane,
   type PreflightReport,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -25,31 +25,31 @@ import { seedText } from "../pools/pool.ts";
 
 export interface PoolChoice {
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly label: string;
   readonly detail: string;
 }
 
 export const POOL_CHOICES = [
-  { kind: "consul", poolType: "lan", label: t`Consul LAN`, detail: t`servers and clients of one datacenter` },
-  { kind: "consul", poolType: "wan", label: t`Consul WAN`, detail: t`servers of all datacenters` },
-  { kind: "nomad", poolType: "wan", label: t`Nomad servers`, detail: t`servers of all regions` },
-  { kind: "serf", poolType: "lan", label: "Serf", detail: t`plain Serf agents, LAN timing` },
+  { kind: "consul", plane: "lan", label: t`Consul LAN`, detail: t`servers and clients of one datacenter` },
+  { kind: "consul", plane: "wan", label: t`Consul WAN`, detail: t`servers of all datacenters` },
+  { kind: "nomad", plane: "wan", label: t`Nomad servers`, detail: t`servers of all regions` },
+  { kind: "serf", plane: "lan", label: "Serf", detail: t`plain Serf agents, LAN timing` },
   {
     kind: "serf",
-    poolType: "wan",
+    plane: "wan",
     label: t`Serf, WAN profile`,
     detail: t`plain Serf agents started with -profile=wan`,
   },
   {
     kind: "memberlist",
-    poolType: "lan",
+    plane: "lan",
     label: "memberlist",
     detail: t`anything else that speaks memberlist, such as Alertmanager`,
   },
   {
     kind: "ring",
-    poolType: "lan",
+    plane: "lan",
     label: t`Loki, Tempo, or Mimir`,
     detail: t`the memberlist pool that keeps their rings, over TCP only`,
   },
@@ -57,7 +57,7 @@ export const POOL_CHOICES = [
 
 /** Guesses by upstream's default ports; an unknown port counts as plain Serf. */
 export function guessPool(port: number): PoolChoice {
-  return POOL_CHOICES.find(({ kind, poolType }) => gossipPortOf(kind, poolType) === port) ?? POOL_CHOICES[3];
+  return POOL_CHOICES.find(({ kind, plane }) => gossipPortOf(kind, plane) === port) ?? POOL_CHOICES[3];
 }
 
 /** Such as `dc1 LAN`, after the first datacenter in the answer; without one, `Serf at 10.1.0.4:7946`. */
@@ -68,7 +68,7 @@ export function poolName(
 ): string {
   const own = report?.datacenters[0]?.name ?? "";
   if (own === "") return t`${PRODUCTS[choice.kind].name} at ${seedText(seed)}`;
-  return poolTitle(own, choice.kind, choice.poolType);
+  return poolTitle(own, choice.kind, choice.plane);
 }
 
 export type SourceKind = "gossip" | "consulHttp" | "serfRpc";
@@ -127,9 +127,7 @@ function gossipChoices(source: SourceAddress): SourceChoice[] {
   const row = { kind, source, location: seedText(source) };
   const range = ownRanges(host)[0] ?? host;
 
-  const onPort = POOL_CHOICES.filter(
-    (pool) => !isPortOpen && gossipPortOf(pool.kind, pool.poolType) === port,
-  );
+  const onPort = POOL_CHOICES.filter((pool) => !isPortOpen && gossipPortOf(pool.kind, pool.plane) === port);
   const named = onPort.map((pool) => ({
     ...row,
     pool,
@@ -174,13 +172,13 @@ export function ownRanges(host: string): string[] {
 export function readSource(
   kind: SourceKind,
   text: string,
-  pool: Pick<PoolChoice, "kind" | "poolType"> = POOL_CHOICES[0],
+  pool: Pick<PoolChoice, "kind" | "plane"> = POOL_CHOICES[0],
 ): { readonly ok: true; readonly value: SourceAddress } | { readonly ok: false; readonly error: string } {
   if (kind === "consulHttp") {
     const url = parseApiUrl(text, false, raftProductOf(pool.kind).api.ports);
     return url.ok ? { ok: true, value: { kind, ...url.value } } : url;
   }
-  const defaultPort = kind === "serfRpc" ? SERF.rpcPort : gossipPortOf(pool.kind, pool.poolType);
+  const defaultPort = kind === "serfRpc" ? SERF.rpcPort : gossipPortOf(pool.kind, pool.plane);
   const location = parseHostPort(text, defaultPort);
   if (!location.ok) return location;
   // If another default changes the port, the text has none.

@@ -51,7 +51,7 @@ export const askPoolKind: ObserveStep = async (frame, draft) => {
   const guess = guessPool(port);
   const items = POOL_CHOICES.map((choice) => {
     const reason = choice === guess ? t`guessed from port ${port}` : "";
-    const description = source?.isPortOpen ? t`port ${gossipPortOf(choice.kind, choice.poolType)}` : reason;
+    const description = source?.isPortOpen ? t`port ${gossipPortOf(choice.kind, choice.plane)}` : reason;
     return { label: choice.label, description, detail: choice.detail, choice };
   });
   const active = items.find(({ choice }) => choice === draft.choice);
@@ -59,7 +59,7 @@ export const askPoolKind: ObserveStep = async (frame, draft) => {
   if (result.kind !== "next") return result;
   draft.choice = result.value.choice;
   if (source?.isPortOpen)
-    draft.source = { ...source, port: gossipPortOf(draft.choice.kind, draft.choice.poolType) };
+    draft.source = { ...source, port: gossipPortOf(draft.choice.kind, draft.choice.plane) };
   return result;
 };
 

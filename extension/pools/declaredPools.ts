@@ -3,13 +3,13 @@
  */
 import * as v from "valibot";
 import { POOL_KINDS } from "../../engine/base/products.ts";
-import { parseCidr, type PoolType } from "../../engine/index.ts";
+import { parseCidr, type Plane } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { poolId, type KnownApi, type KnownPool } from "./pool.ts";
 import { readSource, type SourceAddress } from "../observe/sources.ts";
 
 const POOLS_MAX = 100;
-const POOL_TYPES = ["lan", "wan"] as const satisfies readonly PoolType[];
+const PLANES = ["lan", "wan"] as const satisfies readonly Plane[];
 /** The environments that a pool can be declared to be in. */
 export const ENVIRONMENTS = ["production", "staging", "development"] as const;
 
@@ -18,7 +18,7 @@ const declaredPool = () =>
   v.strictObject({
     name: v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(128)),
     kind: v.picklist(POOL_KINDS),
-    plane: v.optional(v.picklist(POOL_TYPES), "lan"),
+    plane: v.optional(v.picklist(PLANES), "lan"),
     seed: v.optional(v.string()),
     apiAddress: v.optional(v.string()),
     label: v.optional(v.pipe(v.string(), v.maxLength(255)), ""),
@@ -61,15 +61,15 @@ export function declaredPools(setting: unknown): DeclaredPools {
 }
 
 function poolOf(entry: v.InferOutput<ReturnType<typeof declaredPool>>): KnownPool | string {
-  const { name, kind, plane: poolType, seed, apiAddress, label, cidrs, environment } = entry;
+  const { name, kind, plane, seed, apiAddress, label, cidrs, environment } = entry;
   if ((seed === undefined) === (apiAddress === undefined)) return t`set either "seed" or "apiAddress"`;
   const apiKind = kind === "serf" ? "serfRpc" : "consulHttp";
   const sourceKind = apiAddress === undefined ? "gossip" : apiKind;
-  const source = readSource(sourceKind, apiAddress ?? seed ?? "", { kind, poolType });
+  const source = readSource(sourceKind, apiAddress ?? seed ?? "", { kind, plane });
   if (!source.ok) return source.error;
   const { host, port } = source.value;
   const api = apiOf(source.value);
-  const location = { poolType, host, port, label, ...(api === undefined ? {} : { api }) };
+  const location = { plane, host, port, label, ...(api === undefined ? {} : { api }) };
   const more = environment === undefined ? {} : { environment };
   return { ...location, ...more, id: poolId(location), name, kind, confirmedCidrs: cidrs };
 }

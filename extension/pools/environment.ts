@@ -19,7 +19,7 @@ export async function environmentApis(variables = process.env): Promise<NamedApi
     namedApis(variables).map(async ({ origin, address, flags }) => ({
       variable: origin,
       address,
-      request: await attachRequest(undefined, { ...flags, poolType: "lan", cidr: [] }, variables),
+      request: await attachRequest(undefined, { ...flags, plane: "lan", cidr: [] }, variables),
     })),
   );
 }

@@ -31,12 +31,12 @@ export interface KnownPool extends PoolAddress {
 
 type PoolLocation = Pick<KnownPool, "host" | "port" | "api">;
 
-/** Two pools with the same address, pool type, label, API and `via` are the same pool. */
-export function poolId(pool: PoolLocation & Pick<KnownPool, "poolType" | "label" | "via">): string {
+/** Two pools with the same address, plane, label, API and `via` are the same pool. */
+export function poolId(pool: PoolLocation & Pick<KnownPool, "plane" | "label" | "via">): string {
   const apiPrefix = pool.api?.kind === "serfRpc" ? "rpc/" : "api/";
   const way = pool.api === undefined ? "" : apiPrefix;
   const via = pool.via === undefined ? "" : `${formatVia(pool.via)}/`;
-  return `${via}${way}${pool.poolType}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
+  return `${via}${way}${pool.plane}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
 }
 
 /** `host:port` or the URL, as shown. */
@@ -73,7 +73,7 @@ export function createAttachRequest(
     poolId: pool.id,
     poolName: pool.name,
     kind: pool.kind,
-    poolType: pool.poolType,
+    plane: pool.plane,
     environment: pool.environment ?? "unknown",
     seed: { host: pool.host, port: pool.port },
     ...apiOf(pool, secrets),
@@ -93,9 +93,9 @@ export function createAttachRequest(
 }
 
 /** What is known of a pool before its first answer. */
-export function poolInfo({ id, name, kind, poolType, api, environment = "unknown" }: KnownPool): PoolInfo {
+export function poolInfo({ id, name, kind, plane, api, environment = "unknown" }: KnownPool): PoolInfo {
   const attach = api === undefined ? "shadow" : "api";
-  return { id, name, kind, poolType, environment, attach, encrypted: undefined };
+  return { id, name, kind, plane, environment, attach, encrypted: undefined };
 }
 
 function apiOf(

@@ -208,7 +208,7 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   private storeName({ main, whole }: JudgedCluster): void {
-    if (whole?.pools.some(({ view }) => view.info.poolType === "wan"))
+    if (whole?.pools.some(({ view }) => view.info.plane === "wan"))
       void this.sessions.stored.setFederation(namedId(main.pool.id), federationName(whole));
   }
 

@@ -3,20 +3,17 @@ import * as vscode from "vscode";
 import {
   edgeOfFinding,
   escapeControlChars,
-  fromPublicFields,
   isNamed,
   KnownClusters,
   mayBeOnePool,
   namedId,
   testClusterOf,
-  toPublicFields,
   type AttachRequest,
   type MeantPool,
   type PoolEvent,
   type PoolProblem,
   type PoolView,
   type PreflightReport,
-  type WithPublicFields,
   type WorkerCommand,
 } from "../../engine/index.ts";
 import type { PingResult } from "../../engine/view/requests/checkResult.ts";
@@ -365,10 +362,7 @@ export class Sessions implements vscode.Disposable {
   async remember(pool: KnownPool): Promise<void> {
     if (pool.testCluster !== undefined) return;
     const others = this.rememberedPools().filter((known) => known.id !== pool.id);
-    await this.memento.update(
-      KNOWN_POOLS,
-      [pool, ...others].slice(0, POOLS_REMEMBERED_MAX).map(toPublicFields),
-    );
+    await this.memento.update(KNOWN_POOLS, [pool, ...others].slice(0, POOLS_REMEMBERED_MAX));
     this.listEmitter.fire();
   }
 
@@ -380,9 +374,7 @@ export class Sessions implements vscode.Disposable {
     await this.memento.update(MEANT, { ...this.meant(), [id]: undefined });
     await this.memento.update(
       KNOWN_POOLS,
-      this.rememberedPools()
-        .filter((pool) => pool.id !== id)
-        .map(toPublicFields),
+      this.rememberedPools().filter((pool) => pool.id !== id),
     );
     this.listEmitter.fire();
   }
@@ -508,7 +500,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   private rememberedPools(): readonly KnownPool[] {
-    return this.memento.get<readonly WithPublicFields<KnownPool>[]>(KNOWN_POOLS, []).map(fromPublicFields);
+    return this.memento.get<readonly KnownPool[]>(KNOWN_POOLS, []);
   }
 }
 

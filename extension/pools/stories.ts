@@ -12,6 +12,8 @@ import {
 } from "../../engine/incidents/story.ts";
 import { backgroundOf } from "../../engine/incidents/track.ts";
 import type { Report } from "../../engine/view/report/report.ts";
+import { renameFields } from "../../engine/view/kinds/publicNames.ts";
+import type { KnownMerge } from "../../engine/view/separation/knownMerge.ts";
 import { endedByUser } from "../../engine/incidents/merges.ts";
 
 const STORIES = "lanekeeper.stories";
@@ -25,7 +27,8 @@ export class Stories {
   private stored = { atMs: -Infinity, news: "" };
 
   constructor(private readonly memento: Pick<Memento, "get" | "update">) {
-    this.stories = new Map(Object.entries(memento.get<Record<string, Story>>(STORIES, {})));
+    const stored = Object.entries(memento.get<Record<string, Story>>(STORIES, {}));
+    this.stories = new Map(stored.map(([id, story]) => [id, withMergeField(story, "poolType", "plane")]));
   }
 
   entriesOf(mainId: string): readonly StoryEntry[] {
@@ -94,6 +97,17 @@ export class Stories {
     );
     if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
     this.stored = { atMs: nowMs, news };
-    void this.memento.update(STORIES, Object.fromEntries(kept));
+    void this.memento.update(
+      STORIES,
+      Object.fromEntries(kept.map(([id, story]) => [id, withMergeField(story, "plane", "poolType")])),
+    );
   }
+}
+
+/** In the stored format, a merge's `plane` is called `poolType`. */
+function withMergeField(story: Story, from: string, to: string): Story {
+  const merges = story.tracking.merges?.map(
+    (merge) => renameFields(merge, new Map([[from, to]])) as KnownMerge,
+  );
+  return merges === undefined ? story : { ...story, tracking: { ...story.tracking, merges } };
 }

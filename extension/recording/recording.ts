@@ -123,7 +123,7 @@ export class RecordingInEditor {
       id,
       name: path,
       kind: "memberlist",
-      poolType: "lan",
+      plane: "lan",
       host: "",
       port: 0,
       label: "",

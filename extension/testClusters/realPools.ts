@@ -9,7 +9,7 @@ export function realPools(name: string, real: RealAgents): KnownPool[] {
     // Stays English: it is the name of the pool.
     name: `${name}: ${datacenter} LAN`,
     kind: "consul",
-    poolType: "lan",
+    plane: "lan",
     host: SHARED_IP,
     label: "",
     confirmedCidrs: [`${SHARED_IP}/32`],

@@ -250,7 +250,7 @@ export class TestCluster {
       id: `${spec.name}/${key}`,
       name: `${spec.name}: ${name}`,
       kind: first?.product ?? spec.product,
-      poolType: key === "wan" ? "wan" : "lan",
+      plane: key === "wan" ? "wan" : "lan",
       host,
       port: Number(port),
       label: spec.label,

@@ -46,7 +46,7 @@ export function worstMarkText(whole: WholeCluster, report: Report, rows: readonl
 
 /** Only the servers are counted where the clients can't be seen. */
 function sizeText({ view: all }: WholeCluster, { view, ids, rows }: Datacenter): string {
-  if (view.info.isForwarded || view.info.poolType === "wan")
+  if (view.info.isForwarded || view.info.plane === "wan")
     return t`${ids.filter((id) => isServer(view, id) && takesPart(stateOf(view.columns.state[id]))).length}{1 server|# servers}`;
   return countText(rows.filter((row) => takesPart(stateOf(all.columns.state[row]))).length, "member");
 }

@@ -137,7 +137,7 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
   const all = datacentersOf(whole).slice(0, DATACENTERS_MAX);
   const rows = all[0]?.rows ?? [];
   const partsWithOwnRow = parts.filter(
-    ({ view }) => view?.info.poolType === "wan" || !all.some((each) => each.view === view),
+    ({ view }) => view?.info.plane === "wan" || !all.some((each) => each.view === view),
   );
   const reading = [
     ...partsWithOwnRow.flatMap((part) => partRow(whole, report, part) ?? []),
@@ -212,7 +212,7 @@ function datacenterMenu({ name, view }: Datacenter, pools: readonly PoolFacts[])
 
   const foreign = foreignDatacenters(view);
   const pool = pools.find((each) => each.view === view);
-  const isHomeOfPool = pool !== undefined && view.info.poolType === "lan" && name === ownDatacenter(view);
+  const isHomeOfPool = pool !== undefined && view.info.plane === "lan" && name === ownDatacenter(view);
   const isSideOfMainPool = foreign.size > 0 && pool === pools[0] && !isTest(view);
   if (isHomeOfPool && !isSideOfMainPool) return menuOf(pool);
   if (!foreign.has(name)) return "dc";
@@ -267,7 +267,7 @@ function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow 
 
   const isSilent =
     view === undefined || hasProblem({ problems: unreadIn(report, view) }, "silent", "unheard");
-  const isWan = view?.info.poolType === "wan";
+  const isWan = view?.info.plane === "wan";
   if (!isSilent) return undefined;
 
   const agent = pool.api === undefined ? undefined : view?.reporters[0]?.member;
@@ -276,13 +276,7 @@ function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow 
   const unnamed = pool.api === undefined ? pool.name : t`API at ${pool.host}`;
   const name = view === undefined || agent === undefined ? unnamed : t`API of ${memberName(view, agent)}`;
   return {
-    ...plainRow(
-      pool.id,
-      "part",
-      "silent",
-      isWan && whole.own.info.poolType === "lan" ? t`WAN` : name,
-      silence,
-    ),
+    ...plainRow(pool.id, "part", "silent", isWan && whole.own.info.plane === "lan" ? t`WAN` : name, silence),
     contextValue: menuOf(part),
     click: openDashboard(pool.id),
   };

@@ -112,10 +112,10 @@ export class RaftReaders {
     this.wan?.dispose();
   }
 
-  private poolOf({ poolKind, poolType }: RunbookCase, name: string, ip: string): KnownPool {
+  private poolOf({ poolKind, plane }: RunbookCase, name: string, ip: string): KnownPool {
     const { scheme, port, tls } = this.api;
     const api = { kind: "consulHttp" as const, url: `${scheme}://${formatAddress({ ip, port })}`, ...tls };
-    const address = { host: ip, port, api, poolType, label: "", ...(this.via && { via: this.via }) };
+    const address = { host: ip, port, api, plane, label: "", ...(this.via && { via: this.via }) };
     return { ...address, id: `raft/${poolId(address)}`, name, kind: poolKind, confirmedCidrs: [] };
   }
 }

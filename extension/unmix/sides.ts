@@ -87,7 +87,7 @@ export async function chooseSides(observed: Observed, click: Click): Promise<Cho
   const sides = sidesOfClick(view, click) ?? evidentSides(observed, view, selection);
   if (sides !== undefined) return { view, sides };
 
-  const wan = view.info.poolType === "lan" ? wanOf(statuses.clusterOf(view.info.id)) : undefined;
+  const wan = view.info.plane === "lan" ? wanOf(statuses.clusterOf(view.info.id)) : undefined;
   const result = await askForSides(
     { title: t`Choose Two Sides`, step: 1, totalSteps: 1 },
     view,
@@ -99,8 +99,7 @@ export async function chooseSides(observed: Observed, click: Click): Promise<Cho
 
 /** The cluster's WAN pool, if it links datacenters. */
 function wanOf(cluster: JudgedCluster | undefined): PoolView | undefined {
-  return cluster?.whole?.pools.find(({ view }) => view.info.poolType === "wan" && view.edges.length > 0)
-    ?.view;
+  return cluster?.whole?.pools.find(({ view }) => view.info.plane === "wan" && view.edges.length > 0)?.view;
 }
 
 export function selectionIn(sessions: Sessions, view: PoolView): readonly MemberId[] {

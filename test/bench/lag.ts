@@ -36,7 +36,7 @@ const attached = await attachGuest({
   poolId: "bench",
   poolName: "bench",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   environment: "development",
   seed: { host: `${NET}.1`, port: 7946 },
   label: "",

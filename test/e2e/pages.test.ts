@@ -62,7 +62,7 @@ async function open(
 </head><body class="vscode-${colorScheme}"><div id="app" data-pool="${poolId}"></div><script src="dashboard.js"></script></body></html>`,
     });
   });
-  const words = new PoolWords("10.1.0.1:8301", { poolType: "lan", cidr: [] });
+  const words = new PoolWords("10.1.0.1:8301", { plane: "lan", cidr: [] });
   const view = pushes.find((push) => push.kind === "snapshot")?.view ?? merged;
   const handlers = pageHandlers({
     poolOf: () => ({ view, words }),

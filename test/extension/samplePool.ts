@@ -11,7 +11,7 @@ export const KNOWN_POOL: KnownPool = {
   id: "lan/10.1.0.1:8301",
   name: "dc1 LAN",
   kind: "consul",
-  poolType: "lan",
+  plane: "lan",
   host: "10.1.0.1",
   port: 8301,
   label: "",

@@ -7,12 +7,7 @@ import { textOf } from "../../engine/base/message.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
 import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
-import {
-  memberRow,
-  type MemberRow,
-  type PoolType,
-  type PoolProblem,
-} from "../../engine/view/pool/poolView.ts";
+import { memberRow, type MemberRow, type Plane, type PoolProblem } from "../../engine/view/pool/poolView.ts";
 import type { ApiAccess, AttachRequest, TlsIdentity } from "../../engine/view/requests/poolProtocol.ts";
 import { eventually, findAgent, skip, untilLeader } from "../support/agents/agents.ts";
 import { startCluster } from "../support/agents/cluster.ts";
@@ -70,11 +65,11 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
   });
 
   it("shows the WAN pool of a server, and says that a client is in none", async () => {
-    const pool = await attached(`http://${LOOPBACK}.2.1:8500`, { poolType: "wan" });
+    const pool = await attached(`http://${LOOPBACK}.2.1:8500`, { plane: "wan" });
     expect(shown(pool).map(({ name, datacenter }) => ({ name, datacenter }))).toEqual([
       { name: "srv.dc1", datacenter: "dc1" },
     ]);
-    expect(worded(await refusal(`http://${LOOPBACK}.2.2:8500`, { poolType: "wan" }))).toMatchObject({
+    expect(worded(await refusal(`http://${LOOPBACK}.2.2:8500`, { plane: "wan" }))).toMatchObject({
       kind: "notAgent",
       message: expect.stringContaining("is a client"),
     });
@@ -171,7 +166,7 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
     const options = {
       http: url,
       tokenFile: path.join(folder, "token"),
-      poolType: "lan",
+      plane: "lan",
       once: true,
     } as const;
     const code = await runObserve([], { ...options, cidr: [], output: "json" }, new Promise(() => undefined));
@@ -358,19 +353,15 @@ describe.skipIf(noSerf).each(["serf", "serf-0.10"] as const)("%s by RPC, with an
 });
 
 interface HttpOptions {
-  readonly poolType?: PoolType;
+  readonly plane?: Plane;
   readonly token?: string;
   readonly tls?: TlsIdentity;
 }
 
-function httpRequest(url: string, { poolType = "lan", token, tls = {} }: HttpOptions): AttachRequest {
+function httpRequest(url: string, { plane = "lan", token, tls = {} }: HttpOptions): AttachRequest {
   const secret = token === undefined ? {} : { token: new TextEncoder().encode(token) };
   const { hostname, port } = new URL(url);
-  return request(
-    poolType,
-    { host: hostname, port: Number(port) },
-    { kind: "consulHttp", url, tls, ...secret },
-  );
+  return request(plane, { host: hostname, port: Number(port) }, { kind: "consulHttp", url, tls, ...secret });
 }
 
 function rpcRequest(host: string, port: number, authKey: Uint8Array | undefined): AttachRequest {
@@ -378,12 +369,12 @@ function rpcRequest(host: string, port: number, authKey: Uint8Array | undefined)
   return request("lan", { host, port }, { kind: "serfRpc", ...secret });
 }
 
-function request(poolType: PoolType, seed: AttachRequest["seed"], api: ApiAccess): AttachRequest {
+function request(plane: Plane, seed: AttachRequest["seed"], api: ApiAccess): AttachRequest {
   return {
     poolId: "api",
     poolName: "api",
     kind: api.kind === "consulHttp" ? "consul" : "serf",
-    poolType,
+    plane,
     environment: "development",
     seed,
     api,

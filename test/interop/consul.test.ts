@@ -48,7 +48,7 @@ describe.each([
   });
 
   it.skipIf(isSkipped)(`shows the LAN pool as the agent lists it, and ${KILLS} failures in it`, async () => {
-    const pool = await attach({ host: `${net}.1`, port: 8301, poolType: "lan", key, cidrs: [`${net}.0/24`] });
+    const pool = await attach({ host: `${net}.1`, port: 8301, plane: "lan", key, cidrs: [`${net}.0/24`] });
     pools.push(pool);
     expect(shownAsListed(pool)).toEqual(byName((await agents[0]?.members()) ?? []));
     const victims = agents.slice(-KILLS).map((agent) => ({ agent, name: agent.name }));
@@ -102,7 +102,7 @@ describe("a WAN pool with one server per datacenter", () => {
       const pool = await attach({
         host: `${net}.1`,
         port: 8302,
-        poolType: "wan",
+        plane: "wan",
         key,
         cidrs: [`${net}.0/24`],
       });

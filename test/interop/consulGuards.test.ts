@@ -139,7 +139,7 @@ function own(node: string): Parameters<typeof lanGuard>[0] {
 function lane(given: Partial<PoolLane>): PoolLane {
   return {
     product: "consul",
-    poolType: "lan",
+    plane: "lan",
     datacenter: "dc1",
     ranges: [],
     guests: [],

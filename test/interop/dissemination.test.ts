@@ -52,7 +52,7 @@ it.skipIf(isSkipped)(
         watcher = await attach({
           host: `${net}.1`,
           port: 7946,
-          poolType: "lan",
+          plane: "lan",
           key: undefined,
           cidrs: [`${net}.0/24`],
         });

@@ -59,7 +59,7 @@ describe.skipIf(isSkipped)("a member that failed in a Consul LAN pool", () => {
     };
     const plan: LeavePlan = {
       kind: "consul",
-      poolType: "lan",
+      plane: "lan",
       partition: "",
       sets: [set, set],
       settleSeconds: 30,

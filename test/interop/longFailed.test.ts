@@ -17,7 +17,7 @@ async function firstReading(): Promise<Readonly<Record<string, { state: string; 
     poolId: "p",
     poolName: "p",
     kind: "serf",
-    poolType: "lan",
+    plane: "lan",
     environment: "unknown",
     label: "",
     keys: [],

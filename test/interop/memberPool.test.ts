@@ -84,8 +84,8 @@ describe("in a Consul datacenter", () => {
     ["the WAN pool", 8302, "wan", {}, /admits only servers/],
     ["the WAN pool, called a LAN", 8302, "lan", {}, /is a member of a WAN pool/],
     ["a pool marked production", 8301, "lan", { environment: "production" }, /marked as production/],
-  ] as const)("nobody joins %s", async (_, port, poolType, more, reason) => {
-    const request = { ...requestOf(`${LOOPBACK}.20.1`, port), poolType, ...more };
+  ] as const)("nobody joins %s", async (_, port, plane, more, reason) => {
+    const request = { ...requestOf(`${LOOPBACK}.20.1`, port), plane, ...more };
     const plan = await planMember(request, { name: "obs2", ip: `${LOOPBACK}.20.9` });
     expect(worded(plan)).toMatchObject({
       ok: false,
@@ -137,7 +137,7 @@ describe("when another pool comes in", () => {
 
 describe("from the command line", () => {
   const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
-  const options = { poolType: "lan", cidr: [], once: true, output: "json", attach: "member" } as const;
+  const options = { plane: "lan", cidr: [], once: true, output: "json", attach: "member" } as const;
 
   it.skipIf(isSkipped)(
     "nobody joins without a word of consent; with it the pool is shown, and left",
@@ -185,7 +185,7 @@ function requestOf(host: string, port: number): AttachRequest {
     poolId: "p",
     poolName: "test pool",
     kind: "serf",
-    poolType: "lan",
+    plane: "lan",
     environment: "development",
     seed: { host, port },
     label: "",

@@ -19,7 +19,7 @@ afterAll(() => lab.stop());
 async function observeBoth(...agents: RunningAgent[]): Promise<[code: number, printed: string]> {
   const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   const places = agents.map(({ ip }) => `${ip}:7946`);
-  const once = { poolType: "lan", cidr: [], once: true, output: "text" } as const;
+  const once = { plane: "lan", cidr: [], once: true, output: "text" } as const;
   const code = await runObserve(places, once, new Promise(() => undefined));
   const shown = printed.mock.calls.join("");
   printed.mockRestore();
@@ -56,7 +56,7 @@ describe("two plain Serf pools that one join made one", () => {
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
     await watch.sees("b1");
     await watch.sees("b2");
-    expect(watch.view.edges).toMatchObject([{ poolType: "lan", from: "dc1", to: "dc2", expected: false }]);
+    expect(watch.view.edges).toMatchObject([{ plane: "lan", from: "dc1", to: "dc2", expected: false }]);
     expect(watch.events.filter(({ kind }) => kind === "mixFound")).toHaveLength(1);
     await everySees([a2, b1], 7);
     const text = await outputsOf("P-serf", [
@@ -128,7 +128,7 @@ describe("Consul datacenters", () => {
     const watch = await lab.watch(`${LOOPBACK}.11.1`, 8302, "wan");
     await s1.command("join", "-wan", `${LOOPBACK}.12.1`);
     const edge = await eventually("the edge", () => Promise.resolve(watch.view.edges[0]));
-    expect(edge).toMatchObject({ poolType: "wan", from: "dc1", to: "dc2", expected: true });
+    expect(edge).toMatchObject({ plane: "wan", from: "dc1", to: "dc2", expected: true });
     expect(watch.view.findings.filter(({ certainty }) => certainty !== "possible")).toEqual([]);
     await lists(s21, "s1.dc1", true);
     const text = await outputsOf("W", [

@@ -7,7 +7,7 @@ import type { PoolEvent } from "../../engine/view/pool/event.ts";
 import {
   memberRow,
   type FindingRow,
-  type PoolType,
+  type Plane,
   type PoolKind,
   type PoolView,
 } from "../../engine/view/pool/poolView.ts";
@@ -25,8 +25,8 @@ export class Lab {
     return agent;
   }
 
-  async watch(ip: string, port: number, poolType: PoolType, options: WatchOptions = {}): Promise<Watch> {
-    const watch = await Watch.attach(ip, port, poolType, options);
+  async watch(ip: string, port: number, plane: Plane, options: WatchOptions = {}): Promise<Watch> {
+    const watch = await Watch.attach(ip, port, plane, options);
     this.watches.push(watch);
     return watch;
   }
@@ -61,12 +61,12 @@ export class Watch {
     pool.onChange(() => this.take());
   }
 
-  static async attach(ip: string, port: number, poolType: PoolType, options: WatchOptions): Promise<Watch> {
+  static async attach(ip: string, port: number, plane: Plane, options: WatchOptions): Promise<Watch> {
     const attached = await attachPool({
       poolId: `${ip}:${port}`,
-      poolName: `${poolType} of ${ip}`,
+      poolName: `${plane} of ${ip}`,
       kind: options.kind ?? "serf",
-      poolType,
+      plane,
       environment: "development",
       seed: { host: ip, port },
       ...(options.url === undefined ? {} : { api: { kind: "consulHttp", url: options.url, tls: {} } }),

@@ -29,7 +29,7 @@ describe.skipIf(isSkipped)("two regions of Nomad, federated", () => {
     agents.push(eu, await startAgent("nomad", { ...us, extra: { leave_on_interrupt: true } }));
     await everySees(agents, 2);
     for (const { ip } of agents) await untilLeader(`http://${ip}:4646`);
-    pool = await attach({ host: eu.ip, port: 4648, poolType: "lan", key, cidrs: [`${LOOPBACK}.1.0/24`] });
+    pool = await attach({ host: eu.ip, port: 4648, plane: "lan", key, cidrs: [`${LOOPBACK}.1.0/24`] });
   });
   afterAll(async () => {
     await pool.detach();
@@ -53,7 +53,7 @@ describe.skipIf(isSkipped)("two regions of Nomad, federated", () => {
   it("are shown alike through the HTTP API, with Raft's peers of the asked region", async () => {
     const [eu] = agents;
     const attached = await attachPool({
-      ...attachRequest({ host: `${LOOPBACK}.1.1`, port: 4646, poolType: "lan", key: undefined, cidrs: [] }),
+      ...attachRequest({ host: `${LOOPBACK}.1.1`, port: 4646, plane: "lan", key: undefined, cidrs: [] }),
       api: { kind: "consulHttp", url: `http://${LOOPBACK}.1.1:4646`, tls: {} },
     });
     if (!attached.ok) throw new Error(textOf(attached.error.message));

@@ -31,7 +31,7 @@ it.skipIf(isSkipped).each([
   ["nobody listening", `${LOOPBACK}.20.9`, 7946, undefined, "noListener"],
   ["a name without addresses", "no-such-host.invalid", 7946, undefined, "unresolved"],
 ] as const)("%s", async (_, host, port, given, kind) => {
-  const request = attachRequest({ host, port, poolType: "lan", key: given, cidrs: [] });
+  const request = attachRequest({ host, port, plane: "lan", key: given, cidrs: [] });
   expect(await attachGuest(request)).toMatchObject({ ok: false, error: { kind } });
 });
 
@@ -42,7 +42,7 @@ it.skipIf(isSkipped)("a key that is refused is not tried again", async () => {
   const request = attachRequest({
     host: `${LOOPBACK}.20.2`,
     port: 7946,
-    poolType: "lan",
+    plane: "lan",
     key: other,
     cidrs: [],
   });

@@ -48,7 +48,7 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
     });
 
     const watch = async (cidrs: readonly string[]): Promise<GuestPool> => {
-      const pool = await attach({ host: `${net}.1`, port: 7946, poolType: "lan", key, cidrs });
+      const pool = await attach({ host: `${net}.1`, port: 7946, plane: "lan", key, cidrs });
       pools.push(pool);
       return pool;
     };

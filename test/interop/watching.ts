@@ -5,7 +5,7 @@ import { textOf } from "../../engine/base/message.ts";
 import { attachGuest } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/gossip/guestPool.ts";
 import type { PoolEvent } from "../../engine/view/pool/event.ts";
-import { memberRow, type MemberRow, type PoolType } from "../../engine/view/pool/poolView.ts";
+import { memberRow, type MemberRow, type Plane } from "../../engine/view/pool/poolView.ts";
 import type { AttachRequest } from "../../engine/view/requests/poolProtocol.ts";
 import { eventually } from "../support/agents/agents.ts";
 import type { ListedMember } from "../support/agents/products/product.ts";
@@ -30,18 +30,18 @@ export function runAheadOfOtherWork(): void {
 export interface Place {
   readonly host: string;
   readonly port: number;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly key: Uint8Array | undefined;
   /** Ranges whose members may be asked. */
   readonly cidrs: readonly string[];
 }
 
-export function attachRequest({ host, port, poolType, key, cidrs }: Place): AttachRequest {
+export function attachRequest({ host, port, plane, key, cidrs }: Place): AttachRequest {
   return {
     poolId: "test",
     poolName: "test",
     kind: "serf",
-    poolType,
+    plane,
     environment: "development",
     seed: { host, port },
     label: "",

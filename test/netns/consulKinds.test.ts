@@ -93,7 +93,7 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
     const roster = await fleetSeenBy(consul, "a1", "-wan");
     const split = splitMembers(roster.members, clusterSides(["dc1"], ["dc2"]));
     const plan = planForceLeave(roster, split, { a: "dc1", b: "dc2" }, LEAVE_DEFAULTS);
-    expect(plan.poolType).toBe("wan");
+    expect(plan.plane).toBe("wan");
     const reason: unknown = expect.stringMatching(
       isConsulFrom(1, 11) ? /alive/ : /^a1\.dc1 \([\d.]+\) does not know force-leave -wan$/,
     );

@@ -1,6 +1,6 @@
 /** Consul agents in a lab: one per host, with the host's name. HTTP and command line stay in the host's namespace. */
 import { eventually, requireAgent } from "../support/agents/agents.ts";
-import type { PoolType } from "../../engine/view/pool/poolView.ts";
+import type { Plane } from "../../engine/view/pool/poolView.ts";
 import type { AgentOptions } from "../support/agents/options.ts";
 import { startAgent } from "../support/agents/start.ts";
 import type { Driven } from "./drive.ts";
@@ -22,7 +22,7 @@ export class ConsulLab {
   /** For `Drive`: what each agent prints, and an environment in which commands can stop and start it. */
   async driven(
     hosts: readonly string[],
-    poolType: PoolType = "lan",
+    plane: Plane = "lan",
     more: Readonly<Record<string, string>> = {},
   ): Promise<Driven> {
     const units = new Units(this.lab, {
@@ -31,7 +31,7 @@ export class ConsulLab {
     this.units = units;
     await units.listen(hosts);
     const print = async (host: string): Promise<string[]> => {
-      const members = await this.consul(host, "members", ...(poolType === "wan" ? ["-wan"] : []));
+      const members = await this.consul(host, "members", ...(plane === "wan" ? ["-wan"] : []));
       if (members.code !== 0) return [];
       const raft =
         this.roles.get(host)?.bootstrapExpect === undefined
@@ -45,7 +45,7 @@ export class ConsulLab {
       ...more,
     });
     const member = (host: string): string =>
-      poolType === "wan" ? `${host}.${this.roles.get(host)?.datacenter ?? ""}` : host;
+      plane === "wan" ? `${host}.${this.roles.get(host)?.datacenter ?? ""}` : host;
     return { lab: this.lab, hosts, print, member, env };
   }
 

@@ -6,7 +6,7 @@ import type { SerfMember } from "../../engine/protocol/serf/members.ts";
 import { decodeTags, type ListedMember } from "../../engine/protocol/serf/tags.ts";
 import type { ClusterAgent } from "../../engine/simulate/testCluster/agent.ts";
 import { forwardedFor } from "../../engine/view/cluster/sameCluster.ts";
-import type { PoolType, PoolView } from "../../engine/view/pool/poolView.ts";
+import type { Plane, PoolView } from "../../engine/view/pool/poolView.ts";
 
 export const READ_EVERY_MS = 10_000;
 
@@ -15,15 +15,15 @@ export class AgentApi {
 
   constructor(
     private readonly agent: ClusterAgent,
-    private readonly poolType: PoolType,
+    private readonly plane: Plane,
   ) {
     const { datacenter, product: kind } = agent.plan;
-    const name = poolType === "wan" ? "WAN" : `${datacenter} LAN`;
+    const name = plane === "wan" ? "WAN" : `${datacenter} LAN`;
     this.observer = new Observer({
       id: name,
       name,
       kind,
-      poolType,
+      plane,
       environment: "unknown",
       attach: "api",
       encrypted: true,
@@ -32,7 +32,7 @@ export class AgentApi {
   }
 
   read(nowMs: number, raft: Partial<AgentReading> = {}): void {
-    const node = this.agent.nodes.get(this.poolType)?.node;
+    const node = this.agent.nodes.get(this.plane)?.node;
     assert(node);
     this.observer.handleReading(nowMs, {
       reporter: urlOf(this.agent),

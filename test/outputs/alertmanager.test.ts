@@ -17,7 +17,7 @@ const PEERS = [1, 2, 3].map((n) => ({ name: `01HZZZZZZZAAAAAAAAAAAAAAA${n}`, add
 
 /** The first peer is read every ten seconds, and lists this many peers. */
 function viewAfter(...counts: number[]): PoolView {
-  const pool = { id: "a", name: "a", kind: "ring", poolType: "lan", attach: "api" } as const;
+  const pool = { id: "a", name: "a", kind: "ring", plane: "lan", attach: "api" } as const;
   const observer = new Observer({ ...pool, environment: "unknown", encrypted: undefined });
 
   for (const [at, count] of counts.entries()) {

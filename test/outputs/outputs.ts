@@ -40,7 +40,7 @@ import type { CheckOutput, Outputs, VerdictJson } from "./said.ts";
 import * as checking from "../../engine/cli/input/checkCluster.ts";
 import { readAll } from "./watch.ts";
 
-const OPTIONS = { poolType: "lan", cidr: [], output: "text" } as const;
+const OPTIONS = { plane: "lan", cidr: [], output: "text" } as const;
 
 export async function outputsOf(readings: Readings): Promise<Outputs> {
   const { own, others, second } = readings;
@@ -182,7 +182,7 @@ function page(
     links: links.map(({ from, to, kind }) => ({
       ends: [from.datacenter, to.datacenter],
       mark: kind,
-      isWan: to.view.info.poolType === "wan",
+      isWan: to.view.info.plane === "wan",
     })),
     counts: whole.isOld ? undefined : `${value} ${detail}`,
   };

@@ -50,9 +50,9 @@ export function hostOf(
   reachable: readonly PoolView[] = [],
   obstacles: Obstacles = {},
 ): SessionHost<Session> {
-  const viewAt = ({ poolType, datacenter }: PoolAddress): PoolView | undefined =>
+  const viewAt = ({ plane, datacenter }: PoolAddress): PoolView | undefined =>
     reachable.find(
-      (view) => view.info.poolType === poolType && (poolType === "wan" || ownDatacenter(view) === datacenter),
+      (view) => view.info.plane === plane && (plane === "wan" || ownDatacenter(view) === datacenter),
     );
 
   return {
@@ -65,12 +65,12 @@ export function hostOf(
   };
 }
 
-function addressOf({ info: { id, name, kind, poolType, attach } }: PoolView): PoolAddress {
+function addressOf({ info: { id, name, kind, plane, attach } }: PoolView): PoolAddress {
   const address = {
     id,
     name,
     kind,
-    poolType,
+    plane,
     host: "127.77.1.1",
     port: 8301,
     confirmedCidrs: ["127.77.0.0/16"],

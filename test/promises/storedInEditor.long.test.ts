@@ -131,6 +131,7 @@ it("goes on with the block of a stored merge", async () => {
 
 it("remembers a stored merge, although the other side is no longer listed", () => {
   const background = new Stories(new Memento(storedIn("vscode-merge.json"))).backgroundOf([POOL]);
+  expect(background.merges?.map(({ plane }) => plane)).toEqual(["lan"]);
   const east = poolOf("lan", { east: "east-1 east-2 east-3" }, background.merges?.[0]?.sinceMs);
 
   const [problem] = makeReport({ cluster: wholeOf(east), background }).problems;

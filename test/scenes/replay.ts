@@ -220,7 +220,7 @@ function forwardedToWest(http: Capture["http"]): CapturedApi {
 }
 
 async function observeHttp(url: string): Promise<PoolView | undefined> {
-  const request = await attachRequest(undefined, { http: url, poolType: "lan", cidr: [] }, {});
+  const request = await attachRequest(undefined, { http: url, plane: "lan", cidr: [] }, {});
   assert(request.ok);
   const pool = await attachPool({ ...request.value, watch: "alone" });
   if (!pool.ok) return undefined;
@@ -264,7 +264,7 @@ function listOf(gathered: Gathered, address: Address): PushPullColumns {
 
 function checkOptions({ seed, cidr, keys }: Target): CheckOptions {
   const security = guestSecurity({ keys: keys.map((key) => Buffer.from(key, "base64")), label: "" });
-  return { seeds: [seed], poolType: "lan", security, confirmed: validCidrs([cidr]), isRing: false };
+  return { seeds: [seed], plane: "lan", security, confirmed: validCidrs([cidr]), isRing: false };
 }
 
 /** As the command line makes it, which doesn't know the product yet. */
@@ -275,7 +275,7 @@ function newObserver({ seed, keys }: Target, attach: "shadow" | "api"): Observer
     id: name,
     name,
     kind: "serf",
-    poolType: "lan",
+    plane: "lan",
     environment: "unknown",
     attach,
     encrypted,

@@ -19,7 +19,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "p",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,
@@ -48,7 +48,7 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
     if (!all.ok) throw new Error(all.error);
     const security = { label: "" };
     this.transport = new GuestTransport(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);
-    const isWan = info.poolType === "wan";
+    const isWan = info.plane === "wan";
     const times = { pingTimeoutMs: isWan ? 4_000 : 800, streamTimeoutMs: 10_000, isWan };
     const options = { seed: seed.node.address, security, budget: guestBudget(intervalMs), ...times };
     const guest = new Guest(this.transport, options, new SeededRandom(random));

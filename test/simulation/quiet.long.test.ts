@@ -19,7 +19,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "dc1 LAN",
   kind: "consul",
-  poolType: "lan",
+  plane: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

@@ -14,7 +14,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "p",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

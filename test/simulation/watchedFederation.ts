@@ -21,7 +21,7 @@ export class WatchedFederation {
     this.cluster = cluster;
     this.runtime = runtime;
     const pool = { world: runtime, run: (ms: number) => runtime.runFor(ms) };
-    this.guest = new GuestInPool(pool, asked, seed, 5_000, { kind: "consul", poolType: "wan" });
+    this.guest = new GuestInPool(pool, asked, seed, 5_000, { kind: "consul", plane: "wan" });
     // With each seed, a fault meets another moment of the guest's round.
     runtime.runFor(60_000 + 700 * seed);
   }

@@ -46,7 +46,7 @@ async function soak(
   const pool = await attach({
     host: `${NET}.1`,
     port: 7946,
-    poolType: "lan",
+    plane: "lan",
     key: undefined,
     cidrs: [`${NET}.0/24`],
   });

@@ -16,7 +16,7 @@ const INFO: PoolInfo = {
   id: "soak",
   name: "soak",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

@@ -29,7 +29,7 @@ export function nomadView(members: readonly ListedMember[]): PoolView {
     id: self,
     name: self,
     kind: "nomad",
-    poolType: "wan",
+    plane: "wan",
     attach: "api",
     environment: "unknown",
     encrypted: undefined,

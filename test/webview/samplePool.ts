@@ -55,7 +55,7 @@ export function samplePool(count: number, atMs = SAMPLE_MS): PoolView {
       id: "lan/10.1.0.1:8301",
       name: "dc1 LAN",
       kind: "consul",
-      poolType: "lan",
+      plane: "lan",
       attach: "shadow",
       environment: "production",
       encrypted: true,
@@ -94,7 +94,7 @@ export function samplePool(count: number, atMs = SAMPLE_MS): PoolView {
         : [
             {
               id: "edge/dc1/dc2",
-              poolType: "lan",
+              plane: "lan",
               from: "dc1",
               to: "dc2",
               members,

@@ -85,12 +85,12 @@ describe.each(ALL)("%s", (product) => {
   const { poolKind: kind, gossipPort: port, httpPort, isTcpOnly, onlyServersGossip } = PRODUCTS[product];
 
   it.each(["123", "12", "13", "1"])("has its own words while of three members %s run", (running) => {
-    const poolType = onlyServersGossip ? "wan" : "lan";
+    const plane = onlyServersGossip ? "wan" : "lan";
     const observer = new Observer({
       id: "p",
       name: "p",
       kind,
-      poolType,
+      plane,
       attach: "api",
       environment: "unknown",
       encrypted: undefined,

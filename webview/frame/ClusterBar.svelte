@@ -24,7 +24,7 @@
   const home = $derived(dashboard.pool.view === undefined ? "" : memberDatacenter(dashboard.pool.view, 0));
   const mergeObstacle = $derived.by(() => {
     if (isReal) return "";
-    if (dashboard.pool.view?.info.poolType === "wan") return t`Open a LAN pool to merge it.`;
+    if (dashboard.pool.view?.info.plane === "wan") return t`Open a LAN pool to merge it.`;
     if (status !== undefined && hasMerge(status)) return t`The pools are merged.`;
     return isPaused ? t`Resume time to merge the pools.` : "";
   });

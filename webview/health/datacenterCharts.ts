@@ -41,14 +41,14 @@ export function datacentersIn(pools: readonly ChartedPool[]): ChartedDatacenter[
     return [...names].map((name): ChartedDatacenter => {
       const ids = [...homes.keys()].filter((id) => homes[id] === name);
       const place = name === "" && names.size === 1 ? view.info.name : datacenterText(name);
-      return { ...pool, name, ids, title: view.info.poolType === "wan" ? t`${place}, servers only` : place };
+      return { ...pool, name, ids, title: view.info.plane === "wan" ? t`${place}, servers only` : place };
     });
   });
 
   const best = new Map<string, ChartedDatacenter>();
   for (const each of all) if (bestFirst(each, best.get(each.name) ?? each) <= 0) best.set(each.name, each);
 
-  const inWan = all.filter(({ view, isStale }) => view.info.poolType === "wan" && !isStale);
+  const inWan = all.filter(({ view, isStale }) => view.info.plane === "wan" && !isStale);
   // The observed one first, then the others by name: their pools answer in any order.
   const chosen = [...best.values()];
   const others = chosen.splice(1).sort((a, b) => compareNames(a.name, b.name));
@@ -60,7 +60,7 @@ export function datacentersIn(pools: readonly ChartedPool[]): ChartedDatacenter[
 
 function bestFirst(a: ChartedDatacenter, b: ChartedDatacenter): number {
   const isOwnLan = ({ view, name }: ChartedDatacenter): boolean =>
-    view.info.poolType === "lan" && ownDatacenter(view) === name;
+    view.info.plane === "lan" && ownDatacenter(view) === name;
   return (
     Number(isOwnLan(b)) - Number(isOwnLan(a)) ||
     Number(a.isStale) - Number(b.isStale) ||

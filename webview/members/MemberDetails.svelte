@@ -32,7 +32,7 @@
     return serfMax === 0 ? memberlist : t`${memberlist}, Serf ${serf} (${serfMin} to ${serfMax})`;
   });
   const allEvents = $derived(
-    (isOwn(view) || view.info.poolType === "wan" ? dashboard.log.events : []).filter(
+    (isOwn(view) || view.info.plane === "wan" ? dashboard.log.events : []).filter(
       ({ member: name }) => name === member.name,
     ),
   );

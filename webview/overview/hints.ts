@@ -50,7 +50,7 @@ function sideNames({ pools }: WholeCluster): string[] {
     .map((pool) =>
       groupsOf(pool)
         .filter((group) => !hasLeft(group) && group.by !== "unplaced" && group.by !== "split")
-        .filter(({ by, view }) => by !== "datacenter" || view.info.poolType === "lan"),
+        .filter(({ by, view }) => by !== "datacenter" || view.info.plane === "lan"),
     )
     .filter((groups) => groups.length > 1);
 

@@ -42,7 +42,7 @@
   </div>
   <PictureSwitch />
 </div>
-{#each datacenters as datacenter, index (`${datacenter.name} ${datacenter.view.info.poolType}`)}
+{#each datacenters as datacenter, index (`${datacenter.name} ${datacenter.view.info.plane}`)}
   <ChartGroup
     title={datacenter.isStale ? t`${datacenter.title}: no answer` : datacenter.title}
     startsOpen={index < OPEN_MAX}

@@ -13,7 +13,7 @@ import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../dia
 import { withoutCredentials } from "../../io/network/access/apiAccess.ts";
 import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { readJoinSide, type JoinAccess } from "../input/joinSide.ts";
-import { keyFileOption, labelOption, poolTypeOption, ringOption, viaOption } from "../options.ts";
+import { keyFileOption, labelOption, planeOption, ringOption, viaOption } from "../options.ts";
 import { exitWith, streams } from "../terminal.ts";
 
 interface CheckJoinOptions extends Omit<PoolAccess, "cidr"> {
@@ -50,7 +50,7 @@ export function addCommand(program: Command): void {
       "--ca-file <file>",
       "CA certificate for https addresses, PEM (default: CONSUL_CACERT or NOMAD_CACERT)",
     )
-    .addOption(poolTypeOption("which pools would be joined; wan for `consul join -wan`"))
+    .addOption(planeOption("which pools would be joined; wan for `consul join -wan`"))
     .addOption(ringOption())
     .addOption(new Option("--format <format>", "output format").choices(["text", "json"]).default("text"))
     .action(async (from: string, to: string, options: CheckJoinOptions) => {
@@ -96,20 +96,20 @@ export function withPort(to: string, from: string): string {
 
 /** A port that no agent uses. */
 const UNKNOWN_PORT = 1;
-/** Gossip ports by API port, for Nomad's HTTP API and Serf's RPC. Consul's depends on the pool type. */
+/** Gossip ports by API port, for Nomad's HTTP API and Serf's RPC. Consul's depends on the plane. */
 const GOSSIP_PORTS: ReadonlyMap<number, number> = new Map([
   [NOMAD.api.ports.http, NOMAD.gossipPort],
   [SERF.rpcPort, SERF.gossipPort],
 ]);
 
 function joinAccess(
-  { caFile, poolType, ring, via }: CheckJoinOptions,
+  { caFile, plane, ring, via }: CheckJoinOptions,
   own: Readonly<Record<"keyFile" | "label" | "tokenFile", string | undefined>>,
 ): JoinAccess {
   const given = Object.fromEntries(
     Object.entries({ ...own, caFile, ring, via }).filter(([, value]) => value !== undefined),
   );
-  return { ...given, poolType, cidr: [] };
+  return { ...given, plane, cidr: [] };
 }
 
 export function answerText({ sentence, advice }: JoinAnswer): string {

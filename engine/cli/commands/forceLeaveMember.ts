@@ -44,7 +44,7 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
   const similar = all.filter((each) => alike.includes(each) || each.member.name.startsWith(`${name}.`));
   const hint =
     similar.length === 0 ? failed : t`Did you mean ${namesText(similar.map(({ member }) => member))}?`;
-  if (similar.length + wan.length === 0 && hasWanPool(roster.kind) && roster.poolType !== "wan")
+  if (similar.length + wan.length === 0 && hasWanPool(roster.kind) && roster.plane !== "wan")
     commands.push(
       t`If it is a server of another datacenter, run \`lanekeeper force-leave ${quoteIfNeeded(name)} URL\` with a server's URL.`,
     );
@@ -57,9 +57,9 @@ function listedIn(source: RosterSource, options: RosterOptions): Listed[] {
 
 /** A server's API has the WAN pool's list too. */
 async function listedInWan({ roster, view }: RosterSource, given: RosterOptions): Promise<Listed[]> {
-  if (!hasWanPool(roster.kind) || given.poolType !== undefined || view?.info.attach !== "api") return [];
+  if (!hasWanPool(roster.kind) || given.plane !== undefined || view?.info.attach !== "api") return [];
 
-  const options = { ...given, poolType: "wan" } as const;
+  const options = { ...given, plane: "wan" } as const;
   const wan = await readRoster(options);
   return wan.ok ? listedIn(wan.value, options) : [];
 }
@@ -69,7 +69,7 @@ function otherName({ member, source: { roster } }: Listed): string | undefined {
   if (!hasRaft(roster.kind)) return undefined;
   const { name } = member;
   const cluster = clusterName(member);
-  if (hasWanPool(roster.kind) && roster.poolType !== "wan")
+  if (hasWanPool(roster.kind) && roster.plane !== "wan")
     return cluster === "" ? undefined : wanName(name, cluster);
 
   // A failed member may have lost its tags.
@@ -80,8 +80,8 @@ function commandText({ member: { name }, source: { view }, options }: Listed): s
   const from = sourcesOf(options);
   const words =
     view === undefined
-      ? [...from.map(quoteIfNeeded), ...(options.poolType ? ["--plane", options.poolType] : [])].join(" ")
-      : new PoolWords(from[0], { poolType: "lan", ...options, cidr: [] }).reading(view);
+      ? [...from.map(quoteIfNeeded), ...(options.plane ? ["--plane", options.plane] : [])].join(" ")
+      : new PoolWords(from[0], { plane: "lan", ...options, cidr: [] }).reading(view);
   return t`If you mean ${name}, run \`lanekeeper force-leave ${quoteIfNeeded(name)} ${words}\`.`;
 }
 
@@ -113,7 +113,7 @@ function nextCommand({ member, source: { view }, options }: Listed, { kind }: No
   const check =
     view === undefined
       ? `diagnose ${from.map((file) => quoteIfNeeded(file)).join(" ")}`
-      : `check-pool ${new PoolWords(from[0], { poolType: "lan", ...options, cidr: [] }).checking(view)}`;
+      : `check-pool ${new PoolWords(from[0], { plane: "lan", ...options, cidr: [] }).checking(view)}`;
   return [t`To see what is wrong, run \`lanekeeper ${check}\`.`];
 }
 

@@ -85,6 +85,6 @@ async function withTestServers(access: ClusterAccess): Promise<ClusterAccess> {
     .filter(({ role, datacenter }) => role === "server" && datacenter === named.datacenter)
     .map(({ url }) => url);
 
-  const ofServers = await parseClusterAccess(urls, { poolType: "lan", cidr: [] });
+  const ofServers = await parseClusterAccess(urls, { plane: "lan", cidr: [] });
   return ofServers.ok ? ofServers.value : access;
 }

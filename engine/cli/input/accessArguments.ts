@@ -58,7 +58,7 @@ export class PoolWords {
 
   /** For commands that read the pool. */
   reading(view?: PoolView): string {
-    return this.place === undefined ? joined(wordsOf(API, this.access), this.poolType) : this.gossip(view);
+    return this.place === undefined ? joined(wordsOf(API, this.access), this.plane) : this.gossip(view);
   }
 
   /** For `unmix plan`, which asks the servers only in the ranges that it is given. */
@@ -88,7 +88,7 @@ export class PoolWords {
     return joined(
       quoteIfNeeded(address ?? "HOST:PORT"),
       wordsOf(GOSSIP, access),
-      this.poolType,
+      this.plane,
       isRingView(view) && !isAlertmanager(members) ? "--ring" : "",
       `--cidr ${ranges.join(",") || "RANGES"}`,
       access.askServers === false ? "--no-ask-servers" : "",
@@ -98,11 +98,11 @@ export class PoolWords {
   /** For `observe`, which takes the address as an argument. */
   observing(): string {
     const { place, access } = this;
-    if (place === undefined) return joined(wordsOf(API, access), this.poolType);
+    if (place === undefined) return joined(wordsOf(API, access), this.plane);
     return joined(
       quoteIfNeeded(place),
       wordsOf(GOSSIP, access),
-      this.poolType,
+      this.plane,
       access.ring === true ? "--ring" : "",
       access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "",
       access.askServers === false ? "--no-ask-servers" : "",
@@ -151,7 +151,7 @@ export class PoolWords {
     return joined(
       ...addresses,
       wordsOf({ ...API, ...GOSSIP, onePool: "--one-pool" }, access),
-      this.poolType,
+      this.plane,
       access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "",
       access.askServers === false ? "--no-ask-servers" : "",
     );
@@ -176,17 +176,11 @@ export class PoolWords {
     const { place, access } = this;
     const from =
       place === undefined ? "HOST:PORT" : quoteIfNeeded(view ? bestInformedAddress(view, place) : place);
-    return joined(
-      "--from",
-      from,
-      wordsOf(GOSSIP, access),
-      this.poolType,
-      access.ring === true ? "--ring" : "",
-    );
+    return joined("--from", from, wordsOf(GOSSIP, access), this.plane, access.ring === true ? "--ring" : "");
   }
 
-  private get poolType(): string {
-    return this.access.poolType === "wan" ? "--plane wan" : "";
+  private get plane(): string {
+    return this.access.plane === "wan" ? "--plane wan" : "";
   }
 }
 

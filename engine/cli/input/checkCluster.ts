@@ -106,7 +106,7 @@ export async function checkCluster(
       run: run.value,
       readings: { ...readBeside()?.readings, background, examined: run.value.examined },
     };
-    return ok(pings.poolType === "wan" ? checked : await withLinks(checked, run.value.wanAddresses));
+    return ok(pings.plane === "wan" ? checked : await withLinks(checked, run.value.wanAddresses));
   } finally {
     await cluster?.end();
   }
@@ -157,7 +157,7 @@ function readSessions({ watch, named }: WatchedCluster): ObservedCluster<LocalSe
 
 /** The servers that a source misses in the pinged pool, with their gossip addresses. */
 function missingIn(whole: WholeCluster | undefined): MemberRow[] {
-  const alike = whole?.pools.filter(({ view }) => view.info.poolType === whole.own.info.poolType) ?? [];
+  const alike = whole?.pools.filter(({ view }) => view.info.plane === whole.own.info.plane) ?? [];
   return alike.flatMap(({ view }) =>
     view.findings.filter(countsServers).flatMap(({ members }) => members.map((id) => memberRow(view, id))),
   );

@@ -38,7 +38,7 @@ export async function checkLinks(check: LinkCheck, stopped: Promise<void>): Prom
   const { checkPool } = await import("../../io/network/checkPool.ts");
   const seeds = addresses.map(({ ip, port }) => ({ host: ip, port }));
   const run = await checkPool(
-    { ...request, seeds, poolType: "wan", asksServers: false, onlyLinks: { spentMs } },
+    { ...request, seeds, plane: "wan", asksServers: false, onlyLinks: { spentMs } },
     stopped,
   );
   if (run.ok) return run.value;
@@ -49,7 +49,7 @@ export async function checkLinks(check: LinkCheck, stopped: Promise<void>): Prom
 
 function addressesOf({ cluster, wanAddresses }: LinkCheck): readonly Address[] {
   const own = wanAddresses ?? (cluster === undefined ? [] : wanAddressesOf(cluster.own));
-  const wan = cluster?.pools.find(({ view }) => view.info.poolType === "wan")?.view;
+  const wan = cluster?.pools.find(({ view }) => view.info.plane === "wan")?.view;
   if (wan === undefined) return own;
 
   // A server that has restarted has forgotten a lost datacenter, which the others' gossip still has.

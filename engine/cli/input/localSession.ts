@@ -15,9 +15,9 @@ export type Attacher = (request: AttachRequest) => Promise<Result<PoolSource, Po
 export const RETRY_MS = 30_000;
 
 export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachRequest): PoolAddress {
-  const { kind, poolType, environment, confirmedCidrs, api, via } = request;
+  const { kind, plane, environment, confirmedCidrs, api, via } = request;
   const way = { ...(api && { api: { kind: api.kind } }), ...(via && { via }) };
-  return { id: poolId, name: poolName, kind, poolType, environment, confirmedCidrs, ...seed, ...way };
+  return { id: poolId, name: poolName, kind, plane, environment, confirmedCidrs, ...seed, ...way };
 }
 
 export class LocalSession implements Session {

@@ -15,7 +15,7 @@ export async function listsOfMembers(
   { view, request }: LocalSession,
   whole: WholeCluster,
 ): Promise<PoolView[]> {
-  if (view === undefined || request.api !== undefined || request.poolType !== "lan" || isRingView(view))
+  if (view === undefined || request.api !== undefined || request.plane !== "lan" || isRingView(view))
     return [];
 
   // An API may still have an address that gossip has forgotten.

@@ -32,7 +32,7 @@ export async function readCluster(
   const mistyped = sourcesOf(options).find(looksLikeFile);
   if (mistyped !== undefined) return fail(t`there is no file ${mistyped}`);
 
-  const access = await parseClusterAccess(sourcesOf(options), { poolType: "lan", cidr: [], ...options });
+  const access = await parseClusterAccess(sourcesOf(options), { plane: "lan", cidr: [], ...options });
   if (!access.ok) return access;
 
   const cluster = await WatchedCluster.open(access.value, {

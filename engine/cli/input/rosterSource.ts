@@ -42,7 +42,7 @@ import {
 import type { MergeKind } from "../../view/kinds/findingKinds.ts";
 import { capital } from "../../view/text/formatting.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import type { PoolKind, PoolProblem, PoolType, PoolView } from "../../view/pool/poolView.ts";
+import type { PoolKind, PoolProblem, Plane, PoolView } from "../../view/pool/poolView.ts";
 import { problemText, warn, type CommandProblem } from "../terminal.ts";
 import { withDefaultPool } from "./poolArguments.ts";
 
@@ -50,7 +50,7 @@ export interface RosterOptions extends Partial<PoolAccess> {
   /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
   readonly from?: string | readonly string[];
   /** The pool at HOST:PORT, by default LAN; for a file, which lists count. */
-  readonly poolType?: PoolType;
+  readonly plane?: Plane;
   /** The pasted page of a ring will do, although it lists instances and no members. */
   readonly takesRingPage?: boolean;
 }
@@ -114,12 +114,12 @@ export async function readRoster(
   const name = textOf(listed(sources.map(sourceName)));
   const found =
     options.takesRingPage === true && evidence.lists.some(({ ring }) => ring === "instances")
-      ? ({ roster: { name, kind: "ring", poolType: "lan", members: [], unread: [] }, lists: [] } as const)
-      : rosterOfEvidence(evidence, name, options.poolType);
+      ? ({ roster: { name, kind: "ring", plane: "lan", members: [], unread: [] }, lists: [] } as const)
+      : rosterOfEvidence(evidence, name, options.plane);
   if (found === undefined) {
-    const poolType = options.poolType === undefined ? "" : ` of the ${options.poolType.toUpperCase()} pool`;
+    const plane = options.plane === undefined ? "" : ` of the ${options.plane.toUpperCase()} pool`;
     return fail(
-      `${name} has no list of members${poolType}; paste what \`consul members\` or \`serf members\` prints, or the page /memberlist`,
+      `${name} has no list of members${plane}; paste what \`consul members\` or \`serf members\` prints, or the page /memberlist`,
     );
   }
 
@@ -181,7 +181,7 @@ async function readLive(
 ): Promise<Result<RosterSource, string>> {
   const access = await parseClusterAccess(places, {
     ...options,
-    poolType: options.poolType ?? "lan",
+    plane: options.plane ?? "lan",
     cidr: options.cidr ?? [],
   });
   const views = access.ok ? await readViews(access.value) : access;

@@ -140,9 +140,9 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     const named = this.named.find((session) => session.pool.id === namedId);
     if (named === undefined) return Promise.reject(new Error(`no pool ${namedId}`));
 
-    const { host, port, kind, poolType } = pool;
-    const poolName = poolType === "wan" ? "WAN" : pool.name;
-    const own = { poolId: poolName, poolName, kind, poolType, seed: { host, port } };
+    const { host, port, kind, plane } = pool;
+    const poolName = plane === "wan" ? "WAN" : pool.name;
+    const own = { poolId: poolName, poolName, kind, plane, seed: { host, port } };
     return Promise.resolve(
       this.start(pool, { ...named.request, ...own, seedMember: undefined, watch: "listOnly" }),
     );

@@ -157,7 +157,7 @@ function areSeparate(given: Case): Message {
  */
 function federationIn(pools: readonly Pool[]): Message {
   const names = pools
-    .filter(({ poolType }) => poolType === "wan")
+    .filter(({ plane }) => plane === "wan")
     .map((pool) => [...byCluster(pool).keys()])
     .find(({ length }) => length > 1);
   return names === undefined

@@ -195,7 +195,7 @@ export function* missingList(given: Case): Generator<DiagnosisGap> {
   const name = given.texts.find(({ isArchive }) => isArchive)?.name ?? unlistedFailures(given)?.from;
   if (name === undefined || hasOwnList(given)) return;
   const { program } = given;
-  const count = given.evidence.counts.find(({ poolType }) => poolType === "lan");
+  const count = given.evidence.counts.find(({ plane }) => plane === "lan");
   const what = joinMessages([
     msg`${name} doesn't list the members of the ${PRODUCTS[program].clusterNoun}.`,
     count?.failed === 0 ? msg`The agent counts ${count.members}{only itself|#, and none has failed}.` : "",
@@ -258,9 +258,9 @@ export function* incompleteLists(given: Case): Generator<DiagnosisGap> {
 
   // The agent counts more members than any list has: `consul info` says 43, whatever the token may read, and the list
   // has 5.
-  for (const { from, poolType, members: all, isDeployed } of evidence.counts) {
+  for (const { from, plane, members: all, isDeployed } of evidence.counts) {
     if (isDeployed === true) continue;
-    const lists = pools.filter((pool) => pool.poolType === poolType && !pool.isPartial);
+    const lists = pools.filter((pool) => pool.plane === plane && !pool.isPartial);
     const most = Math.max(...lists.map(({ members }) => members.length));
     if (lists.length > 0 && most < all)
       yield {
@@ -366,8 +366,8 @@ function differenceBetween(pool: Pool, other: Pool): DiagnosisGap["what"] | unde
  * datacenter join each other's WAN pool automatically, so none should be missing.
  */
 export function* serversOutsideWan({ pools }: Case): Generator<DiagnosisGap> {
-  const wans = pools.filter((pool) => pool.poolType === "wan" && isComplete(pool));
-  for (const lan of pools.filter(({ poolType }) => poolType === "lan")) {
+  const wans = pools.filter((pool) => pool.plane === "wan" && isComplete(pool));
+  for (const lan of pools.filter(({ plane }) => plane === "lan")) {
     const servers = lan.present.filter(isLanSelf);
     for (const wan of wans) {
       const outside = servers.filter(

@@ -107,7 +107,7 @@ export function* unknownsOf(
 
   // A single member list, without logs, shows the pool as only one agent sees it.
   const [first, ...others] = pools.filter(
-    ({ poolType, product }) => poolType === "lan" || PRODUCTS[product].onlyServersGossip,
+    ({ plane, product }) => plane === "lan" || PRODUCTS[product].onlyServersGossip,
   );
   if (first !== undefined && others.length === 0 && evidence.logs.length === 0)
     yield {

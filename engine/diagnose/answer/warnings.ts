@@ -127,7 +127,7 @@ function toWarning(
     level: group.first.level,
     product: group.first.product,
     isOfConsul: match?.of.saidBy === "Consul",
-    poolType: poolTypeOf(group),
+    plane: planeOf(group),
     member: match?.names["member"] ?? match?.names["by"] ?? "",
     first: { ...first, text: errorIn(group) },
     count,
@@ -139,7 +139,7 @@ function toWarning(
   };
 }
 
-function poolTypeOf({ match, first }: LogMessageGroup): LoggedWarning["poolType"] {
+function planeOf({ match, first }: LogMessageGroup): LoggedWarning["plane"] {
   if (match?.of.saidBy !== "memberlist" && match?.of.saidBy !== "Serf") return undefined;
   return first.logger.endsWith(".wan") ? "wan" : "lan";
 }

@@ -8,7 +8,7 @@ export type Names = Readonly<Record<string, string | undefined>>;
 /** A fact without its line and its time; distributes over the union. */
 export type BareFact = LogFact extends infer Fact
   ? Fact extends LogFact
-    ? Omit<Fact, "line" | "atMs" | "poolType"> & Partial<Pick<Fact, "poolType">>
+    ? Omit<Fact, "line" | "atMs" | "plane"> & Partial<Pick<Fact, "plane">>
     : never
   : never;
 

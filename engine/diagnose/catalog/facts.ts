@@ -1,5 +1,5 @@
 /** Helpers that several catalog entries share to extract facts from a log line. */
-import type { PoolType } from "../../view/pool/poolView.ts";
+import type { Plane } from "../../view/pool/poolView.ts";
 import type { Refusal } from "../evidence/logFact.ts";
 import type { BareFact, Names } from "./entry.ts";
 
@@ -41,7 +41,7 @@ export function splitAddresses(list: string): string[] {
   return (list.match(/[^\s,"]+/g) ?? []).slice(0, ADDRESSES_MAX);
 }
 
-export function poolTypeNamed(pool: string | undefined): PoolType {
+export function planeNamed(pool: string | undefined): Plane {
   return pool === "WAN" ? "wan" : "lan";
 }
 

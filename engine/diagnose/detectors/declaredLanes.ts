@@ -3,7 +3,7 @@ import { ipOf } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasRaft } from "../../base/products.ts";
 import type { StepFacts, MergeKind } from "../../view/kinds/findingKinds.ts";
-import type { PoolType } from "../../view/pool/poolView.ts";
+import type { Plane } from "../../view/pool/poolView.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { areTwoRafts, isListedTogether, type RaftState } from "../census/raftState.ts";
 import { isInLane, type Lane, type Placed } from "../census/sides.ts";
@@ -16,7 +16,7 @@ import type { Detector } from "../model/detector.ts";
 import { merge, type Detection } from "../model/finding.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../model/pools.ts";
 import { mergeOfServers } from "../model/raftGroups.ts";
-import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
+import { namedAll, namesOf, PLANES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
 
 interface Side<Item> {
   readonly lane: Lane;
@@ -54,7 +54,7 @@ function classify(
   const mayShare = mayShareRaft({ ...pool, kind: pool.product }, sides);
 
   // dc1 and dc2 in a WAN pool.
-  if (pool.poolType === "wan" && !mayShare) return { kind: "federation", raft: "apart" };
+  if (pool.plane === "wan" && !mayShare) return { kind: "federation", raft: "apart" };
 
   // Raft lists servers of both lanes.
   if (isListedTogether(raft)) return { kind: "raft", raft };
@@ -84,8 +84,8 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
     certainty: isRaftUnread ? "likely" : "certain",
     sentence:
       raft === "merged"
-        ? msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool, and one Raft cluster has servers of both.`
-        : msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool.`,
+        ? msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${PLANES[pool.plane]} pool, and one Raft cluster has servers of both.`
+        : msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${PLANES[pool.plane]} pool.`,
     evidence: [
       msg`${pool.from}: ${namedAll(other.members)}`,
       isRaftUnread ? RAFT_UNREAD_ON_A_SIDE : "",
@@ -109,13 +109,12 @@ function sidesInLog<Item extends Placed & { readonly line: number }>(
 }
 
 /** The log of an agent in 10.1.0.0/16 has "EventMemberJoin: b1 10.2.0.1". */
-function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType): Generator<Detection> {
+function* joinedPool(log: AgentLog, lanes: readonly Lane[], plane: Plane): Generator<Detection> {
   const events = log.facts.filter(
-    (fact): fact is LoggedMemberEvent =>
-      "name" in fact && "ip" in fact && (fact.poolType ?? "lan") === poolType,
+    (fact): fact is LoggedMemberEvent => "name" in fact && "ip" in fact && (fact.plane ?? "lan") === plane,
   );
   const [own, ...others] = sidesInLog(log, lanes, events);
-  const isRaftUnread = poolType === "lan" && hasRaft(log.product);
+  const isRaftUnread = plane === "lan" && hasRaft(log.product);
 
   for (const { lane, members } of others) {
     const [first] = members;
@@ -124,12 +123,12 @@ function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType):
     const latest = new Map(members.map(({ name, kind }) => [name, kind]));
     const isThere = [...latest.values()].some((kind) => kind === "memberJoined" || kind === "serverSeen");
     yield {
-      ...merge(poolType === "wan" ? "federation" : "pools", own.lane.name, lane.name),
-      subject: aboutSidesInLog(log, poolType),
+      ...merge(plane === "wan" ? "federation" : "pools", own.lane.name, lane.name),
+      subject: aboutSidesInLog(log, plane),
       certainty: isThere ? "certain" : "likely",
       sentence: isThere
-        ? msg`${latest.size}{One member|# members} of lane ${lane.name} (${namesOf(members)}) joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`
-        : msg`${latest.size}{One member|# members} of lane ${lane.name} (${namesOf(members)}) had joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`,
+        ? msg`${latest.size}{One member|# members} of lane ${lane.name} (${namesOf(members)}) joined the ${PLANES[plane]} pool of lane ${own.lane.name}.`
+        : msg`${latest.size}{One member|# members} of lane ${lane.name} (${namesOf(members)}) had joined the ${PLANES[plane]} pool of lane ${own.lane.name}.`,
       evidence: [
         msg`${log.from}, line ${first.line}: ${first.name} at ${first.ip}`,
         isRaftUnread ? RAFT_UNREAD : "",

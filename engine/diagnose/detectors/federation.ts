@@ -11,7 +11,7 @@ import { namedAll } from "../model/words.ts";
 
 export const federation: Detector = {
   *inPool(pool) {
-    if (pool.poolType !== "wan" || !hasRaft(pool.product)) return;
+    if (pool.plane !== "wan" || !hasRaft(pool.product)) return;
 
     // The pool had only dc1 when we began to watch, and now has dc2 too.
     const all = serversByCluster(pool, pool.present);

@@ -14,7 +14,7 @@ import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts"
 
 export const foreignDatacenter: Detector = {
   *inPool(pool, { lanes, evidence: { raft } }) {
-    if (pool.poolType !== "lan" || PRODUCTS[pool.product].clusterNoun === "region") return;
+    if (pool.plane !== "lan" || PRODUCTS[pool.product].clusterNoun === "region") return;
     const groups = byDatacenter(pool.members.filter((member) => isOfLanPool(member, pool)));
     if (groups.size < 2 || mayBeBridgeList(pool)) return;
 

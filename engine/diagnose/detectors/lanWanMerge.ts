@@ -10,15 +10,15 @@ import { aboutSidesIn } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import { merge, type Detection } from "../model/finding.ts";
 import { byDatacenter, grouped, ownDatacenter, type Pool } from "../model/pools.ts";
-import { namedAll, namesOf, POOL_TYPES } from "../model/words.ts";
+import { namedAll, namesOf, PLANES } from "../model/words.ts";
 
 export const lanWanMerge: Detector = {
   *inPool(pool) {
     if (!hasWanPool(pool.product)) return;
     const pairs = grouped(serversListedTwice(pool), ({ wan }) => wan.agent.datacenter);
     for (const [datacenter, own] of pairs) yield listedTwice(pool, datacenter, own);
-    yield* namesOfOtherPoolType(pool, new Set(pairs.keys()));
-    if (pool.poolType === "wan") yield* clientsInWan(pool);
+    yield* namesOfOtherPlane(pool, new Set(pairs.keys()));
+    if (pool.plane === "wan") yield* clientsInWan(pool);
   },
   *inLog(log) {
     yield* [lanNameInWanLog, wanNameInLanLog].flatMap((find) => find(log) ?? []);
@@ -79,9 +79,9 @@ function listedTwice({ from }: Pool, datacenter: string, pairs: readonly Pair[])
 }
 
 /** WAN names in a LAN pool, or LAN names in a WAN pool, in datacenters that have no server listed twice. */
-function* namesOfOtherPoolType(pool: Pool, reported: ReadonlySet<string>): Generator<Detection> {
-  const { from, poolType, present } = pool;
-  const isMisplaced = poolType === "wan" ? isLanSelf : isWanSelf;
+function* namesOfOtherPlane(pool: Pool, reported: ReadonlySet<string>): Generator<Detection> {
+  const { from, plane, present } = pool;
+  const isMisplaced = plane === "wan" ? isLanSelf : isWanSelf;
   for (const [datacenter, members] of byDatacenter(present.filter(isMisplaced))) {
     const own = ownDatacenter(pool, byDatacenter(present.filter((member) => !isMisplaced(member))));
     if (reported.has(datacenter) || own === "") continue;
@@ -90,9 +90,9 @@ function* namesOfOtherPoolType(pool: Pool, reported: ReadonlySet<string>): Gener
     if (datacenter === own)
       yield {
         ...found,
-        sentence: msg`The LAN and WAN pools of ${datacenter} have merged: ${POOL_TYPES[poolType === "wan" ? "lan" : "wan"]} names of its servers are in the ${POOL_TYPES[poolType]} pool.`,
+        sentence: msg`The LAN and WAN pools of ${datacenter} have merged: ${PLANES[plane === "wan" ? "lan" : "wan"]} names of its servers are in the ${PLANES[plane]} pool.`,
       };
-    else if (poolType === "wan")
+    else if (plane === "wan")
       yield {
         ...found,
         ...merge("one-sided", own, datacenter),
@@ -127,7 +127,7 @@ function* clientsInWan({ from, present }: Pool): Generator<Detection> {
 /** WAN names have a dot. If a name without one shares its address with its WAN name, the merge is certain. */
 function lanNameInWanLog(log: AgentLog): Detection | undefined {
   const events = factsOf(log, "memberJoined", "memberFailed", "memberLeft", "memberForced", "memberReaped");
-  const lanNames = events.filter(({ name, poolType }) => poolType === "wan" && !name.includes("."));
+  const lanNames = events.filter(({ name, plane }) => plane === "wan" && !name.includes("."));
   const [first] = lanNames;
   if (first === undefined) return undefined;
 
@@ -170,14 +170,12 @@ function wanNameInLanLog(log: AgentLog): Detection | undefined {
   if (first === undefined) return undefined;
 
   const self = factsOf(log, "refusedHere").find(
-    ({ refusal, poolType, member }) =>
-      refusal === "conflictingId" &&
-      poolType === "lan" &&
-      nodeOfWanName(member, first.datacenter) !== undefined,
+    ({ refusal, plane, member }) =>
+      refusal === "conflictingId" && plane === "lan" && nodeOfWanName(member, first.datacenter) !== undefined,
   );
   const join = factsOf(log, "joinStarted").find(
-    ({ poolType, addresses }) =>
-      poolType === "lan" && addresses.some((address) => address.endsWith(`:${CONSUL.wanPort}`)),
+    ({ plane, addresses }) =>
+      plane === "lan" && addresses.some((address) => address.endsWith(`:${CONSUL.wanPort}`)),
   );
 
   return {

@@ -30,7 +30,7 @@ export const massJoin: Detector = {
   *inPool(pool) {
     // Members of a ring show when they started, which says more than their network.
     const hasOrigins = pool.ring !== undefined && pool.present.some(({ origin }) => origin !== undefined);
-    if (hasRaft(pool.product) || pool.poolType !== "lan" || hasOrigins) return;
+    if (hasRaft(pool.product) || pool.plane !== "lan" || hasOrigins) return;
 
     // Four agents of 10.2.0.0/24 appear within seconds, in a pool of ten in 10.1.0.0/24.
     const untagged = pool.present.filter(({ agent }) => agent.datacenter === "");

@@ -48,8 +48,8 @@ function oneSided(listers: readonly Member[], members: readonly Member[]) {
 
 /** Members of a watched pool that were asked directly. One finding, however many pairs show it. */
 function* betweenReporters(pool: Pool, { evidence }: Pools): Generator<Detection> {
-  const { from, poolType } = pool;
-  const pairs = evidence.oneSided.filter(({ forMs }) => forMs >= LAG_MS_MAX[poolType]);
+  const { from, plane } = pool;
+  const pairs = evidence.oneSided.filter(({ forMs }) => forMs >= LAG_MS_MAX[plane]);
   const [first] = pairs;
   if (first === undefined) return;
 
@@ -59,7 +59,7 @@ function* betweenReporters(pool: Pool, { evidence }: Pools): Generator<Detection
     ...oneSided(listers, others),
     ...merge("one-sided", from),
     raft: raftBetween(pool, listers, others, evidence.raft),
-    certainty: pairs.some(({ forMs }) => forMs >= 2 * LAG_MS_MAX[poolType]) ? "certain" : "likely",
+    certainty: pairs.some(({ forMs }) => forMs >= 2 * LAG_MS_MAX[plane]) ? "certain" : "likely",
     evidence: [
       msg`${first.lister.name} lists ${first.unlisting.name} as alive`,
       msg`${first.unlisting.name}, asked itself, has not listed ${first.lister.name} for more than ${Math.floor(first.forMs / 60_000)}{one minute|# minutes}`,

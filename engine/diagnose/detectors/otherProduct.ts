@@ -19,7 +19,7 @@ export const otherProduct: Detector = {
 
     const own = pool.present.filter(({ agent }) => agent.product === pool.product);
     const datacenters = [...byDatacenter(own).keys()].sort();
-    const isBridge = pool.product === "consul" && pool.poolType === "lan" && datacenters.length > 1;
+    const isBridge = pool.product === "consul" && pool.plane === "lan" && datacenters.length > 1;
     yield {
       ...merge("bridge", ...datacenters),
       subject: aboutSides(own, members),

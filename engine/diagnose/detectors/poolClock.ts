@@ -29,7 +29,7 @@ export const poolClock: Detector = {
     if (pool.ring !== undefined || pool.present.every(({ origin }) => origin === undefined)) return;
     // When LAN and WAN pool merge, a datacenter's own members come from another pool too.
     const present = pool.present.filter(
-      (member) => !hasWanPool(pool.product) || isWanSelf(member) === (pool.poolType === "wan"),
+      (member) => !hasWanPool(pool.product) || isWanSelf(member) === (pool.plane === "wan"),
     );
     const sides = sidesByOrigin(present);
     yield* sides === undefined ? broughtAlong(pool, present, all) : joinedElsewhere(pool, sides, all);

@@ -156,7 +156,7 @@ function foreignLeader(log: AgentLog): Detection | undefined {
 /** Whether the log shows that the leader failed or left before this line. Consul then forgets the server's address. */
 function hadGone({ facts }: AgentLog, { leader, line }: FactOf<"leaderUntracked">): boolean {
   const last = facts
-    .filter((fact) => fact.line < line && "ip" in fact && fact.ip === ipOf(leader) && fact.poolType !== "wan")
+    .filter((fact) => fact.line < line && "ip" in fact && fact.ip === ipOf(leader) && fact.plane !== "wan")
     .at(-1);
   return last !== undefined && last.kind !== "memberJoined" && last.kind !== "serverSeen";
 }

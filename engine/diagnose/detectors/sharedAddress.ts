@@ -37,7 +37,7 @@ export const sharedAddress: Detector = {
   // A log names no ports, so only addresses that can't be a member's own count.
   *inLog({ from, facts }) {
     const events = facts
-      .filter((fact): fact is LoggedMemberEvent => "name" in fact && "ip" in fact && fact.poolType !== "wan")
+      .filter((fact): fact is LoggedMemberEvent => "name" in fact && "ip" in fact && fact.plane !== "wan")
       .filter(({ ip }) => isUnspecified(ip) || isDockerBridge(ip))
       // Consul's servers join the WAN pool as `node.dc`, from the same address.
       .map(({ name, ip }) => ({ name: name.split(".", 1)[0] ?? "", ip }));
@@ -123,10 +123,10 @@ function* atOneAddress(ip: string, members: readonly Member[], pool: Pool, all: 
 }
 
 /** Mesh gateways route by name, so the networks of two datacenters may overlap. */
-function mayBeBehindGateways(members: readonly Member[], { program, poolType }: Pool): boolean {
+function mayBeBehindGateways(members: readonly Member[], { program, plane }: Pool): boolean {
   return (
     hasWanPool(poolKindOf(program)) &&
-    poolType === "wan" &&
+    plane === "wan" &&
     new Set(members.map(clusterName)).size === members.length
   );
 }

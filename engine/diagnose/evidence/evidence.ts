@@ -6,7 +6,7 @@ import type { Message } from "../../base/message.ts";
 import type { StepFacts } from "../../view/kinds/findingKinds.ts";
 import type { Surprise } from "../../view/pool/clusterIds.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
-import type { MemberId, PoolType, PoolView } from "../../view/pool/poolView.ts";
+import type { MemberId, Plane, PoolView } from "../../view/pool/poolView.ts";
 import type { FailedStart, Failure } from "./failure.ts";
 import { type AgentLog, type InputCoverage, type RepeatedLine } from "./logFact.ts";
 import type { RingReadings } from "../../view/pool/ringCopy.ts";
@@ -33,7 +33,7 @@ export interface MemberList {
   /** The same agent was asked again later. This list shows only who was in the pool before. */
   readonly isOutdated?: true;
   /** As the command or the port says. The members' names can overrule it. */
-  readonly poolType: PoolType | undefined;
+  readonly plane: Plane | undefined;
   /** Filtered or cut off: there may be members that it does not list. */
   readonly isPartial: boolean;
   /** Rows without a header or a command: the lists of several agents may follow each other in it. */
@@ -99,7 +99,7 @@ export interface Return {
 /** How many members an agent counts in a pool, including those whose names the reader may not see. */
 export interface MemberCount {
   readonly from: string;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly members: number;
   readonly failed?: number;
   /** Set if `members` is the number of Alertmanagers that run or are configured as peers, not an agent's own count. */
@@ -138,7 +138,7 @@ export interface LoggedWarning extends RepeatedLine {
   readonly usually: Message;
   readonly todo: Message;
   /** The pool whose memberlist or Serf wrote it; undefined for other lines. */
-  readonly poolType: PoolType | undefined;
+  readonly plane: Plane | undefined;
   /** The name of the other member that its first line is about; "" if it names none. */
   readonly member: string;
   /** It was also read as a `Failure`, which knows both ends of the call. */

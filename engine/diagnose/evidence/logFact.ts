@@ -1,7 +1,7 @@
 /** What a line of an agent's log says about who is in which pool. */
 import type { Product, RaftKind } from "../../base/products.ts";
 import type { RaftPeer } from "../../view/pool/raft.ts";
-import type { PoolType } from "../../view/pool/poolView.ts";
+import type { Plane } from "../../view/pool/poolView.ts";
 
 /** Why a member was refused. Source: consul agent/consul/merge.go; memberlist net.go, state.go. */
 export type Refusal =
@@ -22,7 +22,7 @@ export interface At {
   /** ms since 1970, or since the beginning of its year or day if the line has no more; undefined without a time. */
   readonly atMs: number | undefined;
   /** LAN or WAN pool, if the line says so. */
-  readonly poolType: PoolType | undefined;
+  readonly plane: Plane | undefined;
 }
 
 export type LogFact = At &

@@ -1,5 +1,5 @@
 /** A pool member. The same type is used everywhere, from member lists to firewall rules. */
-import { hasRaft, PRODUCTS, type PoolKind, type PoolType } from "../../base/products.ts";
+import { hasRaft, PRODUCTS, type PoolKind, type Plane } from "../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { MemberOrigin } from "../../view/pool/columns.ts";
@@ -94,9 +94,9 @@ export function agentIn(kind: PoolKind, cluster: string): AgentFacts {
  * Gossip soon forgets the tags of a failed member. In a WAN pool, the name still has the datacenter: `srv-1.dc2`.
  * Neither datacenters nor regions have dots in their names.
  */
-export function placedByName(member: Member, kind: PoolKind, poolType: PoolType): Member {
+export function placedByName(member: Member, kind: PoolKind, plane: Plane): Member {
   const dot = member.name.lastIndexOf(".");
-  const hasWanName = dot > 0 && (poolType === "wan" || PRODUCTS[kind].onlyServersGossip);
+  const hasWanName = dot > 0 && (plane === "wan" || PRODUCTS[kind].onlyServersGossip);
   if (!hasWanName || member.known !== "nothing" || clusterName(member) !== "") return member;
   return { ...member, agent: { ...agentIn(kind, member.name.slice(dot + 1)), role: "server" } };
 }

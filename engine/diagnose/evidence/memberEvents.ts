@@ -22,11 +22,11 @@ export function factsOf<Kind extends LogFact["kind"]>({ facts }: AgentLog, ...ki
 /** Joins, failures and leaves in the agent's own LAN pool or region. */
 export const memberEvents = memoize((log: AgentLog): readonly LoggedMemberEvent[] => {
   const events = factsOf(log, "memberJoined", "memberFailed", "memberLeft").filter(
-    ({ poolType }) => poolType !== "wan",
+    ({ plane }) => plane !== "wan",
   );
   if (log.product === "nomad")
     return events.filter(({ name }) => lastLabel(name) === lastLabel(events[0]?.name ?? ""));
-  // Consul before 1.7 doesn't log the pool type, but WAN names have a dot.
+  // Consul before 1.7 doesn't log the plane, but WAN names have a dot.
   const undotted = events.filter(({ name }) => !name.includes("."));
   return log.product === "consul" && undotted.length > 0 ? undotted : events;
 });

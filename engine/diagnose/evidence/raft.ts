@@ -1,7 +1,7 @@
 /** Matches Raft's peers with members, and finds out whether two groups of servers can share a Raft. */
 import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress } from "../../base/address.ts";
-import { hasRaft, isWanPool, NOMAD, rpcPortOf, type PoolKind, type PoolType } from "../../base/products.ts";
+import { hasRaft, isWanPool, NOMAD, rpcPortOf, type PoolKind, type Plane } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { RaftAnswer, WrongEntry } from "../../view/pool/raft.ts";
 import type { RaftPeer, ReportedRaft } from "../../view/pool/poolView.ts";
@@ -75,11 +75,8 @@ export function votersSoFar(
 type Sides = Readonly<Record<"a" | "b", readonly Member[]>>;
 
 /** Only servers with the same `clusterName` can share a Raft. */
-export function mayShareRaft(
-  { kind, poolType }: { kind: PoolKind; poolType: PoolType },
-  sides: Sides,
-): boolean {
-  return hasRaft(kind) && !isWanPool(kind, poolType) && sharedCluster(sides) !== undefined;
+export function mayShareRaft({ kind, plane }: { kind: PoolKind; plane: Plane }, sides: Sides): boolean {
+  return hasRaft(kind) && !isWanPool(kind, plane) && sharedCluster(sides) !== undefined;
 }
 
 /** The datacenter, or Nomad's region, in which both sides have servers. */

@@ -9,7 +9,7 @@ import type { Refused } from "../../view/kinds/kindRow.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import type { LinkTrial } from "./linkTrial.ts";
 import type { Member } from "./member.ts";
-import type { PoolKind, PoolType } from "../../view/pool/poolView.ts";
+import type { PoolKind, Plane } from "../../view/pool/poolView.ts";
 
 /** The sender of the probes that Lanekeeper sent itself. No member has this name. */
 export const THIS_MACHINE = "";
@@ -51,8 +51,8 @@ export interface Doubts {
   readonly missed: readonly string[];
 }
 
-export function spansDatacenters({ kind, poolType }: Pick<PoolSignals, "kind" | "poolType">): boolean {
-  return poolType === "wan" || PRODUCTS[kind].onlyServersGossip;
+export function spansDatacenters({ kind, plane }: Pick<PoolSignals, "kind" | "plane">): boolean {
+  return plane === "wan" || PRODUCTS[kind].onlyServersGossip;
 }
 
 /** In such a pool, the servers behind a cut fail one by one, up to this far apart, ms. */
@@ -149,13 +149,13 @@ export interface HealthMember extends Member {
 /** The signals of one pool. */
 export interface PoolSignals {
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly members: readonly HealthMember[];
   /** Oldest first. The order tells a blocked port from a member that was down for a moment. */
   readonly signals: readonly Signal[];
 }
 
 /** Servers that are federated through mesh gateways answer no guest over UDP, and no tag shows that they are. */
-export function mayHaveGateways({ kind, poolType }: Pick<PoolSignals, "kind" | "poolType">): boolean {
-  return hasWanPool(kind) && poolType === "wan";
+export function mayHaveGateways({ kind, plane }: Pick<PoolSignals, "kind" | "plane">): boolean {
+  return hasWanPool(kind) && plane === "wan";
 }

@@ -1,5 +1,5 @@
 /** The subjects that detectors give their findings. */
-import type { PoolType } from "../../base/products.ts";
+import type { Plane } from "../../base/products.ts";
 import { distinctDatacenters, type Subject } from "../../view/kinds/subject.ts";
 import type { AgentLog } from "./logFact.ts";
 import { clusterName, type Member } from "./member.ts";
@@ -34,9 +34,9 @@ export function aboutSides(...sides: readonly (readonly Member[])[]): Subject {
 }
 
 /** The sides of a merge in the pool of a log's agent. Only the lines about servers name datacenters. */
-export function aboutSidesInLog(log: AgentLog, poolType: PoolType = "lan"): Subject {
+export function aboutSidesInLog(log: AgentLog, plane: Plane = "lan"): Subject {
   const servers = factsOf(log, "serverSeen", "serverElsewhere").filter(
-    (server) => log.product === "consul" && (server.poolType ?? "lan") === poolType,
+    (server) => log.product === "consul" && (server.plane ?? "lan") === plane,
   );
   return { kind: "sides", datacenters: distinctDatacenters(servers.map(({ datacenter }) => datacenter)) };
 }

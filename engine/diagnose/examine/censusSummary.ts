@@ -29,8 +29,7 @@ export function summarizeCensus(
 ): CensusView {
   const members = pool.members.filter(({ state, known }) => state !== "left" && known !== "nothing");
   const census = takeCensus(members, raft);
-  const byTraits =
-    pool.poolType === "wan" ? findInOneDatacenter(members, raft) : findClusters(members, census);
+  const byTraits = pool.plane === "wan" ? findInOneDatacenter(members, raft) : findClusters(members, census);
   const found = byTraits ?? findAroundPause(pool);
   const clustered = found?.clusters.flatMap((group) => group.members);
   const hasQuestion = clustered !== undefined && !areInOneLane(lanes, clustered);

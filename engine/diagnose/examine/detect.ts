@@ -56,7 +56,7 @@ function* runOnSignals(detector: Detector, all: Pools, among: readonly Detector[
   for (const pool of poolSignals(all))
     for (const found of foundInSignals(among)(pool).get(detector) ?? []) {
       // A server is in both pools: `flapping:s1.dc1` is the same finding as `flapping:s1`.
-      if (pool.poolType === "lan") inLan.push(found.id);
+      if (pool.plane === "lan") inLan.push(found.id);
       else if (inLan.some((id) => found.id.startsWith(`${id}.`))) continue;
 
       yield complete(found, all.program, all);

@@ -61,7 +61,7 @@ function seenIn(all: Pools, servers: readonly ServerSummary[]): Survey {
   return {
     ...headCount(all, servers),
     kind: poolKindOf(program),
-    poolTypes: pools.map(({ poolType }) => poolType),
+    planes: pools.map(({ plane }) => plane),
     servers,
     isAnonymous: program === "alertmanager" && lanes.length + evidence.pods.length === 0,
     mayHavePartitions: program === "ring" && ringProduct(evidence) !== "loki",
@@ -89,7 +89,7 @@ function headCount(
   { evidence, pools, program }: Pools,
   servers: readonly ServerSummary[],
 ): Pick<Survey, "clusters" | "remote" | "alive" | "down" | "rings" | "lacksTags"> {
-  const lans = pools.filter(({ poolType }) => poolType === "lan");
+  const lans = pools.filter(({ plane }) => plane === "lan");
   const present = (lans.length > 0 ? lans : pools).flatMap((pool) => pool.present);
   const byName = new Map(
     [...pools, ...evidence.signals].flatMap(({ members }) => members).map((each) => [each.name, each]),

@@ -155,9 +155,9 @@ const KINDS = {
   wan: msg`Consul's WAN pool`,
 };
 
-function kindOf({ pool: { product, poolType }, isRing }: Side): keyof typeof KINDS {
+function kindOf({ pool: { product, plane }, isRing }: Side): keyof typeof KINDS {
   if (isRing) return "ring";
-  return product === "consul" ? poolType : product;
+  return product === "consul" ? plane : product;
 }
 
 /**
@@ -212,8 +212,8 @@ function mayBeSame(a: Member, b: Member): boolean {
 
 /** Datacenters or regions that share a pool on purpose. Each name must belong to one side only. */
 function federation(a: Side, b: Side): JoinAnswer | undefined {
-  const { poolType, product } = a.pool;
-  if (poolType !== "wan" || !hasRaft(product)) return undefined;
+  const { plane, product } = a.pool;
+  if (plane !== "wan" || !hasRaft(product)) return undefined;
 
   const hasRegions = PRODUCTS[product].clusterNoun === "region";
   const own = [...byCluster(a.pool).keys()];
@@ -348,7 +348,7 @@ function refusalOf(a: Side, b: Side): Refusal | undefined {
       advice: msg`Don't join them. If they are two clusters, never make their keys equal.`,
     };
 
-  if (a.pool.product !== "consul" || a.pool.poolType !== "lan") return undefined;
+  if (a.pool.product !== "consul" || a.pool.plane !== "lan") return undefined;
   const datacentersOf = ({ pool }: Side): string => [...byDatacenter(pool.present).keys()].sort().join(", ");
   const own = datacentersOf(a);
   const other = datacentersOf(b);

@@ -120,7 +120,7 @@ export function nextSecondSet(
 }
 
 function secondSetOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): SecondSet | undefined {
-  if (isWanPool(pool.product, pool.poolType)) return undefined;
+  if (isWanPool(pool.product, pool.plane)) return undefined;
   return enoughForTwo(pool, evidence, lanes).flatMap((servers) => secondSetAmong(pool, servers) ?? [])[0];
 }
 
@@ -279,6 +279,6 @@ function toMember(name: string, ip: string, state: Member["state"], agent: Agent
 }
 
 function toPartialPool(from: string, members: readonly Member[]): Pool {
-  const unknown = { reporter: "", poolType: undefined, beganAs: "", isLoose: false };
+  const unknown = { reporter: "", plane: undefined, beganAs: "", isLoose: false };
   return toPool({ ...unknown, from, members, isPartial: true, coverage: ALL_READ });
 }

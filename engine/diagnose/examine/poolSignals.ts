@@ -1,7 +1,7 @@
 /** The signals of each pool: those that a source gathered, or else those in lists and logs. */
 import { memoize } from "../../base/collections.ts";
 import { poolKindOf, PRODUCTS } from "../../base/products.ts";
-import type { PoolKind, PoolType } from "../../view/pool/poolView.ts";
+import type { PoolKind, Plane } from "../../view/pool/poolView.ts";
 import { isInLane } from "../census/sides.ts";
 import type { LoggedSymptom } from "../evidence/logFact.ts";
 import type { PoolSignals, Signal } from "../evidence/signals.ts";
@@ -18,19 +18,19 @@ import { grouped, isComplete, isMemberList, type Pool, type Pools } from "../mod
 export const poolSignals = memoize((all: Pools): readonly PoolSignals[] => {
   const { signals } = all.evidence;
   const kind = poolKindOf(all.program);
-  return signals.length > 0 ? signals : [...inPoolType(all, kind, "lan"), ...inPoolType(all, kind, "wan")];
+  return signals.length > 0 ? signals : [...inPlane(all, kind, "lan"), ...inPlane(all, kind, "wan")];
 });
 
-function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): PoolSignals[] {
+function inPlane(all: Pools, kind: PoolKind, plane: Plane): PoolSignals[] {
   // Where only servers gossip, they have one pool, across regions.
-  const isOfPool = (each: { readonly poolType: PoolType | undefined }): boolean =>
-    (PRODUCTS[kind].onlyServersGossip ? "lan" : (each.poolType ?? "lan")) === poolType;
+  const isOfPool = (each: { readonly plane: Plane | undefined }): boolean =>
+    (PRODUCTS[kind].onlyServersGossip ? "lan" : (each.plane ?? "lan")) === plane;
   const lists = all.pools.filter((pool) => isOfPool(pool) && isMemberList(pool));
   const logs = all.evidence.logs.map((log) => ({
     ...log,
-    symptoms: withPoolTypes(log.symptoms ?? []).filter(isOfPool),
+    symptoms: withPlanes(log.symptoms ?? []).filter(isOfPool),
   }));
-  const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
+  const pool = signalsOf({ kind, plane, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
 
   const inLogs =
     all.lanes.length > 0 ? [] : logs.filter((log) => log.hasStart && !log.isOutdated).map(listingInLog);
@@ -38,8 +38,8 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): PoolSignals
   const [firstGroup, ...otherGroups] = comparisons(lists, all);
   const listings = firstGroup ?? inLogs;
 
-  const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence);
-  if (poolType === "lan") states.push(...statesInLogs(all.evidence));
+  const states = plane === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence);
+  if (plane === "lan") states.push(...statesInLogs(all.evidence));
   return [
     { ...pool, signals: [...pool.signals, ...listings, ...states] },
     ...otherGroups.map((signals) => ({ ...pool, signals })),
@@ -50,11 +50,11 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): PoolSignals
  * Old versions of Consul don't log the pool. There, `web-3.dc1` beside `web-3` is the same agent in the WAN
  * pool.
  */
-function withPoolTypes(symptoms: readonly LoggedSymptom[]): LoggedSymptom[] {
+function withPlanes(symptoms: readonly LoggedSymptom[]): LoggedSymptom[] {
   const names = new Set(symptoms.map(({ member }) => member));
   const isWanName = (name: string): boolean => name.includes(".") && names.has(name.replace(/\.[^.]*$/, ""));
   return symptoms.map((each) =>
-    each.poolType === undefined && isWanName(each.member) ? { ...each, poolType: "wan" } : each,
+    each.plane === undefined && isWanName(each.member) ? { ...each, plane: "wan" } : each,
   );
 }
 

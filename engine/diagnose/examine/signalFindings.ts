@@ -76,7 +76,7 @@ function toDetection(
     id: `${facts.kind}:${about ?? [...members].sort().join(",")}`,
     members: tally.named(members),
     affected: tally.named(affected),
-    poolType: tally.pool.poolType,
+    plane: tally.pool.plane,
     subject: aboutMembers(tally.named(members)),
     who: tally.names(members.length > 0 ? members : affected),
     port: tally.port(members[0] ?? affected[0]),

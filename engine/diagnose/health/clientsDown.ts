@@ -12,7 +12,7 @@ import { sortedNames, type Tally } from "../model/tally.ts";
 import { replacedClients, wasSeenToGo } from "./replacedClients.ts";
 
 export function clientsDown(tally: Tally): NamedDetection[] {
-  if (!hasWanPool(tally.pool.kind) || tally.pool.poolType !== "lan") return [];
+  if (!hasWanPool(tally.pool.kind) || tally.pool.plane !== "lan") return [];
 
   return tally.all("states").flatMap(({ members, isComplete }) => {
     const failed = failedClients(members).filter(({ name }) => !tally.explained.has(name));

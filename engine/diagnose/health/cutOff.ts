@@ -56,7 +56,7 @@ export function excluded(tally: Tally): NamedDetection[] {
   if (members.length === 1) return [found];
 
   const names = tally.names(members);
-  if (tally.pool.poolType === "wan" && hasWanPool(tally.pool.kind))
+  if (tally.pool.plane === "wan" && hasWanPool(tally.pool.kind))
     return [
       {
         ...found,

@@ -142,8 +142,7 @@ export function serversDown(tally: Tally): NamedDetection[] {
 
 /** Whether the list has at least half of the servers as down, and the leader is one of those. */
 function isListOfMinority({ pool }: Tally, { running, down, raft }: Servers): boolean {
-  if (running.length === 0 || running.length > down.length || isWanPool(pool.kind, pool.poolType))
-    return false;
+  if (running.length === 0 || running.length > down.length || isWanPool(pool.kind, pool.plane)) return false;
   return down.some(({ name }) => name === raft?.leader);
 }
 
@@ -174,7 +173,7 @@ function isPlannedRestart({ pool }: Tally, { down, running, size, raft, attempts
   if (attempts.some(({ proof }) => proof?.outcome === "broken")) return false;
 
   // A WAN pool rarely knows who leads. The source that does reports a lost leader by itself.
-  return raft?.leader === undefined ? isWanPool(pool.kind, pool.poolType) : raft.leader !== "";
+  return raft?.leader === undefined ? isWanPool(pool.kind, pool.plane) : raft.leader !== "";
 }
 
 /** A finding that is only possible is a warning, and pages nobody. */
@@ -191,7 +190,7 @@ function restarting(tally: Tally, servers: Servers): NamedDetection {
 
 function tooFew(tally: Tally, servers: Servers): NamedDetection {
   // It may still run and vote in its datacenter.
-  const isWan = isWanPool(tally.pool.kind, tally.pool.poolType);
+  const isWan = isWanPool(tally.pool.kind, tally.pool.plane);
   const isOneOffWan = isWan && servers.down.length === 1;
   return {
     ...aboutServers(tally, servers),
@@ -272,7 +271,7 @@ function aboutServers(tally: Tally, servers: Servers): Omit<NamedDetection, "kin
 
 /** None if the list can't be trusted: a server that the WAN pool misses may still vote, and a leader isn't down. */
 function peerToRemove({ pool }: Tally, { raft, down }: Servers): NamedDetection["deadPeer"] {
-  if (!raft?.leader || isWanPool(pool.kind, pool.poolType)) return undefined;
+  if (!raft?.leader || isWanPool(pool.kind, pool.plane)) return undefined;
   return down.some(({ name }) => name === raft.leader) ? undefined : raft.missing[0];
 }
 

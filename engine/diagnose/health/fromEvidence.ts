@@ -16,7 +16,7 @@ import { isAnswerOf } from "./raftCluster.ts";
 import { serversIn } from "./servers.ts";
 
 /** The lists and logs of one pool; the logs have only that pool's symptoms. */
-export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
+export interface PoolEvidence extends Pick<PoolSignals, "kind" | "plane"> {
   readonly lists: readonly Pick<MemberList, "reporter" | "members">[];
   readonly logs: readonly AgentLog[];
 }
@@ -26,8 +26,8 @@ export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
  */
 const STRETCH_MS = 1_800_000;
 
-export function signalsOf({ kind, poolType, lists, logs }: PoolEvidence): PoolSignals {
-  const members = membersOf(lists, logs, hasRaft(kind) ? gossipPortOf(kind, poolType) : 0);
+export function signalsOf({ kind, plane, lists, logs }: PoolEvidence): PoolSignals {
+  const members = membersOf(lists, logs, hasRaft(kind) ? gossipPortOf(kind, plane) : 0);
   const byIp = groupBy([...members.values()], ({ ip }) => ip);
 
   const signalsPerLog = logs.map((log, at) => {
@@ -44,7 +44,7 @@ export function signalsOf({ kind, poolType, lists, logs }: PoolEvidence): PoolSi
     return signalsInLog(writer.name, busiestStretch(log.symptoms ?? []), nameOf);
   });
 
-  return { kind, poolType, members: [...members.values()], signals: withoutEchoes(signalsPerLog) };
+  return { kind, plane, members: [...members.values()], signals: withoutEchoes(signalsPerLog) };
 }
 
 export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "members">): Listing {

@@ -24,7 +24,7 @@ export function noLeader(tally: Tally): NamedDetection[] {
 }
 
 function isReadFromAfar({ pool }: Tally, { raft }: Servers): boolean {
-  return isWanPool(pool.kind, pool.poolType) || raft?.answers[0]?.forwardedTo !== undefined;
+  return isWanPool(pool.kind, pool.plane) || raft?.answers[0]?.forwardedTo !== undefined;
 }
 
 function noLeaderNow(tally: Tally, servers: Servers): NamedDetection[] {

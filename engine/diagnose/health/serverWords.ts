@@ -94,7 +94,7 @@ export function whoIsDown(tally: Tally, servers: Servers): Message {
   const { down, untagged, running, size, raft } = servers;
   const names = tally.described(sortedNames(down));
   if (down.length > 0)
-    return isWanPool(tally.pool.kind, tally.pool.poolType)
+    return isWanPool(tally.pool.kind, tally.pool.plane)
       ? msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down, or out of reach over the WAN.`
       : msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down.`;
 

@@ -82,7 +82,7 @@ function deadAddress(tally: Tally, member: string): NamedDetection {
   const address = tally.address(member);
   const probes = tally.ownProbes(member).filter(isUnanswered).length;
   const peers = reachedOverTcpBy(tally, member);
-  const isWan = tally.pool.poolType === "wan" && !PRODUCTS[tally.pool.kind].onlyServersGossip;
+  const isWan = tally.pool.plane === "wan" && !PRODUCTS[tally.pool.kind].onlyServersGossip;
 
   return {
     kind: isWan ? "wanUnreachable" : "unreachableAddress",
@@ -165,7 +165,7 @@ function cutSentence(tally: Tally, { near, far, isComplete }: WanCut, isRunning:
 
 export function silentWanServer(tally: Tally): NamedDetection[] {
   // Where only servers gossip, this pool is their only one, and a silent server is simply down.
-  if (tally.pool.poolType !== "wan" || PRODUCTS[tally.pool.kind].onlyServersGossip) return [];
+  if (tally.pool.plane !== "wan" || PRODUCTS[tally.pool.kind].onlyServersGossip) return [];
   const lost = behindCuts(tally);
   return tally.subjects
     .filter((name) => !lost.has(name) && isSilent(tally, name))

@@ -226,7 +226,7 @@ export class EvidenceBuilder {
       this.keep({
         from,
         reporter: this.agent,
-        poolType: command.poolType,
+        plane: command.plane,
         isPartial: command.isPartial,
         isLoose: false,
         ...(isCatalog ? { isCatalog } : {}),
@@ -329,7 +329,7 @@ export class EvidenceBuilder {
       ...(atMs === undefined ? {} : { atMs }),
       from: this.place(members.first.number, members.lastNumber),
       reporter: this.agent,
-      poolType: members.form === "nomad" ? "wan" : this.command.poolType,
+      plane: members.form === "nomad" ? "wan" : this.command.plane,
       isPartial: this.command.isPartial || isPicked,
       isLoose,
       beganAs: "",

@@ -78,7 +78,7 @@ export const surroundingsOf = memoize(({ evidence: { logs, failures } }: Pools):
   const joined = logs.filter((log) => factsOf(log, "joinSucceeded").length > 0);
   const seeds = joined
     .flatMap((log) => factsOf(log, "joinStarted"))
-    .flatMap(({ addresses, poolType }) => (poolType === "wan" ? [] : addresses))
+    .flatMap(({ addresses, plane }) => (plane === "wan" ? [] : addresses))
     .map(withoutPort)
     .filter((ip) => parseIp(ip).ok);
   const sites = new Set(seeds.map(siteOf));

@@ -16,7 +16,7 @@ import { KIND_LETTERS } from "../../view/kinds/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import type { Brief } from "../../view/kinds/reportParts.ts";
 import { datacentersIn, type Subject } from "../../view/kinds/subject.ts";
-import type { DeadInstance, PoolType, RaftPeer } from "../../view/pool/poolView.ts";
+import type { DeadInstance, Plane, RaftPeer } from "../../view/pool/poolView.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import type { FailedStart, Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";
@@ -64,7 +64,7 @@ export interface StepSituation extends StepFacts {
   /** Members that aren't at fault, but whose signals the finding explains. */
   readonly affected?: readonly Member[];
   /** Of the pool whose signals show it. */
-  readonly poolType?: PoolType;
+  readonly plane?: Plane;
   /** What to call the members concerned, and those at the other end of a path. */
   readonly who?: Message;
   readonly others?: Message;

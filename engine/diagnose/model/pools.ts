@@ -3,7 +3,7 @@ import { flattened, groupBy, memoize } from "../../base/collections.ts";
 import { isWanPool, PRODUCTS, type Product, type ProductId } from "../../base/products.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/members/ringRoles.ts";
-import type { PoolType } from "../../view/pool/poolView.ts";
+import type { Plane } from "../../view/pool/poolView.ts";
 import { placeMembers, type PodAtAddress } from "../census/releases.ts";
 import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
@@ -12,10 +12,10 @@ import { isClient, isPresent, isServer, isWanSelf, type Member } from "../eviden
 import { setupOf, type Setup } from "./setup.ts";
 
 /** One member list. Its names decide whether it is a LAN or a WAN pool, since the port may mislead. */
-export interface Pool extends Omit<MemberList, "poolType"> {
+export interface Pool extends Omit<MemberList, "plane"> {
   /** What the list is a list of, such as `members consul lan`. Only lists of one kind are compared. */
   readonly kind: string;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** `consul` as soon as one member is a Consul agent. */
   readonly product: Product;
   readonly program: ProductId;
@@ -58,13 +58,13 @@ function withReleases(pool: Pool, { pods }: Evidence): Pool {
 
 export function toPool(list: MemberList): Pool {
   const present = list.members.filter((member) => isPresent(member) && member.known !== "nothing");
-  const poolType = poolTypeOf(list, present);
+  const plane = planeOf(list, present);
   const product = productOf(present.length > 0 ? present : list.members);
   const content = list.isCatalog === true ? "catalog" : (list.ring ?? "members");
   return {
     ...list,
-    kind: `${content} ${product} ${poolType}`,
-    poolType,
+    kind: `${content} ${product} ${plane}`,
+    plane,
     product,
     program: programOfList(list, product),
     present,
@@ -95,13 +95,13 @@ export function isMemberList({ isCatalog, ring }: Pool): boolean {
 
 /** Whether there is a list of the pool that a cluster's own members are in, and not only of Consul's WAN pool. */
 export function hasOwnList({ pools }: Pools): boolean {
-  return pools.some((pool) => isMemberList(pool) && !isWanPool(pool.product, pool.poolType));
+  return pools.some((pool) => isMemberList(pool) && !isWanPool(pool.product, pool.plane));
 }
 
 /** An agent's own count, if it has failed members that no list names. */
 export function unlistedFailures(all: Pools): MemberCount | undefined {
   if (hasOwnList(all)) return undefined;
-  return all.evidence.counts.find(({ poolType, failed = 0 }) => poolType === "lan" && failed > 0);
+  return all.evidence.counts.find(({ plane, failed = 0 }) => plane === "lan" && failed > 0);
 }
 
 /** Whether the program keeps pools apart by a cluster label: Loki, Mimir, Tempo, and also Alertmanager. */
@@ -113,10 +113,10 @@ export function isRing({ program }: Pick<Pool, "program">): boolean {
  * Whether a Consul datacenter shares the list with a whole Serf cluster: several plain agents whose tags all name one
  * other datacenter. Unlike a stray agent, they can't just be stopped.
  */
-export const hasSerfCluster = memoize(({ members, poolType }: Pool): boolean => {
+export const hasSerfCluster = memoize(({ members, plane }: Pool): boolean => {
   const known = members.filter((member) => member.known !== "nothing" && member.agent.isObserver !== true);
   const consul = known.filter(({ agent }) => agent.product === "consul");
-  if (poolType !== "lan" || consul.length === 0 || known.length - consul.length < 2) return false;
+  if (plane !== "lan" || consul.length === 0 || known.length - consul.length < 2) return false;
   const serf = known.filter(({ agent }) => agent.product === "serf" && agent.datacenter !== "");
   if (consul.length + serf.length < known.length) return false;
   return byDatacenter(consul).size === 1 && byDatacenter(serf).size === 1 && byDatacenter(known).size === 2;
@@ -145,7 +145,7 @@ export function mayHide({ product, members }: Pick<Pool, "product" | "members">)
 }
 
 /** A WAN pool has no clients, and a LAN pool never has only WAN names. Otherwise the command decides. */
-export function poolTypeOf({ poolType }: Pick<MemberList, "poolType">, present: readonly Member[]): PoolType {
+export function planeOf({ plane }: Pick<MemberList, "plane">, present: readonly Member[]): Plane {
   const wanNameCount = present.filter(isWanSelf).length;
   const consulCount = present.filter(({ agent }) => agent.product === "consul").length;
   const lanNameCount = consulCount - wanNameCount;
@@ -153,9 +153,8 @@ export function poolTypeOf({ poolType }: Pick<MemberList, "poolType">, present: 
   if (wanNameCount > 0 && lanNameCount === 0) return "wan";
   // Consul before 0.5.1 lists no datacenters, so its WAN names can't be recognized.
   const hasDatacenters = present.some(({ agent }) => agent.datacenter !== "");
-  if (wanNameCount === 0)
-    return poolType === "wan" && (lanNameCount === 0 || !hasDatacenters) ? "wan" : "lan";
-  if (poolType !== undefined) return poolType;
+  if (wanNameCount === 0) return plane === "wan" && (lanNameCount === 0 || !hasDatacenters) ? "wan" : "lan";
+  if (plane !== undefined) return plane;
   const hasClient = present.some(isClient);
   return !hasClient && wanNameCount >= lanNameCount ? "wan" : "lan";
 }

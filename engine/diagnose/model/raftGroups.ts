@@ -53,7 +53,7 @@ const groupsByPool = memoize(({ evidence, lanes }: Pools) =>
 );
 
 function serversByCluster(pool: Pool, members: readonly Member[]): ReadonlyMap<string, Member[]> {
-  if (!hasRaft(pool.product) || isWanPool(pool.product, pool.poolType)) return new Map();
+  if (!hasRaft(pool.product) || isWanPool(pool.product, pool.plane)) return new Map();
 
   // Consul before 0.5.1 lists no datacenters.
   const servers = members.filter(hasWanPool(pool.product) ? isLanSelf : isServer);
@@ -98,8 +98,8 @@ export function raftBetween(
   b: readonly Member[],
   raft: readonly RaftConfiguration[],
 ): StepFacts["raft"] {
-  const { product: kind, poolType } = pool;
-  if (!mayShareRaft({ kind, poolType }, { a, b })) return "otherNames";
+  const { product: kind, plane } = pool;
+  if (!mayShareRaft({ kind, plane }, { a, b })) return "otherNames";
   return mergeOfServers(pool, { a, b }, stateBetween({ a, b }, raft)).raft;
 }
 

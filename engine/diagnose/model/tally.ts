@@ -120,7 +120,7 @@ export class Tally {
     const listed = this.pool.members.filter(({ state }) => state !== "left");
     const isThese = (servers: readonly HealthMember[]): boolean =>
       servers.length === names.length && servers.every(({ name }) => names.includes(name));
-    if (this.pool.poolType !== "wan" || names.length < 2) return "";
+    if (this.pool.plane !== "wan" || names.length < 2) return "";
     return [...groupBy(listed, clusterName)].find(([, servers]) => isThese(servers))?.[0] ?? "";
   }
 

@@ -4,7 +4,7 @@ import { listed, msg, term, type Message } from "../../base/message.ts";
 import { isRandomName, peerName } from "../../view/pool/peerName.ts";
 import type { Member } from "../evidence/member.ts";
 
-export const POOL_TYPES = { lan: term("LAN"), wan: term("WAN") } as const;
+export const PLANES = { lan: term("LAN"), wan: term("WAN") } as const;
 
 export const RAFT_UNREAD = msg`Raft was not read, so it may be merged too`;
 export const RAFT_UNREAD_ON_A_SIDE = msg`Raft was not read on each side, so it may be merged too`;

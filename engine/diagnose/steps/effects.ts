@@ -197,7 +197,7 @@ function refusesNonVoter({ id, first }: LoggedWarning): boolean {
 
 /** Like `describeEffect`, for a warning that `EFFECTS` doesn't cover, such as "Refuting a dead message". */
 export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
-  const { usually, topic, poolType, member } = warning;
+  const { usually, topic, plane, member } = warning;
   const others = warningsBeside(warning, topic, all);
   const isReasonUnknown = warning.id !== "" && hasNoAdvice(warning);
   const means = isReasonUnknown
@@ -210,7 +210,7 @@ export function describeWarning(warning: LoggedWarning, all: Pools): Detection {
     evidence: [warning, ...others].sort(effectsLast).map(quoted),
     // If the catalog has a fix (`todo`) for this line, the usual causes of the other quoted lines would only distract.
     usually: warning.todo === "" ? withCauseOfNextLine(usually, others) : [usually],
-    liveCheck: poolType === undefined ? checkOfRequests(all) : checkOfGossip(all, member, poolType),
+    liveCheck: plane === undefined ? checkOfRequests(all) : checkOfGossip(all, member, plane),
   };
 }
 
@@ -255,7 +255,7 @@ function checkAgainstLists(
   }
 
   if (kind === "noPath") {
-    const wan = pools.find(({ poolType }) => poolType === "wan" || !hasWanPool(poolKindOf(program)));
+    const wan = pools.find(({ plane }) => plane === "wan" || !hasWanPool(poolKindOf(program)));
     const names = wan === undefined ? [] : [...byCluster(wan).keys()];
     if (names.length === 0) return { isListed: false };
     return { isListed: true, remark: msg`Gossip lists live servers of ${listed(names)}.` };

@@ -7,7 +7,7 @@
  *     lanekeeper check-pool 10.1.0.1:8301 --cidr 10.1.0.0/24
  */
 import { formatAddress, isUnspecified, parseIp, subnetOf } from "../../base/address.ts";
-import { hasRaft, PRODUCTS, type PoolType } from "../../base/products.ts";
+import { hasRaft, PRODUCTS, type Plane } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { askFor } from "../model/checks.ts";
@@ -32,7 +32,7 @@ const HOST_NAME = /^[a-z][a-z\d-]*$/i;
  * the command enters the pool through another member if one is known. `loggedBy` is the pool (LAN or WAN) that logged
  * the line.
  */
-export function checkOfGossip(all: Pools, member = "", loggedBy: PoolType = "lan"): string {
+export function checkOfGossip(all: Pools, member = "", loggedBy: Plane = "lan"): string {
   const { program } = all;
   // Users of Docker Swarm and MetalLB don't have the gossip key that pings need, so they get a command that shows
   // members.
@@ -41,11 +41,11 @@ export function checkOfGossip(all: Pools, member = "", loggedBy: PoolType = "lan
   // `target` is the member that the log complains about. `entrance` is the member whose address goes into the command.
   const known = addressesIn(all);
   const target = known.find(({ name }) => name === member);
-  const poolType = target?.poolType ?? loggedBy;
-  const entrance = known.find((each) => each.poolType === poolType && each.name !== member) ?? target;
+  const plane = target?.plane ?? loggedBy;
+  const entrance = known.find((each) => each.plane === plane && each.name !== member) ?? target;
 
   const { gossipPort, wanPort, isTcpOnly } = PRODUCTS[program];
-  const isWan = poolType === "wan" && wanPort !== undefined;
+  const isWan = plane === "wan" && wanPort !== undefined;
   const usualPort = isWan ? wanPort : gossipPort;
   const check = `lanekeeper check-pool${isTcpOnly ? " --ring" : ""}${isWan ? " --plane wan" : ""}`;
 
@@ -64,10 +64,10 @@ export function checkOfGossip(all: Pools, member = "", loggedBy: PoolType = "lan
 function addressesIn({ pools, evidence }: Pools) {
   const listed = pools
     .filter(({ ring = "members" }) => ring === "members")
-    .flatMap(({ present, poolType }) => present.map(({ name, ip, port }) => ({ name, ip, port, poolType })));
+    .flatMap(({ present, plane }) => present.map(({ name, ip, port }) => ({ name, ip, port, plane })));
   const logged = evidence.logs
     .filter(({ isOutdated }) => !isOutdated)
     .flatMap((log) => [...factsOf(log, "memberJoined"), ...factsOf(log, "memberFailed")])
-    .map(({ name, ip, poolType = "lan" }) => ({ name, ip, port: 0, poolType }));
+    .map(({ name, ip, plane = "lan" }) => ({ name, ip, port: 0, plane }));
   return [...listed, ...logged].filter(({ ip }) => parseIp(ip).ok && !isUnspecified(ip));
 }

@@ -68,11 +68,11 @@ export function pathToOpen(candidate: Candidate, step: FirstStep): ClosedPath | 
   return { traffic, at: names.length > NAMES_MAX ? [] : names, to: kind === "thisMachine" ? [HERE] : [] };
 }
 
-function trafficOf({ program, scope, poolType }: Candidate, step: FirstStep): PathTraffic | undefined {
+function trafficOf({ program, scope, plane }: Candidate, step: FirstStep): PathTraffic | undefined {
   const usual = TRAFFIC_OF[step];
   if (usual === "rpc") return usual;
   // Gossip in a WAN pool counts as "wan".
-  if (usual !== undefined && hasWanPool(poolKindOf(program)) && poolType === "wan") return "wan";
+  if (usual !== undefined && hasWanPool(poolKindOf(program)) && plane === "wan") return "wan";
 
   // With `scope` "paths", UDP is lost between certain members, and either end may be dropping it. So return "gossip",
   // whose rules are for both ends.

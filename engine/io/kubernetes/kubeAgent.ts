@@ -23,7 +23,7 @@ import {
 } from "../../observe/client/kubernetes/kubeTarget.ts";
 import type { KubeAccess } from "../../view/requests/poolProtocol.ts";
 import { ALERTMANAGER, retriesMs, RING_SYSTEMS } from "../../view/members/ringRoles.ts";
-import type { PoolKind, PoolProblem, PoolType } from "../../view/pool/poolView.ts";
+import type { PoolKind, PoolProblem, Plane } from "../../view/pool/poolView.ts";
 import type { ApiAgent } from "../network/api/apiPool.ts";
 import { ConsulAgent } from "../network/api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "../network/api/consulNomad/consulHttp.ts";
@@ -51,7 +51,7 @@ export class KubeAgent implements ApiAgent {
   };
 
   /** The target must name one pool. */
-  static async open(access: KubeAccess, poolType: PoolType): Promise<Result<KubeAgent, PoolProblem>> {
+  static async open(access: KubeAccess, plane: Plane): Promise<Result<KubeAgent, PoolProblem>> {
     const found = await findKubePools(access.context, access.target);
     if (!found.ok) return found;
     const { context, pools } = found.value;
@@ -59,13 +59,13 @@ export class KubeAgent implements ApiAgent {
     const names = pools.map(({ name }) => name);
     if (pool === undefined || pools.length > 1) return fail(severalPools(access.target, names));
     const token = access.token === undefined ? undefined : new Secret(access.token);
-    return ok(new KubeAgent(new Kubectl(context), pool, poolType, token));
+    return ok(new KubeAgent(new Kubectl(context), pool, plane, token));
   }
 
   constructor(
     private readonly kubectl: Pick<Kubectl, "context" | "pods" | "get" | "end" | "traffic">,
     private pool: KubePool,
-    poolType: PoolType,
+    plane: Plane,
     token?: Secret,
   ) {
     const { name, namespace, product } = pool;
@@ -75,7 +75,7 @@ export class KubeAgent implements ApiAgent {
       const client = this.clientOf(pod);
       if (product !== "consul") return new RingAgent(podName(pod), client, [membersPath(product)]);
       const http = new ConsulHttp(new URL(`kube://${name}`), token, {}, { tokenOf: "consul", client });
-      return new ConsulAgent(http, poolType);
+      return new ConsulAgent(http, plane);
     });
   }
 

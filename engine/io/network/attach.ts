@@ -198,7 +198,7 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
       const { KubeLogin } = await import("../kubernetes/kubeLogin.ts");
       KubeLogin.of(api.context).borrow(api.socket);
       const { KubeAgent } = await import("../kubernetes/kubeAgent.ts");
-      const agent = await KubeAgent.open(api, request.poolType);
+      const agent = await KubeAgent.open(api, request.plane);
       return agent.ok ? startPolling({ ...request, kind: agent.value.kind }, agent.value) : agent;
     }
     case "serfRpc": {
@@ -278,9 +278,9 @@ async function attachAgent(
 
   const http = open(login);
   if (request.watch === "listOnly")
-    return startPolling(request, new ConsulAgent(http, request.poolType, "listOnly"));
+    return startPolling(request, new ConsulAgent(http, request.plane, "listOnly"));
 
-  const agent = new ConsulAgent(http, request.poolType, serversBeside(http), request.otherClients);
+  const agent = new ConsulAgent(http, request.plane, serversBeside(http), request.otherClients);
   const consul = await startPolling(request, agent);
   // If the member list was refused, its format can't identify Nomad. Try /v1/regions, which only Nomad has.
   const isNomad =
@@ -292,7 +292,7 @@ async function attachAgent(
   const { token: _token, tokenFile: _file, ...withoutToken } = login;
   const nomad = open(login.product === "consul" ? withoutToken : login, request.watch && api.region);
   return startPolling(
-    { ...request, kind: "nomad", poolType: "wan" },
+    { ...request, kind: "nomad", plane: "wan" },
     new NomadAgent(nomad, serversBeside(nomad)),
   );
 }
@@ -376,9 +376,9 @@ async function createGuestPool(
 }
 
 function poolInfo(request: AttachRequest, encrypted: boolean | undefined): PoolInfo {
-  const { poolId: id, poolName: name, kind, poolType, environment, testCluster, api } = request;
+  const { poolId: id, poolName: name, kind, plane, environment, testCluster, api } = request;
   const attach = api === undefined ? "shadow" : "api";
-  return { id, name, kind, poolType, environment, attach, encrypted, ...(testCluster && { testCluster }) };
+  return { id, name, kind, plane, environment, attach, encrypted, ...(testCluster && { testCluster }) };
 }
 
 function secretOf(bytes: Uint8Array | undefined): Secret | undefined {
@@ -438,7 +438,7 @@ export function preflightReport(view: PoolView): PreflightReport {
     members: members.length,
     datacenters: datacenters.map(([name, count]) => ({ name, members: count })),
     kind: view.info.kind === "ring" ? "ring" : detectPoolKind(members),
-    poolType: members.length > 0 && members.every(isWanMember) ? "wan" : "lan",
+    plane: members.length > 0 && members.every(isWanMember) ? "wan" : "lan",
     encrypted: view.info.encrypted === true,
     // Through an API, only this one agent is asked.
     cidrs: view.info.attach === "api" ? [] : coveringRanges(members.map(({ ip }) => ip)),

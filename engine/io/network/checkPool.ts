@@ -30,7 +30,7 @@ import { withTestSteps } from "../../view/testCluster/testClusterSteps.ts";
 export interface CheckRequest extends Pick<
   AttachRequest,
   | "kind"
-  | "poolType"
+  | "plane"
   | "keys"
   | "label"
   | "confirmedCidrs"
@@ -61,7 +61,7 @@ export function refusalToCheck(request: CheckRequest): PoolProblem | undefined {
   const words = [
     ...seeds.map(({ host, port }) => formatAddress({ ip: host, port })),
     `--cidr ${confirmedCidrs.join(",") || "RANGES"}`,
-    ...(request.poolType === "wan" ? ["--plane wan"] : []),
+    ...(request.plane === "wan" ? ["--plane wan"] : []),
     ...(request.label === "" ? [] : ["--label LABEL"]),
     ...(request.keys.length === 0 ? [] : ["--key-file - < KEY-FILE"]),
   ].join(" ");
@@ -97,7 +97,7 @@ export async function checkPool(
   const check = new PoolCheck(
     {
       seeds,
-      poolType: request.poolType,
+      plane: request.plane,
       isOnePool: request.isOnePool,
       onlyLinks: request.onlyLinks,
       lastSeen: request.lastSeen ?? new Map(),

@@ -60,14 +60,14 @@ async function readWanPool(
   const wanJournal = { ...journal, case: wanCase };
 
   const inWanPool = (request: AttachRequest): AttachRequest[] => {
-    if (request.api !== undefined) return [{ ...request, poolType: "wan" }];
+    if (request.api !== undefined) return [{ ...request, plane: "wan" }];
     const side = journal.case.members.find(({ ip }) => ip === request.seed.host)?.side;
     const isAllowed = (ip: string): boolean =>
       ip !== "" && missingRanges([ip], request.confirmedCidrs).length === 0;
     const server = agentsToRead(wanJournal).find((each) => each.side === side && isAllowed(each.ip));
     if (server === undefined) return [];
     return [
-      { ...request, poolType: "wan", seed: { host: server.ip, port: server.port }, seedMember: undefined },
+      { ...request, plane: "wan", seed: { host: server.ip, port: server.port }, seedMember: undefined },
     ];
   };
 

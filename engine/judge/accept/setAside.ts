@@ -112,7 +112,7 @@ function ofDatacenter(name: string, accepted: readonly string[], gathered: Gathe
     isSignOfCut(reason) &&
     (isAt(name, reason) || (isHomeAlone && reason.finding !== undefined && isAt(home, reason)));
 
-  const isRead = survey.lists?.some((list) => list.poolType === "lan" && list.datacenter === name) === true;
+  const isRead = survey.lists?.some((list) => list.plane === "lan" && list.datacenter === name) === true;
   const { running = 0, leader } = leadershipOf(name, survey);
   const isUnreachable = reasons.some(
     (reason) => isCut(reason) && reason.kind === "datacenterCut" && !isDoubt(reason),

@@ -92,8 +92,8 @@ function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | unde
   // Servers that meet in a LAN pool join each other over the WAN too, so that merge only echoes the one in the LAN pool. It
   // is still kept if it alone warns against separating the sides with firewall rules (`forbidsCut`).
   const isEchoInWan =
-    view.info.poolType === "wan" &&
-    pool?.info.poolType === "lan" &&
+    view.info.plane === "wan" &&
+    pool?.info.plane === "lan" &&
     hasTwoSides(knownFinding) &&
     (hasTwoSides(finding) || finding.kind === "federation");
   const isAlarm = hasNature(known, "merge") && knownFinding.certainty !== "possible";
@@ -101,7 +101,7 @@ function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | unde
 
   // Otherwise it is a duplicate if it has the same kind and is no more certain. But a merge in a LAN pool never gives way to
   // one in the WAN pool, and a current merge never to one that has ended.
-  const isKnownOnlyInWan = view.info.poolType === "lan" && pool?.info.poolType === "wan";
+  const isKnownOnlyInWan = view.info.plane === "lan" && pool?.info.plane === "wan";
   const isKnownAsPast = known.kind === "pastMerge" && hasNature(reason, "merge");
   return finding.kind === knownFinding.kind && !isSurer(reason, known) && !isKnownOnlyInWan && !isKnownAsPast;
 }

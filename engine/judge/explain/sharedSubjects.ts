@@ -88,10 +88,8 @@ function shareMembers(cause: Reason, effect: Reason): boolean {
 
 function sharePool({ pool: one }: Reason, { pool: other }: Reason): boolean {
   if (one === undefined || other === undefined) return one === other;
-  const { poolType } = one.info;
-  return (
-    poolType === other.info.poolType && (poolType === "wan" || ownDatacenter(one) === ownDatacenter(other))
-  );
+  const { plane } = one.info;
+  return plane === other.info.plane && (plane === "wan" || ownDatacenter(one) === ownDatacenter(other));
 }
 
 /**
@@ -134,7 +132,7 @@ function isAboutSource(cause: Reason, effect: Reason): boolean {
 function isAccusedAcross(cut: Reason, effect: Reason): boolean {
   const { member, accusers = [] } = effect;
   const isBehind = (datacenter: string): boolean => placesOf(cut).includes(datacenter);
-  if (!(cut.pool === undefined ? effect.pool?.info.poolType === "wan" : sharePool(cut, effect))) return false;
+  if (!(cut.pool === undefined ? effect.pool?.info.plane === "wan" : sharePool(cut, effect))) return false;
 
   // The effect isn't about a member behind the cut, so all its accusers must be there. False if that datacenter has long
   // been gone, since it then can't be the one that lists the member as failed.
@@ -169,5 +167,5 @@ function isBehindBlock(merge: Reason, effect: Reason): boolean {
     near?.members.includes(name) === true && !near.downAtHome.includes(name);
   if (effect.kind === "cutOff" && behind.size > 0 && names.some(runsAtHome)) return true;
 
-  return names.some(isBehind) && (effect.pool?.info.poolType === "wan" || shareDatacenter(merge, effect));
+  return names.some(isBehind) && (effect.pool?.info.plane === "wan" || shareDatacenter(merge, effect));
 }

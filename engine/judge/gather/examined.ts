@@ -65,7 +65,7 @@ export function withLinks({ reasons, survey }: Gathered, links: Examined | undef
 
 /** Takes the counts for the pinged pool from `own`, and those for the other datacenters from `all`, the watched pools. */
 function withOtherSources(own: Survey, all: Survey): Survey {
-  const { poolTypes, clusters, remote, withoutClients, federated } = all;
+  const { planes, clusters, remote, withoutClients, federated } = all;
   const others = [...remote, ...clusters.filter((name) => !own.clusters.includes(name))];
   const isElsewhere = ({ cluster }: { readonly cluster: string }): boolean => others.includes(cluster);
 
@@ -73,7 +73,7 @@ function withOtherSources(own: Survey, all: Survey): Survey {
   const down = [...own.down, ...all.down.filter(isElsewhere)];
   return {
     ...own,
-    poolTypes,
+    planes,
     clusters: distinctDatacenters([...own.clusters, ...clusters]),
     remote,
     withoutClients,

@@ -75,7 +75,7 @@ export function withKnownMerges(
   const replaced = new Set<Reason | undefined>();
   const kept = merges.flatMap((before) => {
     const [live, merge] =
-      [...found].find(([, each]) => each.poolType === before.poolType && areOneMerge(each, before)) ?? [];
+      [...found].find(([, each]) => each.plane === before.plane && areOneMerge(each, before)) ?? [];
     const reason = reasonFor(live && merge ? updated(before, merge, live) : before, live, cluster, nowMs);
     if (reason !== undefined) replaced.add(live);
     return reason ?? [];
@@ -95,7 +95,7 @@ function mergeIn({ live, subject }: Reason, nowMs: number): KnownMerge | undefin
   const { members: _members, sinceMs: _sinceMs, ...words } = finding;
   return (
     sides && {
-      poolType: view.info.poolType,
+      plane: view.info.plane,
       datacenters: distinctDatacenters([ownDatacenter(view), ...(subject ? datacentersIn(subject) : [])]),
       sides,
       sinceMs: nowMs,

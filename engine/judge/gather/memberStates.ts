@@ -192,7 +192,7 @@ function unsteadyIn({ view, nowMs }: ClusterPool, cluster: WholeCluster): Reason
   if (members.length === 0) return [];
 
   const reason = { ...aboutMembers("unsteady", members), pool: view };
-  if (view.info.poolType !== "wan" || view === cluster.own) return [reason];
+  if (view.info.plane !== "wan" || view === cluster.own) return [reason];
 
   // In the WAN pool, the subject names no datacenter, because the fault may be in the accuser's.
   return [

@@ -23,7 +23,7 @@ const OPEN_PORT = msg`Open the WAN gossip port between all servers, for TCP and 
 export function offWan(cluster: WholeCluster): Reason[] {
   // The WAN pool's findings that a datacenter lacks servers, such as `serversDown`.
   const serversMissing = cluster.findings.filter(
-    ({ view, finding }) => view.info.poolType === "wan" && countsServers(finding),
+    ({ view, finding }) => view.info.plane === "wan" && countsServers(finding),
   );
   const rows = [
     ...cluster.offWan,
@@ -31,7 +31,7 @@ export function offWan(cluster: WholeCluster): Reason[] {
   ];
 
   return rows.flatMap((row) => {
-    const inWan = cluster.placesOf(row).filter(({ view }) => view.info.poolType === "wan");
+    const inWan = cluster.placesOf(row).filter(({ view }) => view.info.plane === "wan");
     const place = inWan.find((each) => stateAt(each) !== "alive") ?? cluster.placeOf(row);
 
     return stateReason("offWan", place, cluster).map((reason): Reason => {

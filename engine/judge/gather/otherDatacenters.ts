@@ -27,7 +27,7 @@ export function federatedProblems(cluster: WholeCluster): Reason[] {
   const { datacenters = [], unlisted = [], areClientsCounted = false } = cluster.federated ?? {};
   // If the WAN pool is read, the servers are judged from it instead. It knows how many there should be, and which have
   // left gracefully.
-  const isWanRead = cluster.pools.some(({ view, isStale }) => view.info.poolType === "wan" && !isStale);
+  const isWanRead = cluster.pools.some(({ view, isStale }) => view.info.plane === "wan" && !isStale);
 
   const ofListed = cluster.forwarded.flatMap((view) => {
     const datacenter = datacenters.find(({ name }) => name === view.info.name);
@@ -43,8 +43,7 @@ export function federatedProblems(cluster: WholeCluster): Reason[] {
 /** A WAN list that has the datacenter's servers, even as left, shows what has become of it. */
 function isInWan(name: string, { pools }: WholeCluster): boolean {
   return pools.some(
-    ({ view }) =>
-      view.info.poolType === "wan" && allIds(view).some((id) => memberDatacenter(view, id) === name),
+    ({ view }) => view.info.plane === "wan" && allIds(view).some((id) => memberDatacenter(view, id) === name),
   );
 }
 

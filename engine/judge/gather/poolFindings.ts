@@ -39,7 +39,7 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
   // The commands in the advice (`step`) normally get the address that the user typed. If the finding is in another
   // datacenter, that address is the wrong one, so they get a placeholder such as `URL_OF_A_SERVER_IN_ams`.
   const datacenter = ownDatacenter(view);
-  const readsOwnRaft = view.info.poolType === "lan" || PRODUCTS[view.info.kind].onlyServersGossip;
+  const readsOwnRaft = view.info.plane === "lan" || PRODUCTS[view.info.kind].onlyServersGossip;
   const isElsewhere = readsOwnRaft && datacenter !== "" && datacenter !== ownDatacenter(cluster.own);
   const source = urlPlaceholder(datacenter);
   const step = isElsewhere ? reason.step?.map((part) => ({ ...part, source })) : reason.step;
@@ -89,10 +89,10 @@ export function homePoolOf(
   { view: wan, finding }: PoolFinding,
   { pools }: WholeCluster,
 ): PoolView | undefined {
-  if (wan.info.poolType !== "wan" || !countsServers(finding) || finding.kind === "noLeader") return undefined;
+  if (wan.info.plane !== "wan" || !countsServers(finding) || finding.kind === "noLeader") return undefined;
 
   const isItsOwn = (view: PoolView): boolean =>
-    view.info.poolType === "lan" && isAbout(finding, ownDatacenter(view));
+    view.info.plane === "lan" && isAbout(finding, ownDatacenter(view));
   return pools.find(({ view, isStale }) => isItsOwn(view) && !isStale && !isIncomplete(view))?.view;
 }
 

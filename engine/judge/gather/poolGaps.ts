@@ -33,7 +33,7 @@ const WAN_UNREAD: Effect = { check: "wan", status: "unchecked" };
 /** Unless a gap has a subject of its own, it is about the source: the address at which we read the pool. */
 export function gapsOf(pool: ClusterPool, cluster: WholeCluster): Reason[] {
   const { view } = pool;
-  const datacenter = view.info.poolType === "lan" ? ownDatacenter(view) : "";
+  const datacenter = view.info.plane === "lan" ? ownDatacenter(view) : "";
   const subject = { kind: "source", address: view.reporters[0]?.address ?? "", datacenter } as const;
   return [...questionsOf(pool, cluster), ...unread(pool, cluster)].map((gap) => ({
     subject,
@@ -141,7 +141,7 @@ function unheard(pool: ClusterPool): Reason {
 /** Whether this is a Consul or Nomad API, and another API of the same datacenter and type of pool still answers. */
 function hasOtherUrl(view: PoolView, { pools }: WholeCluster): boolean {
   const isAlike = ({ info }: PoolView): boolean =>
-    info.attach === "api" && hasRaft(info.kind) && info.poolType === view.info.poolType;
+    info.attach === "api" && hasRaft(info.kind) && info.plane === view.info.plane;
   return (
     isAlike(view) &&
     pools.some(
@@ -220,7 +220,7 @@ function effectOfGap(view: PoolView): Effect {
 
 /** Whether this is a WAN pool that is read in addition to the pool whose address the user gave. */
 function isWanBeside(view: PoolView, { own }: WholeCluster): boolean {
-  return view.info.poolType === "wan" && view !== own;
+  return view.info.plane === "wan" && view !== own;
 }
 
 /**
@@ -239,7 +239,7 @@ function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reaso
   if (stray !== undefined) return [stillInWan(stray)];
 
   const { sentence, step, arrived = [] } = question;
-  const datacenters = view.info.poolType === "lan" ? surveyPool(view).clusters : [];
+  const datacenters = view.info.plane === "lan" ? surveyPool(view).clusters : [];
   return [{ kind: "question", sentence, step, names: arrived, subject: { kind: "sides", datacenters } }];
 }
 
@@ -256,7 +256,7 @@ function strayThatLeft(wan: PoolView, pools: readonly ClusterPool[]): string | u
     .flatMap(({ ids = [] }) => ids.filter((id) => stateOf(wan.columns.state[id]) !== "left"))
     .flatMap((id) => tagRecord(wan, id)["id"] ?? []);
   return pools
-    .filter(({ view, isStale }) => view.info.poolType === "lan" && !isStale)
+    .filter(({ view, isStale }) => view.info.plane === "lan" && !isStale)
     .flatMap(({ view }) => serversOf(view))
     .find(({ state, tags }) => state === "left" && nodeIds.includes(tags["id"] ?? ""))?.name;
 }

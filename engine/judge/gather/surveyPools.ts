@@ -63,7 +63,7 @@ export const surveyPool = memoize((view: PoolView): Survey => {
 
   return {
     kind: isRing ? "ring" : (product ?? info.kind),
-    poolTypes: [info.poolType],
+    planes: [info.plane],
     ...placesOf([ownDatacenter(view), ...own], servers),
     unlistedAt: view.count === 0 && isRaftOnly(view) ? view.reporters[0]?.address : undefined,
     isOnePartition: isOnePartition(view),
@@ -119,7 +119,7 @@ function ringsIn(view: PoolView): Survey["rings"] {
  */
 export function surveyCluster(cluster: WholeCluster): Survey {
   const { pools, view, federated, forwarded } = cluster;
-  const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
+  const lans = pools.filter((pool) => pool.view.info.plane === "lan");
   const links = pools.find((pool) => !pool.isStale && pool.view.links !== undefined)?.view.links;
   const joined = {
     ...surveyPool(view),
@@ -130,7 +130,7 @@ export function surveyCluster(cluster: WholeCluster): Survey {
     links,
     wan: currentWan(pools),
     lists: currentLists(pools),
-    poolTypes: pools.map((pool) => pool.view.info.poolType),
+    planes: pools.map((pool) => pool.view.info.plane),
   };
   if (!hasWanPool(joined.kind)) return withCurrentSources(joined, pools);
   if (lans.length === 0) return joined;
@@ -208,7 +208,7 @@ function withCurrentSources(joined: Survey, pools: readonly ClusterPool[]): Surv
 }
 
 function currentWan(pools: readonly ClusterPool[]): Survey["wan"] {
-  const views = pools.flatMap(({ view, isStale }) => (view.info.poolType === "wan" && !isStale ? view : []));
+  const views = pools.flatMap(({ view, isStale }) => (view.info.plane === "wan" && !isStale ? view : []));
   const [view] = views;
   if (view === undefined) return undefined;
 
@@ -220,7 +220,7 @@ function currentLists(pools: readonly ClusterPool[]): NonNullable<Survey["lists"
   return pools
     .filter(({ isStale }) => !isStale)
     .map(({ view }) => ({
-      poolType: view.info.poolType,
+      plane: view.info.plane,
       datacenter: ownDatacenter(view),
       isWhole: !mayLackMembers(view),
       isByGossip: isByGossip(view),
@@ -261,7 +261,7 @@ function aliveOutside(datacenters: readonly string[], view: PoolView): number {
 
 function datacentersInWan(pools: readonly ClusterPool[]): string[] {
   const names = new Set<string>();
-  for (const { view } of pools.filter((pool) => pool.view.info.poolType !== "lan"))
+  for (const { view } of pools.filter((pool) => pool.view.info.plane !== "lan"))
     for (let id = 0; id < view.count; id += 1)
       if (isInPool(stateOf(view.columns.state[id]))) names.add(memberDatacenter(view, id));
   names.delete("");

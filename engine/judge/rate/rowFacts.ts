@@ -131,7 +131,7 @@ function members(survey: Survey, given: Given): RowFacts {
   ];
 
   if (down.length > 0) return row({ status: "warning", facts }, ...unread);
-  if (hasWanPool(kind) && !survey.poolTypes.includes("lan"))
+  if (hasWanPool(kind) && !survey.planes.includes("lan"))
     return row({ status: "unchecked", facts }, ...unread, { what: msg`the clients (in the LAN pool)` });
   // A list without failed members proves health only if a missing member would show. That takes one of these:
   // - The product keeps listing failed members, as those with force-leave do.
@@ -311,13 +311,13 @@ function wan(survey: Survey, how: Hints): RowFacts {
 }
 
 /** What we read in one datacenter says nothing about the link between two others. */
-function untriedLinks({ kind, clusters, remote, poolTypes, links }: Survey, status: Mark): Omission[] {
+function untriedLinks({ kind, clusters, remote, planes, links }: Survey, status: Mark): Omission[] {
   if (links !== undefined && links.passing + links.failing > 0)
     return links.all > 1 ? [{ what: msg`WAN requests` }] : [];
 
   const others = clusters.length + remote.length - 1;
   if (status !== "ok" || !hasWanPool(kind)) return [];
-  if (others > 0 && !poolTypes.includes("wan")) return [{ what: msg`WAN gossip` }];
+  if (others > 0 && !planes.includes("wan")) return [{ what: msg`WAN gossip` }];
   return others > 1 ? [{ what: msg`some WAN links` }] : [];
 }
 
@@ -326,7 +326,7 @@ function wanServers(
   survey: Survey,
   { wan: how = msg`run \`consul members -wan\` on a server` }: Hints,
 ): RowFacts {
-  const { kind, poolTypes, clusters, remote, acceptedDatacenters = [] } = survey;
+  const { kind, planes, clusters, remote, acceptedDatacenters = [] } = survey;
   const others = ofEach(
     remote.map((cluster) => leadershipOf(cluster, survey)),
     (each) => remoteServers(each, survey),
@@ -334,7 +334,7 @@ function wanServers(
   );
 
   // This is Consul, and neither the WAN pool nor an API has shown all other datacenters.
-  if (hasWanPool(kind) && !poolTypes.includes("wan") && !isFederationRead(survey)) {
+  if (hasWanPool(kind) && !planes.includes("wan") && !isFederationRead(survey)) {
     const status = worstMark([others.status, "unchecked"]);
     if (survey.federated !== undefined) return { ...others, status };
     return {

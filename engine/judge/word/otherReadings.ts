@@ -63,7 +63,7 @@ function withRunningServers(
   const { size = 0, running = 0 } = leadershipOf(far, survey);
   if (running === 0 || running < size || !step.some(({ isIfStopped }) => isIfStopped)) return problem;
 
-  if (survey.lists?.some(({ poolType, datacenter }) => poolType === "lan" && datacenter === far))
+  if (survey.lists?.some(({ plane, datacenter }) => plane === "lan" && datacenter === far))
     return {
       ...problem,
       sentence: msg`${near} can't reach ${far}, although its ${running}{server runs|# servers run}.`,

@@ -43,7 +43,7 @@ function toRetire({ kind, finding, names }: Problem, survey: Survey): Step {
   // Whether we still get a current member list from inside that datacenter.
   const isAnswering =
     survey.lists?.some(
-      (list) => (list.poolType === "lan" || !hasWanPool(survey.kind)) && list.datacenter === datacenter,
+      (list) => (list.plane === "lan" || !hasWanPool(survey.kind)) && list.datacenter === datacenter,
     ) === true;
   // The datacenter may be running if one of its servers isn't listed as failed, is counted as running, leads, or answers.
   const mayRun = servers.length < names.length || running > 0 || leader !== "" || isAnswering;

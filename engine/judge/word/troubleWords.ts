@@ -143,7 +143,7 @@ function ofFinding(
   // Servers that we see only through the WAN pool may be running, and merely be out of reach.
   if (
     check === "wan" &&
-    survey.poolTypes.includes("wan") &&
+    survey.planes.includes("wan") &&
     count > 0 &&
     problem.isConfirmed !== true &&
     isKind(problem, "wanUnreachable", "serversDown", "cutOff")
@@ -156,7 +156,7 @@ function ofFinding(
     ({ cluster, leader, mayHaveLeader }) =>
       datacentersIn(subject).includes(cluster) && leader === "" && mayHaveLeader !== true,
   );
-  const pool = live?.view.info.poolType === "wan" && hasWanPool(survey.kind) ? msg`the WAN pool` : place;
+  const pool = live?.view.info.plane === "wan" && hasWanPool(survey.kind) ? msg`the WAN pool` : place;
   const effect =
     kind === "serversDown" && count > 0
       ? serversDown(problem, survey)

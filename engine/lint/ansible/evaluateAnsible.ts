@@ -278,7 +278,7 @@ function addressesOf({ addresses }: ProvisionedHost): AgentAddress[] {
     const address = canonicalHost(string);
     return at === undefined || !isKnown || isLoopbackHost(address.host)
       ? []
-      : [{ ...address, poolType: "both", scope: "", at }];
+      : [{ ...address, plane: "both", scope: "", at }];
   });
 }
 

@@ -246,7 +246,7 @@ function ownServers(fleet: Fleet, agent: Agent, { keys, siblings }: Place): Conf
   return seedsOf(lane)
     .flatMap((server): ConfigCompletion[] => {
       const address = server.addresses.find(
-        ({ poolType, scope }) => poolType !== "wan" && (scope === "" || scope === agent.nameScope),
+        ({ plane, scope }) => plane !== "wan" && (scope === "" || scope === agent.nameScope),
       );
       if (address === undefined) return [];
 

@@ -20,7 +20,7 @@ import { isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { known, type SourceText, type Location } from "../model/source.ts";
-import type { PoolType, PoolView } from "../../view/pool/poolView.ts";
+import type { Plane, PoolView } from "../../view/pool/poolView.ts";
 import { durationText } from "../../view/text/formatting.ts";
 
 export interface LiveFact {
@@ -63,10 +63,10 @@ function seedFact(
 ): LiveFact | undefined {
   if (target.kind !== "host" || target.isName || list === "rpc") return undefined;
 
-  const poolType = list === "wan" ? "wan" : "lan";
+  const plane = list === "wan" ? "wan" : "lan";
   const { host, port } = target;
   const hits = index
-    .filter(({ pool }) => pool.poolType === poolType)
+    .filter(({ pool }) => pool.plane === plane)
     .flatMap(({ pool, byIp: members }) =>
       (members.get(host) ?? [])
         .filter((member) => port === undefined || member.port === port)
@@ -76,7 +76,7 @@ function seedFact(
   if (here !== undefined) return hitFact(here, { at, text, list }, agent, lane, own, nowMs);
 
   // A loopback address means the agent's own machine, which the pool lists under another address.
-  if (poolType !== "lan" || own === undefined || !own.isWhole || isLoopbackHost(host)) return undefined;
+  if (plane !== "lan" || own === undefined || !own.isWhole || isLoopbackHost(host)) return undefined;
   return {
     at,
     severity: "warning",
@@ -127,7 +127,7 @@ function keyFacts(
   const { at } = key.setting;
 
   const foreign = pools.find(
-    (pool) => pool !== own && pool.poolType === "lan" && pool.keyFingerprints.includes(key.fingerprint),
+    (pool) => pool !== own && pool.plane === "lan" && pool.keyFingerprints.includes(key.fingerprint),
   );
   if (foreign !== undefined && own !== undefined) {
     const isBoth = own.keyFingerprints.includes(key.fingerprint);
@@ -197,7 +197,7 @@ function lanesPool(lane: ConfigLane, pools: readonly LivePool[]): LivePool | und
   let best: { readonly pool: LivePool; readonly weight: number } | undefined;
   const seeds = seedIps(lane);
   for (const pool of pools) {
-    if (pool.poolType !== "lan") continue;
+    if (pool.plane !== "lan") continue;
     const named = pool.members.filter((member) => isOf(lane, member)).length;
     const weight = named > 0 ? 1_000_000 + named : pool.members.filter(({ ip }) => seeds.has(ip)).length;
     if (weight > (best?.weight ?? 0)) best = { pool, weight };
@@ -295,7 +295,7 @@ export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: nu
 
   const seen = pools.map((pool) =>
     joinMessages([
-      msg`${hideSecrets(pool.name)} (${pool.poolType.toUpperCase()}): ${pool.members.length} members, reported by ${hideSecrets(askedText(pool))} ${seenAgo(pool.atMs, nowMs)}.`,
+      msg`${hideSecrets(pool.name)} (${pool.plane.toUpperCase()}): ${pool.members.length} members, reported by ${hideSecrets(askedText(pool))} ${seenAgo(pool.atMs, nowMs)}.`,
       pool.isWhole ? "" : msg`Members may be missing.`,
     ]),
   );
@@ -323,7 +323,7 @@ export interface LivePoolMember extends Member {
 export interface LivePool {
   readonly id: string;
   readonly name: string;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** When the view was taken, ms since 1970. */
   readonly atMs: number;
   /** Whether the member list is complete: every agent that answered sent all that it knows. */
@@ -339,12 +339,12 @@ export interface LivePool {
 }
 
 export function livePool(view: PoolView, keyFingerprints: readonly string[]): LivePool {
-  const { id, name, poolType } = view.info;
+  const { id, name, plane } = view.info;
   const answering = view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0);
   return {
     id,
     name,
-    poolType,
+    plane,
     keyFingerprints,
     atMs: view.atMs,
     isWhole:

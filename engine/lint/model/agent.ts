@@ -110,7 +110,7 @@ export interface AgentAddress {
   readonly host: string;
   readonly isName: boolean;
   /** The pool that it is for; some settings name an address for one pool only. */
-  readonly poolType: "lan" | "wan" | "both";
+  readonly plane: "lan" | "wan" | "both";
   /** Where it is valid: a Compose project, a Kubernetes cluster; `""` for everywhere. */
   readonly scope: string;
   /** Docker's networks on which containers of other Compose projects reach it too. */

@@ -232,7 +232,7 @@ function claimsOf(agent: Agent): Claim[] {
     if (bind === undefined || agent.addresses.some(({ host }) => host === bind)) continue;
     claims.push({
       agent,
-      address: { host: bind, isName: false, poolType: "lan", scope: agent.nameScope, at: port.at },
+      address: { host: bind, isName: false, plane: "lan", scope: agent.nameScope, at: port.at },
     });
   }
   return claims;

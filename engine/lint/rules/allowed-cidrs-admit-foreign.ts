@@ -108,8 +108,8 @@ function siteOfConsul({ product, site }: Agent): string[] {
 /** All literal addresses from which its gossip may come, whichever of them it advertises. */
 const lanAddresses = memoize((agent: Agent): readonly Foreigner[] => {
   const cluster = clusterOf(agent);
-  return agent.addresses.flatMap(({ host, at, isName, poolType, scope }) =>
-    cluster === undefined || isName || poolType === "wan" || scope !== "" || isLoopbackHost(host)
+  return agent.addresses.flatMap(({ host, at, isName, plane, scope }) =>
+    cluster === undefined || isName || plane === "wan" || scope !== "" || isLoopbackHost(host)
       ? []
       : { ip: host, at, bytes: ipToBytes(host), cluster },
   );

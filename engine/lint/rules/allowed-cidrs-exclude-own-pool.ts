@@ -119,10 +119,10 @@ function excludedMembers(
   });
 }
 
-function shutOutSeeds(agent: Agent, poolType: "lan" | "wan", list: AllowList): readonly Expected[] {
-  const what = poolType === "lan" ? t`a LAN join address` : t`a WAN join address`;
+function shutOutSeeds(agent: Agent, plane: "lan" | "wan", list: AllowList): readonly Expected[] {
+  const what = plane === "lan" ? t`a LAN join address` : t`a WAN join address`;
   return agent.joins.flatMap((join) => {
-    if (join.list !== poolType || join.target.kind !== "host" || join.target.isName) return [];
+    if (join.list !== plane || join.target.kind !== "host" || join.target.isName) return [];
     return allows(list, join.target.host) ? [] : [{ ip: join.target.host, what, at: join.at }];
   });
 }

@@ -110,7 +110,7 @@ function* reportsOf(
   agent: Agent,
   address: Located<string | number | boolean> | undefined,
   isAdvertised: boolean,
-  poolTypes: readonly JoinList[],
+  planes: readonly JoinList[],
   texts: Texts,
 ): Iterable<RuleReport> {
   const ip = ipOfSetting(asText(address));
@@ -126,7 +126,7 @@ function* reportsOf(
   }
 
   if (!isLoopbackHost(ip)) return;
-  const elsewhere = agent.joins.find((join) => poolTypes.includes(join.list) && leavesTheHost(join, agent));
+  const elsewhere = agent.joins.find((join) => planes.includes(join.list) && leavesTheHost(join, agent));
   if (elsewhere === undefined) return;
   const joins = elsewhere.target.kind === "autoJoin" ? t`machines found by a provider` : elsewhere.text;
   yield report(

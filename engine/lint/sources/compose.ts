@@ -134,7 +134,7 @@ function namesOf(
   }
 
   const networks = networksOf(document, service);
-  return found.map(({ text, at }) => ({ ...canonicalHost(text), poolType: "both", scope, networks, at }));
+  return found.map(({ text, at }) => ({ ...canonicalHost(text), plane: "both", scope, networks, at }));
 }
 
 /** The service's networks that other projects can share: external ones, and those with an explicit name. */

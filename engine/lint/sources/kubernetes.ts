@@ -127,7 +127,7 @@ function namesOf(document: ConfigDocument, scope: string): AgentAddress[] {
   const suffixes = ["", `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`];
   const at = document.locate(service.span);
   return [serviceName, ...pods].flatMap((host) =>
-    suffixes.map((suffix) => ({ host: host + suffix, isName: true, poolType: "both" as const, scope, at })),
+    suffixes.map((suffix) => ({ host: host + suffix, isName: true, plane: "both" as const, scope, at })),
   );
 }
 

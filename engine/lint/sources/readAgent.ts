@@ -139,7 +139,7 @@ function portsOf(settings: Assignments): AgentPorts {
   };
 }
 
-const ADDRESS_KEYS: readonly (readonly [string, AgentAddress["poolType"]])[] = [
+const ADDRESS_KEYS: readonly (readonly [string, AgentAddress["plane"]])[] = [
   ["advertise_addr", "both"],
   ["advertise_addr_ipv4", "both"],
   ["advertise_addr_ipv6", "both"],
@@ -157,7 +157,7 @@ const ADDRESS_KEYS: readonly (readonly [string, AgentAddress["poolType"]])[] = [
 
 function addressesOf(settings: Assignments, draft: AgentDraft): AgentAddress[] {
   const given = ADDRESS_KEYS.filter(([key]) => settings.has(key));
-  const written = given.flatMap(([key, poolType]) => literalAddress(settings.scalar(key), poolType));
+  const written = given.flatMap(([key, plane]) => literalAddress(settings.scalar(key), plane));
   return [...written, ...draft.names, ...hostAddress(draft.host, draft.home)];
 }
 

@@ -83,13 +83,13 @@ export function ringJoinsOf(settings: Assignments, key: string): Join[] {
 /** A literal address of the agent, without its port. Empty for templates, placeholders and `0.0.0.0`. */
 export function literalAddress(
   setting: Located<Scalar> | undefined,
-  poolType: AgentAddress["poolType"],
+  plane: AgentAddress["plane"],
 ): readonly AgentAddress[] {
   if (setting?.known !== true) return [];
   const text = String(setting.value).trim();
   const host = withoutPort(text);
   if (host === "" || isPlaceholderAddress(host) || isSockaddrTemplate(host) || isUnspecified(host)) return [];
-  return [addressOf(host, poolType, "", setting.at)];
+  return [addressOf(host, plane, "", setting.at)];
 }
 
 /** The agent's own name, which DNS may know. */
@@ -107,12 +107,12 @@ export function hostAddress(host: string | undefined, at: AgentAddress["at"]): r
 
 function addressOf(
   text: string,
-  poolType: AgentAddress["poolType"],
+  plane: AgentAddress["plane"],
   scope: string,
   at: AgentAddress["at"],
 ): AgentAddress {
   const { host, isName } = canonicalHost(text);
-  return { host, isName, poolType, scope, at };
+  return { host, isName, plane, scope, at };
 }
 
 /** The port of an address such as `10.0.0.1:7946`. */

@@ -109,7 +109,7 @@ export function pingRun(
     : undefined;
 
   const silent =
-    results.poolType === "lan" ? peers.filter((peer) => isSilent(results, peer)).map(({ name }) => name) : [];
+    results.plane === "lan" ? peers.filter((peer) => isSilent(results, peer)).map(({ name }) => name) : [];
 
   const scope =
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];

@@ -26,7 +26,7 @@ export function evidenceOf(results: Results): Evidence {
     lists: distinct.map(({ from, reporter, members, rings }) => ({
       from,
       reporter: distinct.length > 1 ? reporter : "",
-      poolType: results.poolType,
+      plane: results.plane,
       isPartial: unsettledLists.some((list) => list.from === from),
       isLoose: false,
       ...(kind === "ring" || rings !== undefined ? { ring: "members" } : {}),
@@ -47,12 +47,12 @@ function contentOf({ members }: LiveMemberList): string {
 function signalsOf(results: Results): PoolSignals {
   const { kind, target, lists, exchanges } = results;
   const members = [...results.members, ...results.left].map((member) =>
-    placedByName(member, kind, results.poolType),
+    placedByName(member, kind, results.plane),
   );
 
   return {
     kind,
-    poolType: results.poolType,
+    plane: results.plane,
     members,
     signals: [
       ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),

@@ -158,7 +158,7 @@ export function unexplained(
 }
 
 function missedPings(results: Results, answering: readonly Peer[], pairs: readonly CheckedPair[]): Gap[] {
-  const pool = { kind: results.kind, poolType: results.poolType };
+  const pool = { kind: results.kind, plane: results.plane };
   if (mayHaveGateways(pool) && !answering.some((peer) => results.answersUdp(peer)))
     return about(
       answering,

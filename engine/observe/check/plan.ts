@@ -37,7 +37,7 @@ export function* planCheck(
   random: Random,
 ): Steps<void> {
   let results = yield seeds.map((to) => ({ kind: "list", to }));
-  if (results.poolType === "wan") results = yield* tryLinks(results, trials);
+  if (results.plane === "wan") results = yield* tryLinks(results, trials);
   if (results.target.onlyLinks !== undefined) return;
 
   const missing = leftButMissed(results);

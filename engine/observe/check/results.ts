@@ -5,10 +5,10 @@ import { hasWanPool } from "../../base/products.ts";
 import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import { isPresent, isServer } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
-import { poolTypeOf } from "../../diagnose/model/pools.ts";
+import { planeOf } from "../../diagnose/model/pools.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import { timingsOf } from "../../view/members/timings.ts";
-import type { PoolKind, PoolType } from "../../view/pool/poolView.ts";
+import type { PoolKind, Plane } from "../../view/pool/poolView.ts";
 import { Endpoint, type GuestTransport } from "../client/guest/guestTransport.ts";
 import {
   combineLists,
@@ -29,7 +29,7 @@ export interface Seed extends Address {
 export interface CheckTarget {
   /** The addresses that the user gave, all meant to be of one pool. */
   readonly seeds: readonly Seed[];
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** The user has said that all members are meant to share one pool. */
   readonly isOnePool?: boolean | undefined;
   /** Only the links between datacenters are tried, in the time that the check of a LAN pool has left. */
@@ -73,7 +73,7 @@ export class Results {
   readonly left: readonly KnownMember[];
   readonly kind: PoolKind;
   /** The lists show a WAN pool even if the user hasn't said that it is one. */
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   private readonly probeTimeoutMs: number;
   private readonly byAddress = new Map<string, SentRequest[]>();
 
@@ -98,8 +98,8 @@ export class Results {
     this.members = listed.filter(({ state }) => state !== "left");
     this.left = listed.filter(({ state }) => state === "left");
     this.kind = transport.isRing ? "ring" : (this.lists[0]?.kind ?? "serf");
-    const mayBeWan = target.poolType === "lan" && hasWanPool(this.kind);
-    this.poolType = mayBeWan ? poolTypeOf(target, listed.filter(isPresent)) : target.poolType;
+    const mayBeWan = target.plane === "lan" && hasWanPool(this.kind);
+    this.plane = mayBeWan ? planeOf(target, listed.filter(isPresent)) : target.plane;
     this.probeTimeoutMs = timingsOf(this, 1).probeTimeoutMs;
   }
 

@@ -104,12 +104,12 @@ function isOfLostRegion(view: PoolView, api: PoolView): boolean {
  */
 function precedence({ pool, view, role }: Session): number {
   if (view === undefined && role !== "followed") return pool.api === undefined ? 6 : 7;
-  if (!isNamed(pool)) return pool.poolType === "wan" ? 4 : 5;
-  return (pool.poolType === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
+  if (!isNamed(pool)) return pool.plane === "wan" ? 4 : 5;
+  return (pool.plane === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
 }
 
 function datacenterOf({ view }: Session): string | undefined {
-  return view?.info.poolType === "lan" ? ownDatacenter(view) : undefined;
+  return view?.info.plane === "lan" ? ownDatacenter(view) : undefined;
 }
 
 function isApi({ pool }: Session): boolean {
@@ -122,7 +122,7 @@ function isWanOf(wan: Session, lan: Session): boolean {
 
 /** The groups declared to be one pool. APIs and the WAN pool inherit them from `main`, whose members they share. */
 export function meantIn(session: Session, main: Session): Session["meant"] {
-  return session !== main && (isApi(session) || session.pool.poolType === "wan")
+  return session !== main && (isApi(session) || session.pool.plane === "wan")
     ? [...session.meant, ...main.meant]
     : session.meant;
 }

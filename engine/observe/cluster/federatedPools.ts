@@ -7,7 +7,7 @@ import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { areLinked, lanAddressesOf, wanAddressesOf } from "../../view/cluster/linkedPools.ts";
 import { roleOf } from "../../view/members/role.ts";
-import type { PoolProblem, PoolType, PoolView } from "../../view/pool/poolView.ts";
+import type { PoolProblem, Plane, PoolView } from "../../view/pool/poolView.ts";
 import { isRemembered } from "../client/connection/poolMemory.ts";
 import { waitsForUser } from "../client/connection/problems.ts";
 import { contactable, missingRanges } from "../client/connection/ranges.ts";
@@ -48,7 +48,7 @@ interface Search<Own> {
 
 /** A pool of the cluster that isn't read. */
 export interface UnreadPool {
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** `notOffered`: the API is a client's. */
   readonly cause: "failed" | "outOfRange" | "notOffered";
   readonly sentence: string;
@@ -140,26 +140,25 @@ export class FederatedPools<Own extends Session> {
 
   private whyUnread(search: Search<Own>): UnreadPool | undefined {
     const { problem, wanted } = search;
-    const { poolType, api, confirmedCidrs } = wanted.pool;
+    const { plane, api, confirmedCidrs } = wanted.pool;
 
     if (problem !== undefined) {
-      const name = poolType === "wan" ? t`The WAN pool` : wanted.pool.name;
+      const name = plane === "wan" ? t`The WAN pool` : wanted.pool.name;
       const sentence = t`${name} isn't read: ${problem.message} ${problem.advice}`;
-      return { poolType, cause: problem.kind === "notAgent" ? "notOffered" : "failed", sentence };
+      return { plane, cause: problem.kind === "notAgent" ? "notOffered" : "failed", sentence };
     }
 
-    if (poolType === "lan" || wanted.addresses.length === 0 || this.seedsOf(search).length > 0)
-      return undefined;
+    if (plane === "lan" || wanted.addresses.length === 0 || this.seedsOf(search).length > 0) return undefined;
     if (api !== undefined)
       return {
-        poolType,
+        plane,
         cause: "notOffered",
         sentence: t`The WAN pool isn't read, because only a server's API lists it.`,
       };
 
     const ips = wanted.addresses.map(({ ip }) => ip);
     const sentence = t`The WAN pool isn't read, because no server is in the IP ranges that you allowed.`;
-    return { poolType, cause: "outOfRange", sentence, ranges: missingRanges(ips, confirmedCidrs) };
+    return { plane, cause: "outOfRange", sentence, ranges: missingRanges(ips, confirmedCidrs) };
   }
 
   /**
@@ -173,8 +172,8 @@ export class FederatedPools<Own extends Session> {
       addresses: view === undefined ? [] : wanAddressesOf(view),
       fits: (other) => view !== undefined && areLinked(other, view),
     };
-    const own = pool.poolType === "lan" ? [wan] : [];
-    const wanView = pool.poolType === "lan" ? this.readersOf(wan)[0]?.view : view;
+    const own = pool.plane === "lan" ? [wan] : [];
+    const wanView = pool.plane === "lan" ? this.readersOf(wan)[0]?.view : view;
     if (wanView === undefined || pool.api !== undefined) return own;
     const lans = [...lanAddressesOf(wanView, view)].map(([datacenter, addresses]): Wanted => ({
       pool: lanPoolOf(pool, datacenter),

@@ -196,8 +196,8 @@ export class KnownClusters {
 
 /** Empty for a test cluster, whose addresses and names are used again and again, and for Consul's WAN pool. */
 function seenIn({ poolId, view, nameFor }: SeenPool): CurrentCluster[] {
-  const { kind, poolType } = view.info;
-  if (!hasRaft(kind) || isWanPool(kind, poolType) || isTest(view)) return [];
+  const { kind, plane } = view.info;
+  if (!hasRaft(kind) || isWanPool(kind, plane) || isTest(view)) return [];
 
   const reading = idsIn(view.raftAnswers);
   const cached = byColumns(view.columns.state)(view.columns.tags);

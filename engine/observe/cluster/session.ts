@@ -10,7 +10,7 @@ import type {
   PoolInfo,
   PoolKind,
   PoolProblem,
-  PoolType,
+  Plane,
   PoolView,
 } from "../../view/pool/poolView.ts";
 
@@ -19,7 +19,7 @@ export interface PoolAddress {
   readonly id: string;
   readonly name: string;
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** Set for the LAN pool of another datacenter, whose name is known before it answers. */
   readonly datacenter?: string;
   readonly host: string;
@@ -91,13 +91,13 @@ export interface SessionHost<Own extends Session> {
 /** The WAN pool that is observed along with a LAN pool. It is never stored, and has no secrets or IP ranges of its own. */
 export function wanPoolOf<Pool extends PoolAddress>(lan: Pool): Pool {
   const name = t`${lan.name.replace(/ LAN$/, "")} WAN`;
-  return { ...lan, id: `wan-of/${lan.id}`, name, kind: "consul", poolType: "wan" };
+  return { ...lan, id: `wan-of/${lan.id}`, name, kind: "consul", plane: "wan" };
 }
 
 /** Like `wanPoolOf`, for the LAN pool of another datacenter. */
 export function lanPoolOf<Pool extends PoolAddress>(named: Pool, datacenter: string): Pool {
   const id = `lan-of/${encodeURIComponent(datacenter)}/${named.id}`;
-  return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", poolType: "lan", datacenter };
+  return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", plane: "lan", datacenter };
 }
 
 /** Maps an id from `wanPoolOf` or `lanPoolOf` back to the pool that the user named. Other ids are unchanged. */

@@ -86,5 +86,5 @@ function rowOf(source: UnreadSource, { own }: WholeCluster): Check {
 
 /** Whether it is the WAN pool that is read along with a pool that the user has named. */
 function isWanAlong(pool: PoolAddress): boolean {
-  return pool.poolType === "wan" && !isNamed(pool);
+  return pool.plane === "wan" && !isNamed(pool);
 }

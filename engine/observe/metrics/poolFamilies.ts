@@ -374,8 +374,8 @@ function crossing({ edges }: PoolView): number {
   return new Set(edges.filter(({ expected }) => !expected).flatMap(({ members }) => members)).size;
 }
 
-function infoLabels(labels: Labels, { kind, poolType, attach, environment }: PoolView["info"]): Labels {
-  return { ...labels, kind, plane: poolType, attach, environment };
+function infoLabels(labels: Labels, { kind, plane, attach, environment }: PoolView["info"]): Labels {
+  return { ...labels, kind, plane, attach, environment };
 }
 
 function answeredAtMs({ reporters, atMs }: PoolView): number {

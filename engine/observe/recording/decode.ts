@@ -70,7 +70,7 @@ export class LineDecoder {
       coordinates: new Map(coordinates),
       reporters: this.reporters(reporters ?? []),
       accusations: line.accusations ?? [],
-      edges: line.edges?.map(fromPublicFields) ?? [],
+      edges: line.edges ?? [],
       findings: line.findings?.map(decodeFinding) ?? [],
       problems: line.problems ?? [],
       ...(line.isSilent === true && { isSilent: true }),
@@ -115,7 +115,7 @@ export class LineDecoder {
     return ok({
       ...defined({
         ...lists,
-        edges: edges?.map(fromPublicFields),
+        edges,
         raft: raft?.map(fromPublicFields),
         findings: findings?.map(decodeFinding),
         servers: servers?.map(decodeServers),
@@ -204,7 +204,7 @@ type Lists = Pick<ViewLine, "accusations" | "edges" | "findings" | "coordinates"
 const NO_ANSWER = { states: new Uint8Array(0), incarnations: new Uint32Array(0) };
 
 function poolInfo({ encrypted, ...rest }: ViewLine["info"]): PoolInfo {
-  return { ...fromPublicFields(rest), encrypted };
+  return { ...rest, encrypted };
 }
 
 export function decodeSentence({ pattern, facts }: LineSentence): Sentence {

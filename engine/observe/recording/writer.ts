@@ -145,7 +145,6 @@ export class LineEncoder {
       ...rest,
       ...NOT_RECORDED,
       info: recordedInfo(rest.info),
-      edges: rest.edges.map(toPublicFields),
       findings: rest.findings.map(encodeFinding),
       raft: rest.raft?.map(toPublicFields),
       coordinates: [...coordinates],
@@ -175,7 +174,6 @@ export class LineEncoder {
         ...rest,
         ...NOT_RECORDED,
         info: rest.info && recordedInfo(rest.info),
-        edges: rest.edges?.map(toPublicFields),
         findings: rest.findings?.map(encodeFinding),
         raft: rest.raft?.map(toPublicFields),
       }),
@@ -257,5 +255,5 @@ function digits(states: Numbers): string {
 
 /** Leaves out the test cluster, whose folders and ports mean nothing later. */
 function recordedInfo({ testCluster: _testCluster, ...info }: PoolView["info"]) {
-  return toPublicFields(info);
+  return info;
 }

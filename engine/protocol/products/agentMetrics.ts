@@ -39,7 +39,7 @@ const LISTS = [
 ] as const;
 
 /** The agent's metrics for this type of pool, if the agent counts its pools separately. */
-export function readAgentMetrics(text: string, poolType: "lan" | "wan"): Result<ConsulMetrics, string> {
+export function readAgentMetrics(text: string, plane: "lan" | "wan"): Result<ConsulMetrics, string> {
   const json = parseJson(text);
   if (!json.ok) return json;
   const body = asRecord(json.value);
@@ -49,9 +49,7 @@ export function readAgentMetrics(text: string, poolType: "lan" | "wan"): Result<
     (asList(field(body, list)) ?? []).flatMap((entry) => readMetric(asRecord(entry), kind)),
   );
   const isOnePool = read.some(({ network }) => network !== undefined);
-  const rows = read.flatMap(({ network, row }) =>
-    network === undefined || network === poolType ? [row] : [],
-  );
+  const rows = read.flatMap(({ network, row }) => (network === undefined || network === plane ? [row] : []));
   rows.sort((a, b) => (a.name < b.name ? -1 : 1));
   return ok({ since: since.slice(0, TEXT_MAX), isOnePool, rows: rows.slice(0, ROWS_MAX) });
 }

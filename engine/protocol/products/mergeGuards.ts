@@ -74,7 +74,7 @@ export function isConsulServer(tags: Tags): boolean {
 export interface PoolLane {
   /** Whose agents belong in the pool. */
   readonly product: "consul" | "serf";
-  readonly poolType: "lan" | "wan";
+  readonly plane: "lan" | "wan";
   readonly datacenter: string;
   /** Address ranges of this pool's members; if empty, any address is accepted. */
   readonly ranges: readonly Cidr[];
@@ -126,17 +126,13 @@ function serfMisfit({ tags }: IncomingMember): string | undefined {
   return isConsulServer(tags) ? "is a Consul server; this is a pool of plain Serf" : undefined;
 }
 
-function consulMisfit(
-  { poolType, datacenter }: PoolLane,
-  { name, tags }: IncomingMember,
-): string | undefined {
+function consulMisfit({ plane, datacenter }: PoolLane, { name, tags }: IncomingMember): string | undefined {
   const role = tagValue(tags, "role");
-  if (poolType === "lan" && isObserver(tags)) return undefined;
+  if (plane === "lan" && isObserver(tags)) return undefined;
   if (role !== "consul" && role !== "node") return "is no Consul agent";
   const dc = tagValue(tags, "dc") ?? "";
   const isOfWan = isConsulServer(tags) && nodeOfWanName(name, dc) !== undefined;
-  if (poolType === "wan")
-    return isOfWan ? undefined : "is no member of a WAN pool: its name has no datacenter";
+  if (plane === "wan") return isOfWan ? undefined : "is no member of a WAN pool: its name has no datacenter";
   if (datacenter !== "" && dc !== datacenter) return `part of wrong datacenter '${dc}'`;
   const isOnlyOfWan = isOfWan && tagValue(tags, "wan_join_port") === undefined;
   return isOnlyOfWan ? "is a member of the WAN pool; the LAN pool is at another port" : undefined;

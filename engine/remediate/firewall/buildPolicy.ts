@@ -48,7 +48,7 @@ export function buildPolicy(
       members,
       ips,
       ranges: coverAddresses(ips, foreign, options.widening),
-      ports: portGroups(members, roster.kind, roster.poolType, options.ports),
+      ports: portGroups(members, roster.kind, roster.plane, options.ports),
     };
   };
   const a = side("a");
@@ -62,7 +62,7 @@ export function buildPolicy(
     revision: fingerprint(JSON.stringify(statements)),
     pool: commentText(roster.name, 80),
     kind: roster.kind,
-    poolType: roster.poolType,
+    plane: roster.plane,
     a,
     b,
     statements,
@@ -118,5 +118,5 @@ function statementsOn(here: Side, there: Side): Omit<DropRule, "number">[] {
 
 function policyId(roster: Roster, rule: SidesRule): string {
   const names = slug(`${rule.a.name}_${rule.b.name}`, 12);
-  return `${names}_${fingerprint([roster.poolType, rule.a.name, rule.b.name].join("\n")).slice(0, 4)}`;
+  return `${names}_${fingerprint([roster.plane, rule.a.name, rule.b.name].join("\n")).slice(0, 4)}`;
 }

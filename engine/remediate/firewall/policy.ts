@@ -1,6 +1,6 @@
 /** The types of a firewall policy, independent of any format. */
 import { cidrContains, type Cidr } from "../../base/address.ts";
-import type { PoolType, PoolKind } from "../../view/pool/poolView.ts";
+import type { Plane, PoolKind } from "../../view/pool/poolView.ts";
 import type { Widening } from "./cidrs.ts";
 import type { PortChoice, PortGroup, DroppedTraffic } from "./ports.ts";
 import type { RosterMember } from "../../diagnose/evidence/member.ts";
@@ -56,14 +56,14 @@ export interface Side {
 
 export interface Policy {
   /**
-   * At most 17 characters. The same pool type and sides give the same id, so a new set replaces the old one.
+   * At most 17 characters. The same plane and sides give the same id, so a new set replaces the old one.
    */
   readonly id: string;
   /** Distinguishes two versions of one set: a fingerprint of all statements. */
   readonly revision: string;
   readonly pool: string;
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly a: Side;
   readonly b: Side;
   readonly statements: readonly DropRule[];

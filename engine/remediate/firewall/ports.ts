@@ -1,6 +1,6 @@
 /** The ports that a side listens on, from its members' tags, or else the product's defaults. */
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
-import type { PoolType, PoolKind } from "../../view/pool/poolView.ts";
+import type { Plane, PoolKind } from "../../view/pool/poolView.ts";
 import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 
 /** Ports to close besides the gossip port of the pool that was read. All are off by default. */
@@ -37,7 +37,7 @@ const GOSSIP = ["tcp", "udp"] as const;
 export function portGroups(
   members: readonly RosterMember[],
   kind: PoolKind,
-  poolType: PoolType,
+  plane: Plane,
   choice: PortChoice,
 ): PortGroup[] {
   if (choice.everything) return [{ purpose: "everything", traffic: "everything", isDefault: false }];
@@ -45,14 +45,14 @@ export function portGroups(
   const servers = members.filter(isServer);
   const groups = [
     group(
-      `${gossipWord(kind, poolType)} gossip`,
+      `${gossipWord(kind, plane)} gossip`,
       GOSSIP,
       members.map(({ port }) => port),
     ),
   ];
 
   const { wanPort, raft } = PRODUCTS[kind];
-  if (choice.wan && poolType === "lan" && wanPort !== undefined && servers.length > 0) {
+  if (choice.wan && plane === "lan" && wanPort !== undefined && servers.length > 0) {
     groups.push(
       group(
         "WAN gossip",
@@ -88,8 +88,8 @@ export function trafficText(traffic: DroppedTraffic): string {
     : `${traffic.protocols.join("+")} to port ${traffic.ports.join(", ")}`;
 }
 
-function gossipWord(kind: PoolKind, poolType: PoolType): string {
-  if (hasWanPool(kind)) return poolType.toUpperCase();
+function gossipWord(kind: PoolKind, plane: Plane): string {
+  if (hasWanPool(kind)) return plane.toUpperCase();
   return PRODUCTS[kind].onlyServersGossip ? "server" : kind;
 }
 

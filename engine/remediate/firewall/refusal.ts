@@ -241,7 +241,7 @@ function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
  * Whether the sides are datacenters in a WAN pool of Consul, or regions of Nomad, which may meet on purpose.
  */
 export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boolean {
-  const isOfServers = PRODUCTS[roster.kind].onlyServersGossip || isWanPool(roster.kind, roster.poolType);
+  const isOfServers = PRODUCTS[roster.kind].onlyServersGossip || isWanPool(roster.kind, roster.plane);
   return isOfServers && !mayShareRaft(roster, split);
 }
 

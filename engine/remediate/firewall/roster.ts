@@ -8,14 +8,14 @@ import { hasRaft } from "../../base/products.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { isMemberList, poolsOf, toPool, type Pool } from "../../diagnose/model/pools.ts";
 import { isIncomplete } from "../../view/members/poolFacts.ts";
-import type { MemberState, PoolKind, PoolType, PoolView } from "../../view/pool/poolView.ts";
+import type { MemberState, PoolKind, Plane, PoolView } from "../../view/pool/poolView.ts";
 import type { KnownMerge } from "../../view/separation/knownMerge.ts";
 
 export interface Roster {
   /** Shown name of the pool. */
   readonly name: string;
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly members: readonly RosterMember[];
   /** Rows of pasted lists that were not understood. Each may be a member that is missing here. */
   readonly unread: readonly TextLine[];
@@ -43,15 +43,15 @@ export function rosterOfView(view: PoolView): Roster {
   const pool = toPool(new ViewReader().list(view));
   const kind = kindOf([pool]) ?? view.info.kind;
   const isPartial = isIncomplete(view);
-  const { poolType } = pool;
+  const { plane } = pool;
   // Gossip lists members in any order, but people look for a name in rules and tables.
   const members = pool.members
-    .map((member) => (hasRaft(kind) ? placedByName(member, kind, poolType) : member))
+    .map((member) => (hasRaft(kind) ? placedByName(member, kind, plane) : member))
     .map((member) => ({ ...member, id: member.id ?? 0 }))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
   const raft = configurationsOf(view);
   const { name, testCluster } = view.info;
-  return { name, kind, poolType, members, unread: [], isPartial, raft, ...(testCluster && { testCluster }) };
+  return { name, kind, plane, members, unread: [], isPartial, raft, ...(testCluster && { testCluster }) };
 }
 
 /** Completes members without an address from `others`. After isolation, gossip soon keeps only their names. */
@@ -88,20 +88,20 @@ export function withKnownAddresses(roster: Roster, merges: readonly KnownMerge[]
 export function rosterOfEvidence(
   evidence: Evidence,
   name: string,
-  chosen?: PoolType,
+  chosen?: Plane,
 ): { readonly roster: Roster; readonly lists: readonly ReportedList[] } | undefined {
   const pools = poolsOf(evidence, []).pools.filter(isMemberList);
-  const poolType = chosen ?? (pools.some((pool) => pool.poolType === "lan") ? "lan" : "wan");
-  const ofPoolType = pools.filter((pool) => pool.poolType === poolType);
-  const withMembers = ofPoolType.filter((pool) => pool.members.length > 0);
-  const unread = ofPoolType.flatMap(({ coverage }) => coverage.unread);
+  const plane = chosen ?? (pools.some((pool) => pool.plane === "lan") ? "lan" : "wan");
+  const ofPlane = pools.filter((pool) => pool.plane === plane);
+  const withMembers = ofPlane.filter((pool) => pool.members.length > 0);
+  const unread = ofPlane.flatMap(({ coverage }) => coverage.unread);
   if (withMembers.length + unread.length === 0) return undefined;
   const members = new Map<string, RosterMember>();
   const addressed = addressedOf(withMembers);
   const lists = withMembers.map((pool) => addList(pool, members, addressed));
   const kind = kindOf(withMembers) ?? "serf";
   const notes = withMembers.filter(({ isPartial }) => isPartial).map(({ from }) => partialListNote(from));
-  const roster = { name, kind, poolType, members: [...members.values()], unread, notes, raft: evidence.raft };
+  const roster = { name, kind, plane, members: [...members.values()], unread, notes, raft: evidence.raft };
   return { roster, lists };
 }
 

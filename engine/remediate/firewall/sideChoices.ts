@@ -24,7 +24,7 @@ export function likelySides(view: PoolView): SideChoice | undefined {
   const merge = merges.find(hasTwoSides);
   const roster = rosterOfView(view);
   // Datacenters and regions are meant to share a WAN pool.
-  if (merge === undefined && (merges.length > 0 || roster.poolType === "wan")) return undefined;
+  if (merge === undefined && (merges.length > 0 || roster.plane === "wan")) return undefined;
   const named = new Set<Member["id"]>(merge?.members);
   const pair = sidesOfMerge(roster.members, roster.raft, ({ id }) => named.has(id), merge?.kind);
   return pair && toChoice(roster, pair);

@@ -69,10 +69,10 @@ function federation(roster: Roster, split: Split, a: Side, b: Side): string[] {
 }
 
 /** Warns of the side effects of blocking whole addresses. */
-function everything({ kind, poolType }: Roster, a: Side, b: Side, { ports }: PolicyOptions): string[] {
+function everything({ kind, plane }: Roster, a: Side, b: Side, { ports }: PolicyOptions): string[] {
   if (!ports.everything) return [];
   const federation =
-    hasWanPool(kind) && poolType === "lan" ? t`WAN federation between their servers ends too.` : "";
+    hasWanPool(kind) && plane === "lan" ? t`WAN federation between their servers ends too.` : "";
   return [
     textOf(
       joinMessages([
@@ -131,8 +131,8 @@ function addressless({ members, name }: Side): string[] {
 }
 
 /** Warns if one member's WAN gossip port is another's LAN gossip port: closing it blocks both kinds of gossip. */
-function wanPortInGossip({ poolType }: Roster, side: Side, { ports }: PolicyOptions): string[] {
-  if (poolType !== "lan" || ports.wan) return [];
+function wanPortInGossip({ plane }: Roster, side: Side, { ports }: PolicyOptions): string[] {
+  if (plane !== "lan" || ports.wan) return [];
   const closed = new Set(side.ports.flatMap(({ traffic }) => portsOf(traffic)));
   const both = side.members.filter(({ agent }) => closed.has(agent.wanJoinPort));
   if (both.length === 0) return [];

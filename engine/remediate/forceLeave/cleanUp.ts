@@ -158,7 +158,7 @@ function refusalOf({ pools }: WholeCluster, report: Report): string | undefined 
  */
 function mergeOrSplitOf(row: MemberId, whole: WholeCluster, report: Report): Problem | undefined {
   const datacenter = shownDatacenter(whole.view, row);
-  const inLan = whole.placesOf(row).filter(({ view }) => view.info.poolType === "lan");
+  const inLan = whole.placesOf(row).filter(({ view }) => view.info.plane === "lan");
   const places = inLan.length > 0 ? inLan : whole.placesOf(row);
   return places.map(({ view }) => divisionAt(report, view, datacenter)).find((each) => each !== undefined);
 }
@@ -288,7 +288,7 @@ export function commandsInTest(places: readonly MemberRef[], where = ""): Comman
 
 /** Notes on why there may be more failed members than were found: no client was asked, or ACLs hide members. */
 function aboutUnread({ pools }: WholeCluster, { survey }: Report): string[] {
-  const lans = pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
+  const lans = pools.map(({ view }) => view).filter(({ info }) => info.plane === "lan");
   const hasAskedClient = (view: PoolView): boolean =>
     view.info.attach !== "api" &&
     view.reporters.some(({ member }) => member !== undefined && !isServer(view, member));

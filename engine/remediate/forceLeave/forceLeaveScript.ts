@@ -24,7 +24,7 @@ import { comments, commentText, lineText } from "../firewall/plainText.ts";
 import type { LeavePlan, LeaveSet, LeaveTarget } from "./leavePlan.ts";
 import { defaultStyle, forceLeaveLine, styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
 import { failureLimitMs, failureWindow, quietLimitMs, waitText } from "../waitTimes.ts";
-import type { PoolType } from "../../view/pool/poolView.ts";
+import type { Plane } from "../../view/pool/poolView.ts";
 
 export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string {
   return `${[
@@ -96,7 +96,7 @@ function aboutSides(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
     plan.settleSeconds === 0
       ? "The script waits until this agent shows every name as failed or left."
       : `The script waits until this agent shows every name as failed or left, and ${plan.settleSeconds} s longer. Earlier commands are partly lost on failed members.`,
-    `After gossip is blocked, that takes up to ${failureText(plan.poolType, set)}.`,
+    `After gossip is blocked, that takes up to ${failureText(plan.plane, set)}.`,
     "Read all agents again afterwards, and run this again on each that still shows a name as failed.",
     "Keep the firewall rules for 20 s more: a connection attempt that is still in progress overrides a force-leave.",
   ];
@@ -106,8 +106,8 @@ function aboutSides(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
  * How long this side's agents can take to mark the whole other side as failed. The smaller side takes longer, so its text
  * explains why, and tells the user to begin on the larger side.
  */
-function failureText(poolType: PoolType, { ownCount, otherCount }: LeaveSet): string {
-  const text = waitText(failureWindow(ownCount, otherCount, poolType).toMs);
+function failureText(plane: Plane, { ownCount, otherCount }: LeaveSet): string {
+  const text = waitText(failureWindow(ownCount, otherCount, plane).toMs);
   const agents = (count: number): string => (count === 1 ? "1 agent" : `${count} agents`);
   return ownCount < otherCount
     ? `${text}: this side has ${agents(ownCount)} to find ${agents(otherCount)}, one by one. Begin on the other side, which is done sooner`
@@ -134,7 +134,7 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyl
     mainFunction(plan, set),
     "# --- The steps.",
     CHECK_NOTHING_IS_HIDDEN,
-    ...(plan.isCleanUp ? [] : [waitUntilFailed(set, plan.poolType)]),
+    ...(plan.isCleanUp ? [] : [waitUntilFailed(set, plan.plane)]),
     checkAgent(set, plan.isCleanUp ? "its pool" : "its own side"),
     LEAVE,
     CHECK_RESULT,
@@ -143,7 +143,7 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyl
     READING,
     "# --- Talking to you, and to the agent.",
     MESSAGES,
-    styleFunctions(style, plan.poolType === "wan", plan.partition).join("\n"),
+    styleFunctions(style, plan.plane === "wan", plan.partition).join("\n"),
     "main",
   ];
   return paragraphs.flatMap((paragraph) => ["", paragraph]);
@@ -173,10 +173,10 @@ check_nothing_is_hidden() {
       "No member was force-left. This needs $needs"
 }`;
 
-function waitUntilFailed({ ownCount, otherCount }: LeaveSet, poolType: PoolType): string {
-  const { toMs } = failureWindow(ownCount, otherCount, poolType);
-  const limitMs = failureLimitMs(ownCount, otherCount, poolType);
-  const quietMs = quietLimitMs(ownCount + otherCount, poolType);
+function waitUntilFailed({ ownCount, otherCount }: LeaveSet, plane: Plane): string {
+  const { toMs } = failureWindow(ownCount, otherCount, plane);
+  const limitMs = failureLimitMs(ownCount, otherCount, plane);
+  const quietMs = quietLimitMs(ownCount + otherCount, plane);
 
   return `# Waits until all names have failed and settled. Gives up if one stays alive too long.
 wait_until_failed() {

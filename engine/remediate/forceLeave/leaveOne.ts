@@ -114,7 +114,7 @@ function leaveMember(
     });
   }
 
-  const isWan = isWanPool(roster.kind, roster.poolType);
+  const isWan = isWanPool(roster.kind, roster.plane);
   if (isWan && roster.members.some((each) => each.ip !== "" && !knowsWanFlag(each)))
     return fail({ text: inOwnDatacenter(roster, member) });
 
@@ -171,7 +171,7 @@ function whereToRun({ roster, view }: LeaveSource, id: MemberId): string {
 function inOwnDatacenter(roster: Roster, member: RosterMember): string {
   const datacenter = clusterName(member);
   const node = nodeOfWanName(member.name, datacenter) ?? member.name;
-  const line = forceLeaveLine({ kind: roster.kind, poolType: "lan", partition: "" }, node);
+  const line = forceLeaveLine({ kind: roster.kind, plane: "lan", partition: "" }, node);
   return t`Before Consul 1.11, only its own datacenter can force-leave a server. If it can come back, start it
     again. If it is gone for good, run this on a live server of ${lineText(datacenter, 64)}: ${lineText(line, 400)}`;
 }

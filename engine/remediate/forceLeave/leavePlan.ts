@@ -22,7 +22,7 @@ import { copyIfSo, copyFirst, RING_WAY } from "../../diagnose/steps/steps.ts";
 import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
 import { lanWanMerge } from "../firewall/refusal.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
-import type { MemberState, PoolType, PoolKind } from "../../view/pool/poolView.ts";
+import type { MemberState, Plane, PoolKind } from "../../view/pool/poolView.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import {
   refusalWords,
@@ -60,7 +60,7 @@ export interface LeaveSet {
 
 export interface LeavePlan {
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** The admin partition whose pool this is; "" for the default one. */
   readonly partition: string;
   /** One set for each side. The larger side comes first, because it is the first to show the other side as failed. */
@@ -164,10 +164,10 @@ export function planForceLeave(
   );
   return {
     kind: roster.kind,
-    poolType: roster.poolType,
+    plane: roster.plane,
     partition,
     sets: b.ownCount > a.ownCount ? [b, a] : [a, b],
-    settleSeconds: settleMs(roster.poolType) / 1_000,
+    settleSeconds: settleMs(roster.plane) / 1_000,
     batchSize: Math.max(1, options.batchSize),
     pauseSeconds: Math.max(0, options.pauseSeconds),
     isCleanUp,
@@ -184,8 +184,8 @@ export function planForceLeave(
  * The admin partitions (Consul Enterprise) that the clients belong to, without the default one. Servers are in the pool
  * of every partition, and belong to none.
  */
-export function partitionsOf({ members, poolType }: Pick<Roster, "members" | "poolType">): string[] {
-  return poolType === "wan" ? [] : [...new Set(members.flatMap(({ agent }) => agent.partition || []))];
+export function partitionsOf({ members, plane }: Pick<Roster, "members" | "plane">): string[] {
+  return plane === "wan" ? [] : [...new Set(members.flatMap(({ agent }) => agent.partition || []))];
 }
 
 const SEVERAL_PARTITIONS = {
@@ -317,9 +317,9 @@ function forgettingRefusal({ kind }: Roster): RefusalWords | undefined {
 }
 
 /** In a WAN pool, no member is force-left if one server is too old for `force-leave -wan`. */
-function wanRefusal({ kind, poolType, members }: Roster): RefusalWords | undefined {
+function wanRefusal({ kind, plane, members }: Roster): RefusalWords | undefined {
   // A member without an address was reaped, so its version doesn't matter.
-  const old = isWanPool(kind, poolType)
+  const old = isWanPool(kind, plane)
     ? members.find((member) => member.ip !== "" && !knowsWanFlag(member))
     : undefined;
   if (old === undefined) return undefined;
@@ -353,7 +353,7 @@ function unreadNote(side: string): string {
   return t`No agent of ${commentText(side)} was read when this was generated, so only the script itself checks the names for that side.`;
 }
 
-function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete }: LeaveOptions): string[] {
+function notesOf({ kind, plane, members }: Roster, { prune, listsAreComplete }: LeaveOptions): string[] {
   const notes: string[] = [];
   if (prune && !listsAreComplete) {
     notes.push(
@@ -361,13 +361,13 @@ function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete 
     );
   }
 
-  if (isWanPool(kind, poolType))
+  if (isWanPool(kind, plane))
     notes.push(
       t`\`consul force-leave -wan\` needs Consul 1.11 or later. It removes the names from the WAN pool only: LAN pools and gossip keys stay as they are.`,
     );
 
   const servers = members.filter((member) => isServer(member) && member.agent.datacenter !== "");
-  if (hasWanPool(kind) && poolType === "lan" && servers.length > 0) {
+  if (hasWanPool(kind) && plane === "lan" && servers.length > 0) {
     const wanNames = servers.map(({ name, agent }) => lineText(wanName(name, agent.datacenter), 60));
     notes.push(
       t`WAN names (${commentText(series(wanNames, 10))}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,

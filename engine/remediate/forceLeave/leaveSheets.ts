@@ -36,7 +36,7 @@ function oneSheet(place: MemberRef, whole: WholeCluster, report: Report): LeaveS
   }
 
   const { advice, line } = leave.value;
-  const inTest = place.view.info.poolType === "lan" ? commandsInTest([place]) : [];
+  const inTest = place.view.info.plane === "lan" ? commandsInTest([place]) : [];
   return {
     summary: advice,
     warnings: aboutFresh([whole.rowOf(place) ?? []].flat(), whole),
@@ -63,7 +63,7 @@ export function sidesSheet(
 
   const names = new Set(ready.flatMap(({ targets }) => targets.map(({ name }) => name)));
   const places = allIds(view).flatMap((id) => (names.has(memberName(view, id)) ? { view, id } : []));
-  const inTest = sides.rest !== undefined && view.info.poolType === "lan" ? commandsInTest(places) : [];
+  const inTest = sides.rest !== undefined && view.info.plane === "lan" ? commandsInTest(places) : [];
   if (inTest.length > 0)
     return { summary: "", warnings: refusals, groups: inTest, notes: [], removes: places.map(toChosen) };
 

@@ -29,11 +29,11 @@ export function defaultStyle(kind: PoolKind): LeaveStyle {
 
 /** The plain command for one member, without any checks: `consul force-leave web-7`. */
 export function forceLeaveLine(
-  { kind, poolType, partition }: Pick<LeavePlan, "kind" | "poolType" | "partition">,
+  { kind, plane, partition }: Pick<LeavePlan, "kind" | "plane" | "partition">,
   name: string,
 ): string {
   const flags = [
-    ...(isWanPool(kind, poolType) ? ["-wan"] : []),
+    ...(isWanPool(kind, plane) ? ["-wan"] : []),
     ...(partition === "" ? [] : ["-partition", quoteIfNeeded(partition)]),
     ...(name.startsWith("-") ? ["--"] : []),
   ];

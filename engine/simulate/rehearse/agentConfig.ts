@@ -8,17 +8,17 @@ import type { GossipEncryption } from "../../lint/model/gossip.ts";
 import { known } from "../../lint/model/source.ts";
 import { consulLan, consulWan, nomadServer, serfAgent, type SerfConfig } from "../../protocol/serf/config.ts";
 import { lan, local, wan, type SwimConfig } from "../../protocol/swim/config.ts";
-import type { PoolType, PoolKind } from "../../view/pool/poolView.ts";
+import type { Plane, PoolKind } from "../../view/pool/poolView.ts";
 import { Keyring, type Aead } from "../../protocol/wire/encryption.ts";
 import type { SimulatedMember } from "./plan.ts";
 
 /** Turns off coordinates and compression, which don't matter here, and name conflict votes, which can stop members. */
-export function agentConfig(product: PoolKind, poolType: PoolType, agent?: Agent): SerfConfig {
-  const base = profileOf(product, poolType);
+export function agentConfig(product: PoolKind, plane: Plane, agent?: Agent): SerfConfig {
+  const base = profileOf(product, plane);
   const swim =
     agent === undefined
       ? base.swim
-      : { ...profileSetting(agent, base.swim), ...gossipSettings(agent, poolType) };
+      : { ...profileSetting(agent, base.swim), ...gossipSettings(agent, plane) };
   return {
     ...base,
     disableCoordinates: true,
@@ -27,10 +27,10 @@ export function agentConfig(product: PoolKind, poolType: PoolType, agent?: Agent
   };
 }
 
-function profileOf(product: PoolKind, poolType: PoolType): SerfConfig {
+function profileOf(product: PoolKind, plane: Plane): SerfConfig {
   if (product === "nomad") return nomadServer();
   if (product !== "consul") return serfAgent();
-  return poolType === "wan" ? consulWan() : consulLan();
+  return plane === "wan" ? consulWan() : consulLan();
 }
 
 const PROFILES: Readonly<Record<string, () => SwimConfig>> = { lan, local, wan };
@@ -55,9 +55,9 @@ const COUNTS = new Map<string, keyof SwimConfig>([
   ["suspicion_mult", "suspicionMult"],
 ]);
 
-function gossipSettings(agent: Agent, poolType: PoolType): Partial<SwimConfig> {
+function gossipSettings(agent: Agent, plane: Plane): Partial<SwimConfig> {
   const found: [keyof SwimConfig, number][] = [];
-  for (const key of gossipKeys(agent, poolType)) {
+  for (const key of gossipKeys(agent, plane)) {
     const name = key.slice(key.lastIndexOf(".") + 1);
     const value = known(agent.settings.scalar(key));
     const field = DURATIONS.get(name) ?? COUNTS.get(name);
@@ -68,9 +68,9 @@ function gossipSettings(agent: Agent, poolType: PoolType): Partial<SwimConfig> {
 }
 
 /** Consul has a block for each pool; systems built on memberlist have the settings beside their join list. */
-function gossipKeys({ product, settings }: Agent, poolType: PoolType): string[] {
+function gossipKeys({ product, settings }: Agent, plane: Plane): string[] {
   if (product !== "consul" && product !== "memberlist") return [];
-  const prefix = product === "consul" ? `gossip_${poolType}.` : "";
+  const prefix = product === "consul" ? `gossip_${plane}.` : "";
   return [...DURATIONS.keys(), ...COUNTS.keys()]
     .map((name) => prefix + name)
     .filter((key) => settings.has(key));
@@ -79,7 +79,7 @@ function gossipKeys({ product, settings }: Agent, poolType: PoolType): string[] 
 /** What the agent's files say about the speed of gossip, as written: `profile`, `gossip_lan.gossip_interval`. */
 export function writtenGossipSettings(agent: Agent): string[] {
   const profile = agent.product === "serf" && agent.settings.has("profile") ? ["profile"] : [];
-  return [...profile, ...(["lan", "wan"] as const).flatMap((poolType) => gossipKeys(agent, poolType))];
+  return [...profile, ...(["lan", "wan"] as const).flatMap((plane) => gossipKeys(agent, plane))];
 }
 
 const NONCE_BYTES = 12;

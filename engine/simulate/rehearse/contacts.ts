@@ -110,8 +110,8 @@ class Planner {
     return [...joins.filter((each) => !isOutnumbered(each)), ...joins.filter(isOutnumbered)];
   }
 
-  private follow(agent: Agent, join: Join, poolType: "lan" | "wan"): void {
-    const from = this.members.side(agent, poolType);
+  private follow(agent: Agent, join: Join, plane: "lan" | "wan"): void {
+    const from = this.members.side(agent, plane);
     if (from === undefined)
       return this.leaveOut(
         join,
@@ -149,7 +149,7 @@ class Planner {
 
     const foreign = foreignNamespaceOf(join, agent, this.fleet);
     if (foreign !== undefined) {
-      const to = foreign.other && this.members.side(foreign.other, from.pool.poolType);
+      const to = foreign.other && this.members.side(foreign.other, from.pool.plane);
       if (to !== undefined) return this.add(from, to, join);
       return this.leaveOut(join, t`no file describes the pool in namespace ${foreign.namespace}`);
     }
@@ -164,12 +164,12 @@ class Planner {
     const behind = this.unknownSeedAt(agent, from, join, host, port);
     const to =
       behind.find(({ address }) => address.port === port) ??
-      behind.find(({ pool }) => pool.poolType === from.pool.poolType);
+      behind.find(({ pool }) => pool.plane === from.pool.plane);
     if (to !== undefined) this.add(from, to, join);
   }
 
   private isForeign(owner: Agent, pool: PlannedPool): boolean {
-    return this.pools.isCertain(owner) && this.pools.of(owner) !== pool && pool.poolType === "lan";
+    return this.pools.isCertain(owner) && this.pools.of(owner) !== pool && pool.plane === "lan";
   }
 
   /** Members behind an address that no file describes. The first agent that names it decides which pool they are in. */

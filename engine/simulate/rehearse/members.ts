@@ -49,8 +49,8 @@ export class SimulatedMembers {
   }
 
   /** The agent's member in one pool. */
-  side(agent: Agent, poolType: "lan" | "wan"): SimulatedMember | undefined {
-    return this.byAgent.get(agent)?.find(({ pool }) => pool.poolType === poolType);
+  side(agent: Agent, plane: "lan" | "wan"): SimulatedMember | undefined {
+    return this.byAgent.get(agent)?.find(({ pool }) => pool.plane === plane);
   }
 
   /** The agent's member that listens on `port`. Prefers a segment that is bound to `host`. */
@@ -180,7 +180,7 @@ export class SimulatedMembers {
 
 /** Applies the pool's allowed CIDRs. An address that no file names is assumed to be allowed. */
 function admission({ agent, pool }: Pick<SimulatedMember, "agent" | "pool">): SimulatedMember["admits"] {
-  const list = agent === undefined ? undefined : allowListOf(agent, `serf_${pool.poolType}_allowed_cidrs`);
+  const list = agent === undefined ? undefined : allowListOf(agent, `serf_${pool.plane}_allowed_cidrs`);
   if (list === undefined || !list.isComplete || list.entries.length === 0) return undefined;
   return (other) => {
     const ip = other.agent === undefined || other.agent === agent ? undefined : reachableIp(other.agent);

@@ -10,7 +10,7 @@ import type { Tags } from "../../protocol/serf/tags.ts";
 export interface PlannedPool {
   readonly id: string;
   readonly product: GossipProduct;
-  readonly poolType: "lan" | "wan";
+  readonly plane: "lan" | "wan";
   /** For people: `Consul LAN pool of dc1`. */
   readonly title: string;
 }

@@ -14,7 +14,7 @@ import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
 export const WAN: PlannedPool = {
   id: "consul|wan",
   product: "consul",
-  poolType: "wan",
+  plane: "wan",
   get title() {
     return t`Consul WAN pool`;
   },
@@ -49,7 +49,7 @@ export class PlannedPools {
 
   /** A pool that is known only from a seed's name. */
   foreign(id: string, product: GossipProduct, title: string): PlannedPool {
-    return this.make(id, { product, poolType: "lan" }, title);
+    return this.make(id, { product, plane: "lan" }, title);
   }
 
   private enter(agent: Agent): void {
@@ -60,7 +60,7 @@ export class PlannedPools {
     const agents = clusters.flatMap((cluster) => cluster.agents);
     const pool = this.make(
       `${agent.product}|${agent.id}`,
-      { product: agent.product, poolType: "lan" },
+      { product: agent.product, plane: "lan" },
       this.titleOf(agent),
     );
     for (const member of agents) this.byAgent.set(member, pool);
@@ -123,7 +123,7 @@ export class PlannedPools {
       mate?.[1] ??
       this.make(
         `memberlist|${agent.id}`,
-        { product: "memberlist", poolType: "lan" },
+        { product: "memberlist", plane: "lan" },
         t`pool of ${systemName(agent)}`,
       )
     );
@@ -131,17 +131,17 @@ export class PlannedPools {
 
   private alone(agent: Agent): PlannedPool {
     const title = t`${PRODUCTS[agent.product].name} pool of ${agentName(agent)}`;
-    return this.make(`alone|${agent.id}`, { product: agent.product, poolType: "lan" }, title);
+    return this.make(`alone|${agent.id}`, { product: agent.product, plane: "lan" }, title);
   }
 
   private make(
     id: string,
-    { product, poolType }: Pick<PlannedPool, "product" | "poolType">,
+    { product, plane }: Pick<PlannedPool, "product" | "plane">,
     title: string,
   ): PlannedPool {
     const before = this.made.get(id);
     if (before !== undefined) return before;
-    const pool = { id, product, poolType, title };
+    const pool = { id, product, plane, title };
     this.made.set(id, pool);
     return pool;
   }
@@ -164,7 +164,7 @@ export function splitWanPools(
   contacts: readonly PlannedContact[],
   fleet: Fleet,
 ): { readonly members: readonly SimulatedMember[]; readonly contacts: readonly PlannedContact[] } {
-  const wanMembers = members.filter(({ pool }) => pool.poolType === "wan");
+  const wanMembers = members.filter(({ pool }) => pool.plane === "wan");
   const links = linksOf(wanMembers, members, contacts, fleet);
   const groups = new Map<number, SimulatedMember[]>();
   wanMembers.forEach((member, index) => addTo(groups, links.find(index), member));
@@ -198,7 +198,7 @@ function linksOf(
 
   // Each simulated agent has a unique IP, so a WAN member's IP identifies its LAN pool.
   const lanPools = new Map(
-    members.flatMap(({ pool, address }) => (pool.poolType === "lan" ? [[address.ip, pool] as const] : [])),
+    members.flatMap(({ pool, address }) => (pool.plane === "lan" ? [[address.ip, pool] as const] : [])),
   );
   const firstByLanPool = new Map<PlannedPool | undefined, number>();
   wanMembers.forEach(({ address }, at) => {
@@ -263,7 +263,7 @@ function poolOf(group: readonly SimulatedMember[]): PlannedPool {
   return {
     id: `consul|wan|${group[0]?.name ?? ""}`,
     product: "consul",
-    poolType: "wan",
+    plane: "wan",
     title: t`Consul WAN pool of ${series(datacenters, NAMES_MAX)}${sites.length === 0 ? inSite(site) : ""}`,
   };
 }

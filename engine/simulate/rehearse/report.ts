@@ -252,7 +252,7 @@ function plain({ pools, merges, crossings, skipped, unread, assumptions }: Rehea
     pools: pools.map(({ pool, members, unknownSeeds }) => ({
       title: pool.title,
       product: pool.product,
-      plane: pool.poolType,
+      plane: pool.plane,
       members,
       strangers: unknownSeeds,
     })),

@@ -133,7 +133,7 @@ class JoinSimulation {
 
   private launch(member: SimulatedMember, all: readonly SimulatedMember[], barriers: boolean): RunningMember {
     const { name, address, tags, guard, seal, label } = member;
-    const config = agentConfig(member.pool.product, member.pool.poolType, member.agent);
+    const config = agentConfig(member.pool.product, member.pool.plane, member.agent);
     const kept = barriers ? { config: configOf(member, all), guard, label, keyring: keyringOf(seal) } : {};
     const serf = this.world.start({ name, address, tags, sendsFirst: true, config, ...kept });
     return { member, serf };
@@ -194,7 +194,7 @@ function configOf(
   { pool, agent, seal, admits }: SimulatedMember,
   all: readonly SimulatedMember[],
 ): SerfConfig {
-  const config = agentConfig(pool.product, pool.poolType, agent);
+  const config = agentConfig(pool.product, pool.plane, agent);
   const admitted = admits === undefined ? undefined : all.filter(admits);
   return {
     ...config,

@@ -12,12 +12,12 @@ import type { Tags } from "../../protocol/serf/tags.ts";
 import type { NetworkEnd } from "../world/network.ts";
 import { lan, wan, type SwimConfig } from "../../protocol/swim/config.ts";
 import type { AgentStatus, ClusterSpec } from "../../view/testCluster/testCluster.ts";
-import type { PoolType } from "../../view/pool/poolView.ts";
+import type { Plane } from "../../view/pool/poolView.ts";
 import type { RunningNode } from "./runtime.ts";
 import { sizeOf, type AgentPlan } from "./topology.ts";
 
 export class ClusterAgent implements NetworkEnd {
-  readonly nodes = new Map<PoolType, RunningNode>();
+  readonly nodes = new Map<Plane, RunningNode>();
   state: AgentStatus["state"] = "killed";
   /** The Serf snapshot that the agent finds on disk at its next start. */
   snapshot: SerfSnapshot | undefined;
@@ -56,13 +56,13 @@ export class ClusterAgent implements NetworkEnd {
 /** The Consul version that our members announce; real agents of any 1.x accept it. */
 const BUILD = "1.8.7:";
 
-/** The options of the agent's node in a pool type. Only Consul servers have a WAN node. */
-export function nodeOptions(plan: AgentPlan, poolType: PoolType, spec: ClusterSpec): Options | undefined {
-  return poolType === "lan" ? lanOptions(plan, spec) : wanOptions(plan);
+/** The options of the agent's node in a plane. Only Consul servers have a WAN node. */
+export function nodeOptions(plan: AgentPlan, plane: Plane, spec: ClusterSpec): Options | undefined {
+  return plane === "lan" ? lanOptions(plan, spec) : wanOptions(plan);
 }
 
-function nameIn(plan: AgentPlan, poolType: PoolType): string {
-  return poolType === "lan" ? plan.name : wanName(plan.name, plan.datacenter);
+function nameIn(plan: AgentPlan, plane: Plane): string {
+  return plane === "lan" ? plan.name : wanName(plan.name, plan.datacenter);
 }
 
 /** Compression saves nothing on one machine; receivers read both forms. */

@@ -17,7 +17,7 @@ import {
   type ClusterSpec,
   type FaultRequest,
 } from "../../view/testCluster/testCluster.ts";
-import type { PoolType } from "../../view/pool/poolView.ts";
+import type { Plane } from "../../view/pool/poolView.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { FaultNote } from "../../view/pool/event.ts";
 import { ClusterAgent, nodeOptions } from "./agent.ts";
@@ -37,7 +37,7 @@ export interface TestClusterOptions {
   readonly key: Secret | undefined;
 }
 
-export type ClusterListener = (agent: ClusterAgent, poolType: PoolType, event: SerfEvent) => void;
+export type ClusterListener = (agent: ClusterAgent, plane: Plane, event: SerfEvent) => void;
 
 /** In simulated pools of at least this size, members know each other from the start instead of joining. */
 const INTRODUCED_FROM = 500;
@@ -140,9 +140,9 @@ export class Cluster implements FaultTarget {
 
   pause(agent: ClusterAgent, isPaused: boolean): void {
     if (!agent.isThere) return;
-    for (const [poolType, running] of agent.nodes) {
+    for (const [plane, running] of agent.nodes) {
       running.setPaused(isPaused);
-      this.pools.get(this.poolKey(agent, poolType))?.setPaused(running, isPaused);
+      this.pools.get(this.poolKey(agent, plane))?.setPaused(running, isPaused);
     }
     agent.state = isPaused ? "paused" : "running";
   }
@@ -160,7 +160,7 @@ export class Cluster implements FaultTarget {
   restart(agent: ClusterAgent, key: "cluster's" | "another" = "cluster's"): void {
     if (agent.nodes.size > 0) this.halt(agent, t`is restarting`);
     this.startAgent(agent, key === "another" ? this.wrongKeyring() : this.keyring());
-    for (const [poolType, running] of agent.nodes) this.joinPool(agent, poolType, running);
+    for (const [plane, running] of agent.nodes) this.joinPool(agent, plane, running);
   }
 
   /** Adds a stray agent to the LAN pool of `datacenter`: plain Serf, or a duplicate of the agent named `nodeName`. */
@@ -229,8 +229,8 @@ export class Cluster implements FaultTarget {
   }
 
   /** Lets an agent's LAN node join through another agent of any pool. */
-  joinThrough(agent: ClusterAgent, other: ClusterAgent, poolType: PoolType = "lan"): void {
-    const address = poolType === "lan" ? other.plan.lan : other.plan.wan;
+  joinThrough(agent: ClusterAgent, other: ClusterAgent, plane: Plane = "lan"): void {
+    const address = plane === "lan" ? other.plan.lan : other.plan.wan;
     assert(address !== undefined, "only servers are in the WAN pool");
     agent.nodes.get("lan")?.command({ kind: "join", join: 0, addresses: [address] });
   }
@@ -239,15 +239,15 @@ export class Cluster implements FaultTarget {
     for (const pool of this.pools.values()) pool.noteFault(note);
   }
 
-  poolKey(agent: ClusterAgent, poolType: PoolType): string {
-    return poolType === "wan" ? WAN : agent.lanPool;
+  poolKey(agent: ClusterAgent, plane: Plane): string {
+    return plane === "wan" ? WAN : agent.lanPool;
   }
 
-  private addPool(key: string, name: string, poolType: PoolType, kind = this.spec.product): TestClusterPool {
+  private addPool(key: string, name: string, plane: Plane, kind = this.spec.product): TestClusterPool {
     const { spec, runtime } = this.make;
     const { isEncrypted: encrypted, runs, hidesAccusers = false } = spec;
     const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
-    const info = { id: `${spec.name}/${key}`, name, kind, poolType, attach, encrypted };
+    const info = { id: `${spec.name}/${key}`, name, kind, plane, attach, encrypted };
     const security = { label: spec.label, keyring: this.keyring() };
     const pool = new TestClusterPool(
       key,
@@ -262,8 +262,8 @@ export class Cluster implements FaultTarget {
 
   private startAgent(agent: ClusterAgent, keyring: Keyring | undefined): void {
     const { spec, runtime } = this.make;
-    for (const poolType of ["lan", "wan"] as const) {
-      const options = nodeOptions(agent.plan, poolType, spec);
+    for (const plane of ["lan", "wan"] as const) {
+      const options = nodeOptions(agent.plan, plane, spec);
       if (options === undefined) continue;
 
       const running = runtime.start({
@@ -275,40 +275,40 @@ export class Cluster implements FaultTarget {
         joinGossip: this.joinGossip,
         // As with real agents, a join that a guard refuses may already have told the other side about us.
         sendsFirst: true,
-        snapshot: poolType === "lan" ? agent.snapshot : undefined,
+        snapshot: plane === "lan" ? agent.snapshot : undefined,
         host: agent,
-        bind: poolType === "lan" ? agent.bind : undefined,
-        onEvent: (event) => this.handle(agent, poolType, running, event),
+        bind: plane === "lan" ? agent.bind : undefined,
+        onEvent: (event) => this.handle(agent, plane, running, event),
       });
 
-      agent.nodes.set(poolType, running);
-      this.pools.get(this.poolKey(agent, poolType))?.joined(running);
+      agent.nodes.set(plane, running);
+      this.pools.get(this.poolKey(agent, plane))?.joined(running);
     }
 
     agent.state = "running";
   }
 
   private halt(agent: ClusterAgent, why: string): void {
-    for (const [poolType, running] of agent.nodes) {
+    for (const [plane, running] of agent.nodes) {
       running.stop();
-      this.pools.get(this.poolKey(agent, poolType))?.stopped(running, why);
+      this.pools.get(this.poolKey(agent, plane))?.stopped(running, why);
     }
     agent.nodes.clear();
   }
 
-  private joinPool(agent: ClusterAgent, poolType: PoolType, running: RunningNode): void {
-    const others = this.pools.get(this.poolKey(agent, poolType))?.running ?? [];
+  private joinPool(agent: ClusterAgent, plane: Plane, running: RunningNode): void {
+    const others = this.pools.get(this.poolKey(agent, plane))?.running ?? [];
     const addresses = others.filter((other) => other !== running).map(({ node }) => node.address);
     // One answer is enough, but a paused or partitioned member gives none, so try three.
     running.command({ kind: "join", join: 0, addresses: addresses.slice(0, 3), ignoreOld: true });
   }
 
-  private handle(agent: ClusterAgent, poolType: PoolType, running: RunningNode, event: SerfEvent): void {
-    this.pools.get(this.poolKey(agent, poolType))?.handle(running, event);
+  private handle(agent: ClusterAgent, plane: Plane, running: RunningNode, event: SerfEvent): void {
+    this.pools.get(this.poolKey(agent, plane))?.handle(running, event);
     if (event.kind === "joinFinished")
       for (const gathering of this.gatherings) gathering.handle(running, event);
     if (event.kind === "left") this.runtime.after(0, () => this.halt(agent, t`has left`));
-    for (const listener of this.listeners) listener(agent, poolType, event);
+    for (const listener of this.listeners) listener(agent, plane, event);
   }
 
   private keyring(): Keyring | undefined {

@@ -136,7 +136,7 @@ export class TestClusterPool extends FedPool implements PoolSource {
 
   /** Starts trying the links between datacenters. That adds pings, so a run that nobody watches goes without. */
   watchLinks(): void {
-    if (this.info.poolType !== "wan") return;
+    if (this.info.plane !== "wan") return;
     new LinkWatch(this.runtime, {
       security: this.security,
       pings: this.pings,

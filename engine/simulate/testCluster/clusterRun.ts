@@ -267,8 +267,8 @@ export class ClusterRun {
     if (agent.state !== "running") return fail(t`${name} does not run`);
 
     const outcome = new Promise<Result<string, string>>((resolve) => {
-      const end = cluster.onEvent((who, poolType, event) => {
-        if (who !== agent || poolType !== "lan" || event.kind !== "joinFinished") return;
+      const end = cluster.onEvent((who, plane, event) => {
+        if (who !== agent || plane !== "lan" || event.kind !== "joinFinished") return;
         end();
         const [failure] = event.failures;
         resolve(

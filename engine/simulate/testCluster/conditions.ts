@@ -48,7 +48,7 @@ export function throttleCondition(
   let hasChanged = true;
   let lookedAt = -Infinity;
   let answer = false;
-  const end = cluster.onEvent((_agent, _poolType, event) => (hasChanged ||= isMembershipChange(event)));
+  const end = cluster.onEvent((_agent, _plane, event) => (hasChanged ||= isMembershipChange(event)));
 
   return {
     end,

@@ -24,7 +24,7 @@ export function followSuspicion(cluster: Cluster, suspect: ClusterAgent): void {
     }
   }
 
-  const end = cluster.onEvent((agent, _poolType, heard) => {
+  const end = cluster.onEvent((agent, _plane, heard) => {
     if (heard.kind === "memberFailed" && heard.member.name === suspect.name) return end();
     if (heard.kind !== "swim") return;
     const { event } = heard;

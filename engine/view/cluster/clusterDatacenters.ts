@@ -25,7 +25,7 @@ const idsByDatacenter = memoize((view: PoolView) => {
 
 /** The cluster's datacenters: first the one that it is observed from, then the others by name. */
 export function datacentersOf(whole: WholeCluster): Datacenter[] {
-  const lans = whole.pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
+  const lans = whole.pools.map(({ view }) => view).filter(({ info }) => info.plane === "lan");
   // The datacenter's LAN pool if we read it, or else a view made from what another datacenter's API says about it.
   const ownViewOf = (name: string): PoolView | undefined =>
     lans.find((lan) => ownDatacenter(lan) === name) ?? whole.forwarded.find(({ info }) => info.name === name);
@@ -48,7 +48,7 @@ const NAME_LENGTH_MAX = 20;
  * cluster is observed from. Undefined unless there are several datacenters.
  */
 export function federationName({ own, pools, federated }: WholeCluster): string | undefined {
-  const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
+  const wan = pools.find(({ view }) => view.info.plane === "wan")?.view;
   const others = wan
     ? [...idsByDatacenter(wan).keys()]
     : (federated?.datacenters ?? []).map(({ name }) => name);

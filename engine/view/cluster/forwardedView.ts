@@ -44,7 +44,7 @@ export function forwardedView(
 
   return {
     ...tableOf(rows, name),
-    info: { ...source.info, id: `${source.info.id} > ${name}`, name, poolType: "lan", isForwarded: true },
+    info: { ...source.info, id: `${source.info.id} > ${name}`, name, plane: "lan", isForwarded: true },
     revision: source.revision,
     atMs: source.atMs,
     coordinates: new Map(),

@@ -31,14 +31,14 @@ function serverKey({ name, datacenter, tags, ip }: MemberRow): string {
 
 /** Whether a WAN pool and a LAN pool have a server in common. */
 export function areLinked(wan: PoolView, lan: PoolView): boolean {
-  if (wan.info.poolType !== "wan" || lan.info.poolType !== "lan") return false;
+  if (wan.info.plane !== "wan" || lan.info.plane !== "lan") return false;
   const keys = new Set(serversOf(wan).map(serverKey));
   return serversOf(lan).some((server) => keys.has(serverKey(server)));
 }
 
 /** Where the alive servers of a Consul LAN pool listen for their WAN pool. */
 export function wanAddressesOf(view: PoolView): Address[] {
-  const servers = view.info.poolType === "lan" ? serversOf(view) : [];
+  const servers = view.info.plane === "lan" ? serversOf(view) : [];
   return servers.flatMap((server) => wanAddressOf(server, Number(server.tags["wan_join_port"])) ?? []);
 }
 
@@ -58,7 +58,7 @@ export const DATACENTERS_MAX = 20;
  * so this assumes the same offset between LAN and WAN ports as in `lan`, or else Consul's default offset.
  */
 export function lanAddressesOf(wan: PoolView, lan: PoolView | undefined): Map<string, Address[]> {
-  const own = lan?.info.poolType === "lan" ? lan : undefined;
+  const own = lan?.info.plane === "lan" ? lan : undefined;
   const [ownServer] = own === undefined ? [] : serversOf(own);
   const portOffset = Number(ownServer?.tags["wan_join_port"]) - Number(ownServer?.port) || 1;
   const servers = serversOf(wan).filter(
@@ -79,7 +79,7 @@ function isPort(port: number): boolean {
 
 /** Whether the servers of a LAN pool have no WAN port, as with `ports.serf_wan = -1`. */
 export function isWanOff(view: PoolView): boolean {
-  const servers = view.info.poolType === "lan" ? serversOf(view) : [];
+  const servers = view.info.plane === "lan" ? serversOf(view) : [];
   return servers.length > 0 && servers.every(({ tags }) => tags["wan_join_port"] === undefined);
 }
 

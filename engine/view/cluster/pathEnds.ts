@@ -99,7 +99,7 @@ function peersOf(
 
 /** Whether the member is a server. Gossip forgets a failed member's tags, but any member of a WAN pool is a server. */
 function isAnyServer(row: MemberId, whole: WholeCluster): boolean {
-  return isServer(whole.view, row) || whole.placesOf(row).some(({ view }) => view.info.poolType === "wan");
+  return isServer(whole.view, row) || whole.placesOf(row).some(({ view }) => view.info.plane === "wan");
 }
 
 /** Whether the member has left gracefully. Autopilot also marks a crashed server as left, which doesn't count. */
@@ -113,10 +113,10 @@ function hasLeftInOrder(row: MemberId, { view }: WholeCluster): boolean {
  */
 function isAddressKnown(row: MemberId, traffic: PathTraffic, whole: WholeCluster): boolean {
   return whole.placesOf(row).some(({ view, id }) => {
-    const { kind, poolType } = view.info;
+    const { kind, plane } = view.info;
     // In Consul, WAN traffic uses the address in the WAN pool, and LAN gossip that in the LAN pool. For RPC, either
     // will do.
-    const carries = traffic === "rpc" || !hasWanPool(kind) || (poolType === "wan") === (traffic === "wan");
+    const carries = traffic === "rpc" || !hasWanPool(kind) || (plane === "wan") === (traffic === "wan");
     return carries && addressOf(view, id) !== "";
   });
 }

@@ -62,7 +62,7 @@ export function recentSuspicions(
 
       // A WAN pool notices a dead server minutes after its LAN pool does. Skip that late suspicion.
       const home = whole.placeOf(row);
-      const isOverWan = view.info.poolType === "wan" && home.view.info.poolType === "lan";
+      const isOverWan = view.info.plane === "wan" && home.view.info.plane === "lan";
       if (isOverWan && stateAt(home) !== "alive") continue;
 
       const accuserId = course.accuser === undefined ? openAccuser(view, id) : ids.get(course.accuser);

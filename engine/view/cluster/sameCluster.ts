@@ -39,7 +39,7 @@ export interface SharedRaft {
  */
 function agentIn(view: PoolView, api: PoolView): MemberRow | undefined {
   // Nomad has only one pool, but its API calls that a WAN pool, so the types needn't match there.
-  const isSameType = api.info.poolType === view.info.poolType || PRODUCTS[api.info.kind].onlyServersGossip;
+  const isSameType = api.info.plane === view.info.plane || PRODUCTS[api.info.kind].onlyServersGossip;
   if (api.info.attach !== "api" || !isSameType) return undefined;
   if (api.count === 0) return peerIn(view, api) ?? hostIn(view, api);
 

@@ -11,7 +11,7 @@
  * client that failed long ago, or at an unknown time, and is still listed.
  */
 import { listed, msg, type Message } from "../../base/message.ts";
-import { hasForceLeave, hasRaft, type PoolKind, type PoolType } from "../../base/products.ts";
+import { hasForceLeave, hasRaft, type PoolKind, type Plane } from "../../base/products.ts";
 import type { Federated } from "../pool/otherDatacenters.ts";
 import type { UnreadRing } from "../pool/ringCopy.ts";
 import { compareNames } from "../text/nameOrder.ts";
@@ -20,7 +20,7 @@ import { isLeaderRead, type Leadership, type LinkCount } from "../pool/raft.ts";
 export interface Survey {
   readonly kind: PoolKind;
   /** The types of the pools whose member lists were read. */
-  readonly poolTypes: readonly PoolType[];
+  readonly planes: readonly Plane[];
   /** Only in a watch: the member lists that are up to date. */
   readonly lists?: readonly CurrentList[];
   /** The datacenters or regions whose members were listed. */
@@ -97,7 +97,7 @@ interface CurrentWan {
 }
 
 interface CurrentList {
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly datacenter: string;
   /** False if members may be missing from the list, for example because ACLs filter it. */
   readonly isWhole: boolean;
@@ -120,7 +120,7 @@ export interface DownMember {
 
 export const EMPTY_SURVEY: Survey = {
   kind: "memberlist",
-  poolTypes: [],
+  planes: [],
   clusters: [],
   remote: [],
   alive: 0,

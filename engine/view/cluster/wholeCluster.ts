@@ -112,7 +112,7 @@ export class WholeCluster {
   private readonly rows = new Map<string, readonly (MemberId | undefined)[]>();
 
   constructor(own: ObservedPool, others: readonly ObservedPool[] = []) {
-    const isWan = ({ view }: ObservedPool): number => Number(view.info.poolType === "wan");
+    const isWan = ({ view }: ObservedPool): number => Number(view.info.plane === "wan");
     this.own = own.view;
     this.pools = [own, ...[...others].sort((a, b) => isWan(a) - isWan(b))].map(toClusterPool);
 
@@ -151,9 +151,7 @@ export class WholeCluster {
   /** The same server in its other pool, LAN or WAN. */
   otherPlaces(place: MemberRef): MemberRef[] {
     const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
-    return all.filter(
-      ({ view: { info } }) => info.poolType !== place.view.info.poolType && !info.isForwarded,
-    );
+    return all.filter(({ view: { info } }) => info.plane !== place.view.info.plane && !info.isForwarded);
   }
 
   /** The state codes of the combined list, indexed by the member ids of `view`. */
@@ -169,7 +167,7 @@ export class WholeCluster {
    */
   completed(view: PoolView): PoolView {
     const others = this.pools.filter(
-      ({ view: { info } }) => info.id !== view.info.id && info.poolType === view.info.poolType,
+      ({ view: { info } }) => info.id !== view.info.id && info.plane === view.info.plane,
     );
     const gaps = allIds(view).filter((id) => FACTS.some((fact) => lacks(view, id, fact)));
 
@@ -225,7 +223,7 @@ export class WholeCluster {
    * dropped as an echo if `told` has a change of the same server within `WAN_LAG_MS`.
    */
   private onlyInWan(told: readonly PoolEvent[], logs: Readonly<Record<string, EventLog>>): EventUpdate {
-    const view = this.pools.slice(1).find((pool) => pool.view.info.poolType === "wan")?.view;
+    const view = this.pools.slice(1).find((pool) => pool.view.info.plane === "wan")?.view;
     const log = view && logs[view.info.id];
     if (view === undefined || log === undefined) return NO_EVENTS;
 
@@ -293,7 +291,7 @@ export class WholeCluster {
   }
 
   private wanRows(): ReadonlySet<MemberId> {
-    const wans = this.pools.filter(({ view: { info } }) => isWanPool(info.kind, info.poolType));
+    const wans = this.pools.filter(({ view: { info } }) => isWanPool(info.kind, info.plane));
     return new Set(
       wans.flatMap(({ view }) => listedIn(view).flatMap(({ id }) => this.rowOf({ view, id }) ?? [])),
     );
@@ -316,7 +314,7 @@ export class WholeCluster {
   private rankOf({ view, id }: MemberRef): number {
     if (this.pools.some((pool) => pool.view === view && pool.isStale)) return RANKS.silent;
     if (view.info.isForwarded) return RANKS.forwarded;
-    if (view.info.poolType === "wan") return RANKS.wan;
+    if (view.info.plane === "wan") return RANKS.wan;
     const isAtHome = shownDatacenter(view, id) === ownDatacenter(view) && !isForeign(view, id);
     return isAtHome ? RANKS.ownLan : RANKS.otherLan;
   }
@@ -346,7 +344,7 @@ export class WholeCluster {
     // pool. If it were unreachable, it would be "left".
     const isOff = (other: MemberRef): boolean =>
       this.rankOf(other) === RANKS.wan && !["alive", "leaving"].includes(stateAt(other));
-    return others.some(isOff) && place?.view.info.poolType === "lan" && stateAt(place) === "alive";
+    return others.some(isOff) && place?.view.info.plane === "lan" && stateAt(place) === "alive";
   }
 
   private findingsOf({ view, meant, compared }: ClusterPool): PoolFinding[] {
@@ -373,8 +371,8 @@ function toClusterPool(pool: ObservedPool): ClusterPool {
  */
 function forwardedViews(source: PoolView, pools: readonly ClusterPool[]): PoolView[] {
   const views = pools.map(({ view }) => view);
-  const read = views.filter(({ info }) => info.poolType === "lan").map(ownDatacenter);
-  const wan = views.find(({ info }) => info.poolType === "wan");
+  const read = views.filter(({ info }) => info.plane === "lan").map(ownDatacenter);
+  const wan = views.find(({ info }) => info.plane === "wan");
 
   return (source.federated?.datacenters ?? [])
     .filter(({ name, servers, unread }) => !read.includes(name) && servers.length > 0 && !(unread && wan))
@@ -395,7 +393,7 @@ function mayBeSame(a: MemberRef, b: MemberRef): boolean {
   if (idA !== undefined && idB !== undefined) return idA === idB;
 
   // Without ids, the name must do between a LAN and a WAN pool. Between pools of one type, compare the addresses.
-  if (a.view.info.poolType !== b.view.info.poolType) return true;
+  if (a.view.info.plane !== b.view.info.plane) return true;
   const addressA = addressOf(a.view, a.id);
   const addressB = addressOf(b.view, b.id);
   return addressA === "" || addressB === "" || addressA === addressB;

@@ -1,6 +1,6 @@
 /**
  * Maps names in the code to the public names in JSON output, metrics, settings and stored files. For example, the field
- * `poolType` is written as `plane`, and the kind of merge `pools` as `P`.
+ * `reporter` is written as `vantage`, and the kind of merge `pools` as `P`.
  *
  * Public names have been released and never change. All code that reads or writes such data must translate with these
  * functions.
@@ -16,7 +16,6 @@ import type { Subject } from "./subject.ts";
 
 /** From a field's name in the code to its public name. */
 const PUBLIC_FIELDS = {
-  poolType: "plane",
   firewallFormat: "dialect",
   reporter: "vantage",
   reporters: "vantages",
@@ -42,7 +41,7 @@ export function fromPublicFields<Value extends object>(value: Value): Renamed<Va
   return renameFields(value, FROM_PUBLIC) as Renamed<Value, CodeFields>;
 }
 
-function renameFields(value: object, names: ReadonlyMap<string, string>): object {
+export function renameFields(value: object, names: ReadonlyMap<string, string>): object {
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [names.get(key) ?? key, field]));
 }
 

@@ -30,7 +30,7 @@ import {
 export function ownDatacenter(view: PoolView): string {
   const { edges, reporters, info, columns } = view;
   // An edge records that members of another datacenter are in this pool. Its `from` is the pool's own datacenter.
-  if (info.poolType === "lan" && edges[0] !== undefined) return edges[0].from;
+  if (info.plane === "lan" && edges[0] !== undefined) return edges[0].from;
   // Otherwise use the datacenter of a running member that we have asked for its list, or else of any running member.
   const isAgent = (id: MemberId): boolean => isActive(stateOf(columns.state[id])) && !isObserver(view, id);
   const asked = reporters.find(({ member = -1 }) => isAgent(member))?.member;
@@ -53,7 +53,7 @@ export function shownDatacenter(view: PoolView, id: MemberId): string {
 
   const [, suffix = ""] = /\.([^.]+)$/.exec(memberName(view, id)) ?? [];
   if (suffix !== "" && !isObserver(view, id) && hasOnlyServers(view)) return suffix;
-  if (view.info.poolType === "lan") return ownDatacenter(view);
+  if (view.info.plane === "lan") return ownDatacenter(view);
   return hasRaft(view.info.kind) ? suffix : "";
 }
 
@@ -71,7 +71,7 @@ const hasOnlyServers = memoize((view: PoolView): boolean => {
 export function isServer(view: PoolView, id: MemberId): boolean {
   const role = roleOf(view, id);
   if (role !== "") return role === "server";
-  if (view.wanRows?.has(id) ?? isWanPool(view.info.kind, view.info.poolType)) return true;
+  if (view.wanRows?.has(id) ?? isWanPool(view.info.kind, view.info.plane)) return true;
   // Older recordings lack `view.servers`, so also check the findings.
   return (
     view.servers?.some(({ gone }) => gone?.includes(memberName(view, id))) === true || isMissed(view, id)
@@ -157,10 +157,10 @@ export function datacenterParts(
 }
 
 function clientsPart(group: MemberGroup, clients: readonly MemberId[]): string {
-  const { isForwarded, poolType } = group.view.info;
+  const { isForwarded, plane } = group.view.info;
   if (isForwarded) return failedClientsText(clients.length);
   if (clients.length > 0) return withMarks(clientsText(group, clients.length), { ...group, ids: clients });
-  return poolType === "wan" ? t`only servers seen` : "";
+  return plane === "wan" ? t`only servers seen` : "";
 }
 
 /** For a datacenter that is read through another one's API, where we ask the catalog only for the failed clients. */

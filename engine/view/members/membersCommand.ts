@@ -26,8 +26,8 @@ interface Listing {
 }
 
 /** Undefined if the agents have no such command, or if its columns differ from version to version. */
-export function membersCommand(text: string, { kind, poolType }: PoolInfo): MembersCommand | undefined {
-  const listing = listingOf(kind, poolType === "wan");
+export function membersCommand(text: string, { kind, plane }: PoolInfo): MembersCommand | undefined {
+  const listing = listingOf(kind, plane === "wan");
   if (listing === undefined) return undefined;
   const leftOut: string[] = [];
   const groups = readTerms(text).groups.map((terms) =>

@@ -117,7 +117,7 @@ export const TROUBLE_NONE = 3;
 export function foreignDatacenters({ edges }: PoolView): ReadonlySet<string> {
   return new Set(
     edges
-      .filter(({ poolType, expected, from, to }) => poolType === "lan" && !expected && from !== to)
+      .filter(({ plane, expected, from, to }) => plane === "lan" && !expected && from !== to)
       .map(({ to }) => to),
   );
 }

@@ -25,8 +25,8 @@ const PROFILES = {
 const LONGEST = 6;
 
 /** Source: memberlist util.go, suspicionTimeout. */
-export function timingsOf({ kind, poolType }: Pick<PoolInfo, "kind" | "poolType">, members: number): Timings {
-  const profile = PRODUCTS[kind].onlyServersGossip || poolType === "wan" ? "WAN" : "LAN";
+export function timingsOf({ kind, plane }: Pick<PoolInfo, "kind" | "plane">, members: number): Timings {
+  const profile = PRODUCTS[kind].onlyServersGossip || plane === "wan" ? "WAN" : "LAN";
   const { suspicionMult, probeIntervalMs, probeTimeoutMs } = PROFILES[profile];
   const scale = Math.max(1, Math.log10(Math.max(1, members)));
   const shortest = Math.round(suspicionMult * scale * probeIntervalMs);

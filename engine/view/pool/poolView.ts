@@ -13,7 +13,7 @@
 import { areSame, groupBy } from "../../base/collections.ts";
 import { withPort } from "../../base/hostPort.ts";
 import type { Message } from "../../base/message.ts";
-import type { PoolKind, PoolType } from "../../base/products.ts";
+import type { PoolKind, Plane } from "../../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Federated } from "./otherDatacenters.ts";
@@ -46,7 +46,7 @@ export type MemberId = number;
 /** Index into `PoolView.strings`. */
 export type StringId = number;
 
-export type { PoolKind, PoolType, RaftPeer };
+export type { PoolKind, Plane, RaftPeer };
 /**
  * How the pool is read:
  * - `shadow`: we speak the gossip protocol to its members, without joining.
@@ -65,7 +65,7 @@ export interface PoolInfo {
   /** Shown name, such as "dc1 LAN". */
   readonly name: string;
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly attach: AttachMode;
   readonly environment: "production" | "staging" | "development" | "unknown";
   readonly encrypted: boolean | undefined;
@@ -182,7 +182,7 @@ export interface Accusation {
  */
 export interface EdgeRow {
   readonly id: string;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** The datacenters at both ends. They are equal if two pools of the same name have merged. */
   readonly from: string;
   readonly to: string;

@@ -155,7 +155,7 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
  */
 function unseenMembers(whole: WholeCluster, { problems, survey }: Report): Map<MemberId, MemberMark> {
   const marks = new Map<MemberId, MemberMark>();
-  const lans = whole.pools.filter(({ view }) => view.info.poolType === "lan" && !isRaftOnly(view));
+  const lans = whole.pools.filter(({ view }) => view.info.plane === "lan" && !isRaftOnly(view));
   const cuts = problems.filter(({ kind, tone }) => kind === "datacenterCut" && tone !== "recovering");
   if (cuts.length === 0 && !lans.some(({ isStale }) => isStale)) return marks;
 
@@ -209,7 +209,7 @@ function ofDown(state: MemberState, problems: readonly Problem[]): MemberMark {
 /** Computes `MemberMarks.wan`. */
 function inWan(whole: WholeCluster, { problems }: Report): Map<MemberId, Tone> {
   const tones = new Map<MemberId, Tone>();
-  const view = whole.pools.find((pool) => pool.view.info.poolType === "wan" && !pool.isStale)?.view;
+  const view = whole.pools.find((pool) => pool.view.info.plane === "wan" && !pool.isStale)?.view;
   if (view === undefined) return tones;
 
   const named = problemsByRow(problems, whole);

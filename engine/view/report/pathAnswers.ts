@@ -177,7 +177,7 @@ function haveReturned({ path, near, whole, before }: PathFacts): boolean {
     stateAt({ view, id }) === "alive" && (view.columns.returnedAtMs[id] ?? 0) > before.atMs;
   if (path.traffic === "wan")
     return near.every((row) =>
-      whole.placesOf(row).some((each) => each.view.info.poolType === "wan" && isBack(each)),
+      whole.placesOf(row).some((each) => each.view.info.plane === "wan" && isBack(each)),
     );
   return near.every((row) => before.gone.includes(row) || isBack(whole.placeOf(row)));
 }

@@ -26,7 +26,7 @@ export function problemsAt(report: Report, datacenter: string, view: PoolView): 
   return [
     ...report.problems.filter((each) => placed.includes(each) || (takesUnplaced && isUnplaced(each.subject))),
     ...unreadAt(report, datacenter, view),
-    ...(view.info.poolType === "wan" || view.info.isForwarded ? cutsBefore(report, datacenter) : []),
+    ...(view.info.plane === "wan" || view.info.isForwarded ? cutsBefore(report, datacenter) : []),
     ...acceptedAt(report, datacenter),
   ];
 }
@@ -76,7 +76,7 @@ export function unreadIn(report: Report, view: PoolView): Problem[] {
     ({ subject, check, status }) =>
       subject.kind === "source" &&
       status === "unchecked" &&
-      (check === "members" || check === view.info.poolType),
+      (check === "members" || check === view.info.plane),
   );
 }
 
@@ -97,7 +97,7 @@ export function rowFor(check: Check, subject: Subject | undefined, { remote }: S
 export function divisionAt(report: Report, view: PoolView, datacenter = ""): Problem | undefined {
   const here = [datacenter, ownDatacenter(view)].filter((name) => name !== "");
   return divisionsIn(report).find((problem) => {
-    if (view.info.poolType === "wan") return true;
+    if (view.info.plane === "wan") return true;
     // A cut between datacenters divides only the WAN pool.
     if (problem.explainedBy?.kind === "datacenterCut") return false;
 

@@ -138,9 +138,9 @@ export function toObserveCode(report: Report, alarmOn: "merge" | "trouble" = "me
  * Whether the user asked for the whole federation, and it couldn't be read: the WAN pool never answered, or there is no
  * list of the WAN pool and some datacenter wasn't read through the API either.
  */
-export function isWanUnreached({ problems, survey: { federated, poolTypes } }: Report): boolean {
+export function isWanUnreached({ problems, survey: { federated, planes } }: Report): boolean {
   const isAnyUnread = federated?.areClientsCounted && federated.datacenters.some(({ unread }) => unread);
-  if (isAnyUnread && !poolTypes.includes("wan")) return true;
+  if (isAnyUnread && !planes.includes("wan")) return true;
   return problems.some(({ kind, check }) => kind === "unreached" && check === "wan");
 }
 

@@ -26,7 +26,7 @@ function unreadLeaders({ kind, servers }: Survey): Message | false {
  * part.
  */
 const PARTS = {
-  members: ({ poolTypes }) => poolTypes.length === 0 && msg`who is in the pool`,
+  members: ({ planes }) => planes.length === 0 && msg`who is in the pool`,
   raft: unreadLeaders,
   followers: ({ servers }) =>
     servers.some((each) => isLeaderRead(each) && !each.areFollowersRead) &&
@@ -35,22 +35,22 @@ const PARTS = {
     hasUntriedLeader(survey)
       ? msg`whether requests reach the leader`
       : isLeaderOwnWitness(survey) && msg`whether other agents reach the leader`,
-  clients: ({ kind, poolTypes }) =>
+  clients: ({ kind, planes }) =>
     PRODUCTS[kind].onlyServersGossip
       ? msg`the clients (\`nomad node status\`)`
-      : hasWanPool(kind) && poolTypes.includes("wan") && !poolTypes.includes("lan") && msg`the clients`,
+      : hasWanPool(kind) && planes.includes("wan") && !planes.includes("lan") && msg`the clients`,
   forgotten: (survey) =>
     !hasForceLeave(survey.kind) &&
-    survey.poolTypes.length > 0 &&
+    survey.planes.length > 0 &&
     !areAllNamed(survey) &&
     msg`members that the pool has forgotten`,
   strangers: (survey) =>
     survey.isAnonymous && !areAllNamed(survey) && msg`whether all peers belong to one cluster`,
   partitions: ({ mayHavePartitions = false }) =>
     mayHavePartitions && msg`whether each Kafka partition has an owner`,
-  otherDatacenters: ({ kind, poolTypes, federated }) =>
+  otherDatacenters: ({ kind, planes, federated }) =>
     hasWanPool(kind) &&
-    !poolTypes.includes("wan") &&
+    !planes.includes("wan") &&
     (federated?.datacenters.every(({ unread }) => unread === undefined)
       ? msg`the WAN pool`
       : msg`other datacenters`),

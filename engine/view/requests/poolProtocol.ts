@@ -22,7 +22,7 @@ import type { ViewDelta } from "../pool/delta.ts";
 import type { PoolEvent } from "../pool/event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
 import type { SharedRaft } from "../cluster/sameCluster.ts";
-import type { PoolInfo, PoolKind, PoolProblem, PoolType, PoolView } from "../pool/poolView.ts";
+import type { PoolInfo, PoolKind, PoolProblem, Plane, PoolView } from "../pool/poolView.ts";
 import type { AgentMetricsAnswer } from "../pool/vitals.ts";
 import type { WireAnswer, WireRequest } from "./wireMessages.ts";
 
@@ -162,7 +162,7 @@ export interface AttachRequest {
   /** Shown name, such as "dc1 LAN". */
   readonly poolName: string;
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly environment: PoolInfo["environment"];
   readonly testCluster?: PoolInfo["testCluster"];
   /** The one address that the user named; the host may be a host name. */
@@ -237,7 +237,7 @@ export interface PreflightReport {
   readonly datacenters: readonly { readonly name: string; readonly members: number }[];
   /** Guessed from the answer; the user's choice wins. */
   readonly kind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly encrypted: boolean;
   /** Ranges that cover the members of the answer; the user must confirm them. */
   readonly cidrs: readonly string[];

@@ -21,7 +21,7 @@ import {
   stateOf,
   type FindingRow,
   type MemberId,
-  type PoolType,
+  type Plane,
   type PoolView,
   type Reporter,
 } from "../pool/poolView.ts";
@@ -29,7 +29,7 @@ import { sortedNames } from "../text/nameOrder.ts";
 
 /** Plain JSON, because the editor stores it. */
 export interface KnownMerge {
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** The datacenters of the merged pool, which tell it from other pools with the same member names. None for Serf. */
   readonly datacenters: readonly string[];
   readonly sides: readonly [KnownSide, KnownSide];
@@ -117,11 +117,11 @@ export function areOneMerge(one: KnownMerge, other: KnownMerge): boolean {
 }
 
 /** Whether the view shows the pool that has merged, or what is left of it. */
-export function isPoolOf({ poolType, datacenters }: KnownMerge, view: PoolView): boolean {
-  if (view.info.poolType !== poolType) return false;
+export function isPoolOf({ plane, datacenters }: KnownMerge, view: PoolView): boolean {
+  if (view.info.plane !== plane) return false;
 
   const own = ownDatacenter(view);
-  return poolType === "wan" || own === "" || datacenters.length === 0 || datacenters.includes(own);
+  return plane === "wan" || own === "" || datacenters.length === 0 || datacenters.includes(own);
 }
 
 /** The rows of each side in a view. Members that the view no longer has are left out. */

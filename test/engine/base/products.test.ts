@@ -39,8 +39,8 @@ describe("the table of products", () => {
     ["consul", "wan", "consul members -wan"],
     ["nomad", "wan", "nomad server members"],
     ["serf", "wan", "serf members"],
-  ] as const)("lists the members of %s's %s pool with `%s`", (kind, poolType, command) => {
-    expect(membersCommandOf(kind, poolType)).toBe(command);
+  ] as const)("lists the members of %s's %s pool with `%s`", (kind, plane, command) => {
+    expect(membersCommandOf(kind, plane)).toBe(command);
   });
 
   it("knows a product by its gossip ports, and by no other port", () => {

@@ -6,7 +6,7 @@ import { Observer } from "../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
 import { parseCondition, type Condition } from "../../../engine/view/report/background.ts";
 import { backgroundOf, inherit, startTracking, track } from "../../../engine/incidents/track.ts";
-import type { PoolType } from "../../../engine/view/pool/poolView.ts";
+import type { Plane } from "../../../engine/view/pool/poolView.ts";
 import { wholeOf } from "../view/judged.ts";
 
 const ROUND_S = 10;
@@ -24,7 +24,7 @@ export class LivedIn {
   report = makeReport({});
   /** Servers are `srv-1`, or `srv-1.ams` in another datacenter. All others are clients of fra. */
   private readonly states = new Map<string, ListedMember["status"]>();
-  private pools = new Map<PoolType, Observer>();
+  private pools = new Map<Plane, Observer>();
   private tracking = startTracking("watch");
   private nowMs = Date.UTC(2026, 0, 1);
 
@@ -48,10 +48,10 @@ export class LivedIn {
   /** Starts a new process with these values of `--accept`. It inherits the open incidents. */
   restart(...accepted: string[]): this {
     const info = { kind: "consul", environment: "unknown", attach: "api", encrypted: true } as const;
-    for (const poolType of ["lan", "wan"] as const) {
-      const observer = new Observer({ ...info, id: poolType, name: poolType, poolType });
+    for (const plane of ["lan", "wan"] as const) {
+      const observer = new Observer({ ...info, id: plane, name: plane, plane });
       observer.contact.intervalMs = ROUND_S * 1_000;
-      this.pools.set(poolType, observer);
+      this.pools.set(plane, observer);
     }
     this.tracking = inherit(startTracking("watch", conditionsOf(...accepted)), this.tracking.open);
     return this;
@@ -64,7 +64,7 @@ export class LivedIn {
 
   private round(): string[] {
     this.nowMs += ROUND_S * 1_000;
-    const [lan, wan] = [...this.pools].map(([poolType, observer]) => this.read(poolType, observer));
+    const [lan, wan] = [...this.pools].map(([plane, observer]) => this.read(plane, observer));
     assert(lan && wan);
 
     this.report = makeReport({ cluster: wholeOf(lan, wan), background: backgroundOf(this.tracking) });
@@ -79,26 +79,26 @@ export class LivedIn {
     });
   }
 
-  private read(poolType: PoolType, observer: Observer) {
+  private read(plane: Plane, observer: Observer) {
     const members = [...this.states].flatMap(([key, status], at): ListedMember | [] => {
       const [name = "", dc = "fra"] = key.split(".");
       const isServer = name.startsWith("srv");
-      if (poolType === "wan" ? !isServer : dc !== "fra") return [];
+      if (plane === "wan" ? !isServer : dc !== "fra") return [];
 
       const role = isServer
-        ? { role: "consul", port: "8300", expect: "3", ...(poolType === "lan" && { wan_join_port: "8302" }) }
+        ? { role: "consul", port: "8300", expect: "3", ...(plane === "lan" && { wan_join_port: "8302" }) }
         : { role: "node" };
       return {
-        name: poolType === "wan" ? `${name}.${dc}` : name,
+        name: plane === "wan" ? `${name}.${dc}` : name,
         ip: `10.1.0.${at + 1}`,
-        port: poolType === "lan" ? 8301 : 8302,
+        port: plane === "lan" ? 8301 : 8302,
         status,
         tags: Object.entries({ ...role, dc, id: key, build: "1.21.4", vsn: "2" }),
         versions: [1, 5, 2, 2, 5, 4],
       };
     });
 
-    const self = poolType === "wan" ? "srv-1.fra" : "srv-1";
+    const self = plane === "wan" ? "srv-1.fra" : "srv-1";
     const rest = { partial: undefined, isEncrypted: true, problems: [], coordinates: [] };
     observer.handleReading(this.nowMs, { reporter: "http://10.1.0.1:8500", self, members, ...rest });
     return observer.viewBuilder.snapshot(this.nowMs);

@@ -14,7 +14,7 @@ const PROVED = { ...FRA, proof: "reached", isAutopilotRead: true } as const;
 const HEALTHY: Survey = {
   ...EMPTY_SURVEY,
   kind: "consul",
-  poolTypes: ["lan", "wan"],
+  planes: ["lan", "wan"],
   clusters: ["fra"],
   alive: 40,
   servers: [PROVED],

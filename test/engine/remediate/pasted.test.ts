@@ -50,7 +50,7 @@ const TEXTS: Record<string, (name: string) => string[]> = {
     forceLeaveFiles(
       {
         kind: "consul",
-        poolType: "lan",
+        plane: "lan",
         partition: "",
         isCleanUp: false,
         batchSize: 1,

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { SwimPool } from "../../../engine/simulate/world/swimPool.ts";
 import { lan, wan } from "../../../engine/protocol/swim/config.ts";
 import { failureWindow, quietLimitMs } from "../../../engine/remediate/waitTimes.ts";
-import type { PoolType } from "../../../engine/view/pool/poolView.ts";
+import type { Plane } from "../../../engine/view/pool/poolView.ts";
 import { sampleOf } from "../../support/longRun.ts";
 
 // The longest of several cuts, in seconds: memberlist 0.5.0 in virtual time, then real agents of Serf and Consul.
@@ -16,16 +16,16 @@ it.each([
   [1, 1, "wan", 180],
 ] as const)(
   "%i agents find %i others in a %s pool within the window: %i s",
-  (own, others, poolType, seconds) => {
-    const { fromMs, toMs } = failureWindow(own, others, poolType);
+  (own, others, plane, seconds) => {
+    const { fromMs, toMs } = failureWindow(own, others, plane);
     expect(fromMs).toBeLessThan(seconds * 1_000);
     expect(toMs).toBeGreaterThanOrEqual(seconds * 1_000);
   },
 );
 
 /** Until when each side heard the other one, and the longest time without a change on an agent that did; ms after the cut. */
-function cut([a, b]: readonly [number, number], poolType: PoolType, seed: number) {
-  const pool = new SwimPool(poolType === "lan" ? lan() : wan(), seed);
+function cut([a, b]: readonly [number, number], plane: Plane, seed: number) {
+  const pool = new SwimPool(plane === "lan" ? lan() : wan(), seed);
   pool.addConverged(Array.from({ length: a + b }, (_, index) => `${index < a ? "a" : "b"}${index}`));
   // Somewhere in a round of probes.
   pool.run(20_000 + 7_000 * seed);
@@ -39,7 +39,7 @@ function cut([a, b]: readonly [number, number], poolType: PoolType, seed: number
   let stillForMs = 0;
   for (
     let atMs = 1_000;
-    atMs <= 2 * failureWindow(Math.min(a, b), Math.max(a, b), poolType).toMs;
+    atMs <= 2 * failureWindow(Math.min(a, b), Math.max(a, b), plane).toMs;
     atMs += 1_000
   ) {
     pool.run(1_000);
@@ -68,13 +68,13 @@ it.each(
     [[2, 6], "wan"],
     [[3, 10], "wan"],
   ] as const),
-)("sides of %j in a %s pool need no longer, and something changes all the while", (sizes, poolType) => {
+)("sides of %j in a %s pool need no longer, and something changes all the while", (sizes, plane) => {
   const [a, b] = sizes;
   for (const seed of [1, 2]) {
-    const { heardUntilMs, stillForMs } = cut(sizes, poolType, seed);
+    const { heardUntilMs, stillForMs } = cut(sizes, plane, seed);
     expect(heardUntilMs.a).toBeGreaterThan(0);
-    expect(heardUntilMs.a).toBeLessThan(failureWindow(a, b, poolType).toMs);
-    expect(heardUntilMs.b).toBeLessThan(failureWindow(b, a, poolType).toMs);
-    expect(stillForMs).toBeLessThan(quietLimitMs(a + b, poolType));
+    expect(heardUntilMs.a).toBeLessThan(failureWindow(a, b, plane).toMs);
+    expect(heardUntilMs.b).toBeLessThan(failureWindow(b, a, plane).toMs);
+    expect(stillForMs).toBeLessThan(quietLimitMs(a + b, plane));
   }
 });

@@ -68,7 +68,7 @@ function checked(members: readonly ListedMember[]): Answer {
     members: new Map(known),
     rings: undefined,
   } as const;
-  const results = new Results({ seeds: [seed], poolType: "lan" }, transport, [
+  const results = new Results({ seeds: [seed], plane: "lan" }, transport, [
     { request, sentAt: 0, result: "answered", list },
   ]);
   const run = pingRun(results, [], true, { requests: 1, bytes: 0, durationMs: 0 });

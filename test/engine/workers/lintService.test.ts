@@ -180,7 +180,7 @@ it("a finding about a live pool can be silenced by a comment, lanekeeper.yaml an
   const pool: LivePool = {
     id: "1",
     name: "dc2 LAN",
-    poolType: "lan",
+    plane: "lan",
     atMs: 0,
     isWhole: true,
     askedOf: ["10.2.0.1:8301"],

@@ -52,7 +52,7 @@ it("detaches a pool that is still being attached, once it is", async () => {
     poolId: "p",
     poolName: "p",
     kind: "consul",
-    poolType: "lan",
+    plane: "lan",
     environment: "unknown",
     seed: { host: ip, port },
     api: { kind: "consulHttp", url: `http://${ip}:${port}`, tls: {} },

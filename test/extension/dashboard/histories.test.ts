@@ -6,7 +6,7 @@ import { idleSession } from "../samplePool.ts";
 import { sampleRecording, START_MS } from "../../engine/observe/recording/sampleRecording.ts";
 
 const POOL: KnownPool = {
-  ...({ id: "a", name: "dc1 LAN", kind: "consul", poolType: "lan" } as const),
+  ...({ id: "a", name: "dc1 LAN", kind: "consul", plane: "lan" } as const),
   host: "10.1.0.4",
   port: 8301,
   label: "",

@@ -30,7 +30,7 @@ it.each([
   ["10.1.0.4", [undefined, undefined]],
 ])("offers with %s the pools that use its port, and a way to all others", (text, pools) => {
   const gossip = sourceChoices(text).filter(({ kind }) => kind === "gossip");
-  expect(gossip.map(({ pool }) => pool && `${pool.kind} ${pool.poolType}`)).toEqual(pools);
+  expect(gossip.map(({ pool }) => pool && `${pool.kind} ${pool.plane}`)).toEqual(pools);
 });
 
 it("offers nothing for a text that is no address", () => {
@@ -64,12 +64,12 @@ it("leaves the gossip port open if none was typed, because Serf and Consul have 
 it("takes an HTTP API for a Consul LAN, and RPC for Serf", () => {
   expect(guessSource({ kind: "consulHttp", host: "a", port: 443 })).toMatchObject({
     kind: "consul",
-    poolType: "lan",
+    plane: "lan",
   });
   expect(guessSource({ kind: "consulHttp", host: "a", port: 4646 })).toMatchObject({ kind: "nomad" });
   expect(guessSource({ kind: "serfRpc", host: "a", port: 1 })).toMatchObject({
     kind: "serf",
-    poolType: "lan",
+    plane: "lan",
   });
 });
 

@@ -136,7 +136,7 @@ it("keeps the last view and says what happened when its thread dies", () => {
 
 it("gives the same id to the same address, plane and label only", () => {
   expect(poolId(pool)).toBe("lan/10.1.0.1:8301");
-  expect(poolId({ ...pool, poolType: "wan" })).not.toBe(poolId(pool));
+  expect(poolId({ ...pool, plane: "wan" })).not.toBe(poolId(pool));
   expect(poolId({ ...pool, host: "fd00::1", label: "x" })).toBe("lan/[fd00::1]:8301/x");
   const api = { kind: "consulHttp", url: "http://10.1.0.1:8500" } as const;
   expect(poolId({ ...pool, api })).toBe("api/lan/http://10.1.0.1:8500");

@@ -94,7 +94,7 @@ it("draws thresholds with their origin: the probe's time of that kind of pool, a
   expect(chart(lan, "rtt").threshold).toMatchObject({ value: 500, origin: expect.stringContaining("LAN") });
   expect(chart(lan, "bytes").threshold?.value).toBe(900);
   const member = pool("member", counts);
-  const wan = counterCharts({ ...member, info: { ...member.info, poolType: "wan" } }, samplesOf());
+  const wan = counterCharts({ ...member, info: { ...member.info, plane: "wan" } }, samplesOf());
   expect(chart(wan, "rtt").threshold?.value).toBe(3_000);
   expect(chart(wan, "bytes").threshold).toBeUndefined();
 });

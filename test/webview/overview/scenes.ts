@@ -8,7 +8,7 @@ import {
   type EdgeRow,
   type FindingRow,
   type MemberState,
-  type PoolType,
+  type Plane,
   type PoolView,
   type Reporter,
 } from "../../../engine/view/pool/poolView.ts";
@@ -16,7 +16,7 @@ import { SAMPLE_MS } from "../samplePool.ts";
 
 /** By datacenter, members such as `east-s1` (a server), `east-c1`, and `east-c2:failed`. */
 export function poolOf(
-  poolType: PoolType,
+  plane: Plane,
   datacenters: Readonly<Record<string, string>>,
   atMs = SAMPLE_MS,
 ): PoolView {
@@ -30,15 +30,15 @@ export function poolOf(
   const columns = allocateColumns(members.length);
   columns.firstSeenMs.fill(atMs - 60_000);
   members.forEach(([datacenter = "", name = "", state = "alive"], id) => {
-    columns.name[id] = strings.push(poolType === "wan" ? `${name}.${datacenter}` : name) - 1;
+    columns.name[id] = strings.push(plane === "wan" ? `${name}.${datacenter}` : name) - 1;
     columns.datacenter[id] = add(datacenter);
     columns.ip[id] = strings.push(`10.1.${id >> 8}.${id & 255}`) - 1;
     columns.state[id] = stateCode(state as MemberState);
     if (state !== "alive") columns.stateSinceMs[id] = atMs - 6_000;
     if (/-s\d+$/.test(name)) columns.tags[id] = tagSets.push([1, 2, 4, add(`id-${name}`), 5, 6]) - 1;
   });
-  const name = `${members[0]?.[0] ?? ""} ${poolType.toUpperCase()}`;
-  const info = { id: name, name, kind: "consul", poolType, attach: "shadow", encrypted: true } as const;
+  const name = `${members[0]?.[0] ?? ""} ${plane.toUpperCase()}`;
+  const info = { id: name, name, kind: "consul", plane, attach: "shadow", encrypted: true } as const;
   const none = { accusations: [], reporters: [], edges: [], findings: [], problems: [] };
   return {
     ...{ revision: 1, atMs, count: members.length, strings, tagSets, columns, ...none },
@@ -83,7 +83,7 @@ export function withFinding(
 
 /** The members with this name have come into the LAN pool of `from`. */
 export function withMerge(view: PoolView, from: string, to: string, name: RegExp): PoolView {
-  const place = { poolType: "lan", firstSeenMs: 0, address: "", expected: false } as const;
+  const place = { plane: "lan", firstSeenMs: 0, address: "", expected: false } as const;
   const edge: EdgeRow = { id: `edge/${from}/${to}`, from, to, members: idsOf(view, name), ...place };
   return withFinding({ ...view, edges: [edge] }, "pools", name);
 }

@@ -64,7 +64,7 @@ export function troublesIn(datacenters: readonly string[], clients: number, nowM
       (view) => (view.info.id === "fra LAN" ? withFinding(view, "quorumLost", /fra-s[23]/) : view),
     ),
     scene("", "", (view) =>
-      view.info.poolType === "wan"
+      view.info.plane === "wan"
         ? withFinding(view, "wanUnreachable", new RegExp(far), { subject: { kind: "datacenter", name: far } })
         : view,
     ),

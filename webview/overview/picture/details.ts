@@ -66,7 +66,7 @@ export function linkDetails({
     return accounts.length > 0 ? accounts : [t`Lanekeeper has no current member list from ${end.title}.`];
   };
   // An ordinary WAN link, as opposed to one between clusters that may have joined by mistake.
-  const isFederated = to.view.info.poolType === "wan" && !problems.some(({ check }) => check === "merges");
+  const isFederated = to.view.info.plane === "wan" && !problems.some(({ check }) => check === "merges");
   return {
     reasons: problems.flatMap(reasonsFor),
     facts: [

@@ -70,7 +70,7 @@ const NOTABLE_MAX = 16;
 function shortName(view: PoolView, id: MemberId): string {
   const name = shownName(view, id);
   const suffix = `.${memberDatacenter(view, id)}`;
-  return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
+  return view.info.plane === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }
 
 /** The members to draw with their names: the servers, and then the clients if there are at most `clientsMax`. */

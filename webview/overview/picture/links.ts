@@ -28,7 +28,7 @@ import { roundTripText } from "./roundTrips.ts";
 import { isPoolOf, rowsOfSides } from "../../../engine/view/separation/knownMerge.ts";
 
 export interface GroupLink {
-  /** The pool type and the keys of both groups, in sorted order. Two merged pools thus give their link the same key. */
+  /** The plane and the keys of both groups, in sorted order. Two merged pools thus give their link the same key. */
   readonly key: string;
   readonly from: DrawnGroup;
   readonly to: DrawnGroup;
@@ -63,10 +63,10 @@ export function linksOf(view: PoolView, groups: readonly DrawnGroup[], report: R
     if (first !== to) return to.by === "split" ? splitLink(first, to, report) : sidesLink(first, to, report);
 
     const earlier = datacenters.slice(0, datacenters.indexOf(to));
-    if (view.info.poolType === "wan") return earlier.map((from) => wanLink(from, to, report));
+    if (view.info.plane === "wan") return earlier.map((from) => wanLink(from, to, report));
     return (view.edges.length > 0 ? earlier.slice(0, 1) : earlier).map((from) => lanLink(from, to, report));
   });
-  return links.map((link) => ({ ...link, key: `${view.info.poolType}\t${pairKey(link.from, link.to)}` }));
+  return links.map((link) => ({ ...link, key: `${view.info.plane}\t${pairKey(link.from, link.to)}` }));
 }
 
 /**
@@ -118,7 +118,7 @@ export function endsText({ from, to }: GroupLink): string {
  */
 export function isFederation({ from, to }: GroupLink, whole: WholeCluster): boolean {
   return (
-    to.view.info.poolType === "wan" && from.datacenter !== to.datacenter && offersRules(whole.view, undefined)
+    to.view.info.plane === "wan" && from.datacenter !== to.datacenter && offersRules(whole.view, undefined)
   );
 }
 

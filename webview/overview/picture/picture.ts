@@ -223,7 +223,7 @@ function withForwarded(
 }
 
 function isLan({ view }: { readonly view: PoolView }): boolean {
-  return view.info.poolType === "lan";
+  return view.info.plane === "lan";
 }
 
 /** `3 of 3 servers · 12 clients, 1 cut off` */

@@ -95,7 +95,7 @@
         {/each}
         {#if members.length > NAMED_MAX}<span>{t`and ${members.length - NAMED_MAX} more`}</span>{/if}
         {#if !isOwn}<span>
-            {source.view.info.poolType === "wan" ? t`in the WAN pool` : t`in ${source.view.info.name}`}
+            {source.view.info.plane === "wan" ? t`in the WAN pool` : t`in ${source.view.info.name}`}
           </span>{/if}
         <span>
           {contact !== undefined && contact.atMs === undefined

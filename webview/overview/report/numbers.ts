@@ -159,7 +159,7 @@ function leaders({ isOld }: WholeCluster, report: Report, isFederated: boolean):
 
 /** The datacenters of the WAN pool, and those that an API names. Two pools that have merged are not linked. */
 function linkedDatacenters({ pools }: WholeCluster, { survey }: Report): string[] {
-  const wan = pools.find(({ view }) => view.info.poolType === "wan")?.view;
+  const wan = pools.find(({ view }) => view.info.plane === "wan")?.view;
   const known = [...survey.clusters, ...survey.remote];
   if (wan === undefined)
     return hasRaft(survey.kind) && pools.every(({ view }) => view.edges.length === 0) ? known : [];

@@ -15,7 +15,7 @@ import {
   labelOption,
   onePoolOption,
   POOL_FORMS,
-  poolTypeOption,
+  planeOption,
   ringOption,
   viaOption,
 } from "../../options.ts";
@@ -35,7 +35,7 @@ export function addCommand(program: Command): void {
     .addOption(viaOption())
     .addOption(keyFileOption())
     .addOption(labelOption())
-    .addOption(poolTypeOption())
+    .addOption(planeOption())
     .addOption(ringOption())
     .addOption(onePoolOption())
     .addOption(acceptOption())

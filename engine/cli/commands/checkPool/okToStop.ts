@@ -53,7 +53,7 @@ export async function runOkToStop(
 
   const options = await withDefaultPool(addresses, given);
   const { NOMAD_REGION: _region, ...variables } = process.env;
-  const access = await parseClusterAccess(addresses, { ...options, poolType: "lan" }, variables);
+  const access = await parseClusterAccess(addresses, { ...options, plane: "lan" }, variables);
   if (!access.ok) return exitWith(2, access.error);
   const [way, another] = access.value.ways;
   if (way?.api?.kind !== "consulHttp" || another !== undefined) return exitWith(2, GIVE_SERVER);

@@ -19,7 +19,7 @@ export async function startRealCluster(
 
   const { runObserve } = await import("../observe/observe.ts");
   const options = {
-    poolType: "lan",
+    plane: "lan",
     attach: "shadow",
     federation: true,
     cidr: [`${SHARED_IP}/32`],

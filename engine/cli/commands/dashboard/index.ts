@@ -118,7 +118,7 @@ async function addressesOfCluster(name: string): Promise<Result<string[], string
 
 /** A pool that the user didn't name has an address of its own, but the same keys and files. */
 function wordsFor({ pool }: LocalSession, addresses: readonly string[], flags: PoolAccess): PoolWords {
-  const access = { ...flags, poolType: pool.poolType };
+  const access = { ...flags, plane: pool.plane };
   if (pool.api !== undefined)
     return new PoolWords(
       addresses.find((each) => apiOf(each) !== undefined),

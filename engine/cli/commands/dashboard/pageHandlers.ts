@@ -106,10 +106,10 @@ function referToRunbook(pool: DashboardPool): Promise<never> {
 }
 
 function referToRecovery({ view, words }: DashboardPool, datacenter: string): Promise<never> {
-  const { kind, poolType, testCluster } = view.info;
+  const { kind, plane, testCluster } = view.info;
   if (testCluster?.real) return referToTerminal(`peers-json ${entryAgent(testCluster.real, datacenter).url}`);
 
-  const isThere = !isWanPool(kind, poolType) && ["", datacenter].includes(ownDatacenter(view));
+  const isThere = !isWanPool(kind, plane) && ["", datacenter].includes(ownDatacenter(view));
   return referToTerminal(`peers-json ${isThere ? (words.hints().source ?? "") : urlPlaceholder(datacenter)}`);
 }
 

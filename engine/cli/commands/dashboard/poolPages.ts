@@ -150,10 +150,10 @@ export class PoolPages {
 
 /** Names the pool after the datacenter of the agent that answered: `dc1 LAN`. */
 function shownInfo(view: PoolView): PoolInfo {
-  const { datacenters, kind, poolType } = preflightReport(view);
+  const { datacenters, kind, plane } = preflightReport(view);
   const own = datacenters[0]?.name ?? "";
   const name = own === "" ? `${PRODUCTS[kind].name} at ${view.info.name}` : poolTitle(own, kind, "lan");
-  return { ...view.info, name: poolType === "wan" ? "WAN" : name, kind };
+  return { ...view.info, name: plane === "wan" ? "WAN" : name, kind };
 }
 
 /** Writes typed arrays as `{"$typed":"Uint32Array","base64":"…"}`, for `webview/browser/typedJson.ts`. */

@@ -12,7 +12,7 @@ import { refusalOfApi } from "../../input/poolArguments.ts";
 export interface AgainstOptions {
   /** For each pool, the gossip address of one member. */
   readonly addresses: readonly string[];
-  readonly poolType: "lan" | "wan";
+  readonly plane: "lan" | "wan";
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
   readonly via?: string | undefined;
@@ -20,7 +20,7 @@ export interface AgainstOptions {
 
 /** Compares seeds and keys with the pool's; the error says why the pool could not be seen. */
 export async function findAgainst(
-  { addresses, poolType, keyFile, label, via }: AgainstOptions,
+  { addresses, plane, keyFile, label, via }: AgainstOptions,
   texts: ReadonlyMap<string, string>,
   options: SessionOptions,
 ): Promise<Result<LintFinding[], string>> {
@@ -31,7 +31,7 @@ export async function findAgainst(
   let atMs = 0;
   for (const address of new Set(addresses)) {
     const request = await attachRequest(address, {
-      poolType,
+      plane,
       cidr: [],
       via,
       ...(keyFile === undefined ? {} : { keyFile }),

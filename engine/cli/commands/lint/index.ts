@@ -1,6 +1,6 @@
 /** The options of `lanekeeper lint`. */
 import { Option, type Command } from "commander";
-import { poolTypeOption, repeatable, LINT_FORMATS } from "../../options.ts";
+import { planeOption, repeatable, LINT_FORMATS } from "../../options.ts";
 import type { LintArguments } from "./prepareRun.ts";
 
 type GivenOptions = Omit<LintArguments, "places" | "show" | "format"> & {
@@ -48,7 +48,7 @@ export function addCommand(program: Command): void {
       "--against <host:port>",
       "compare join addresses and keys with a live pool, which is read once, as a guest",
     )
-    .addOption(poolTypeOption("with --against: which gossip pool uses that address"))
+    .addOption(planeOption("with --against: which gossip pool uses that address"))
     .option("--key-file <file>", "with --against: file with gossip keys in base64, one per line")
     .option("--label <label>", "with --against: memberlist label of the pool")
     .option("--via <url>", "with --against: connect through ssh://HOST or socks5://HOST:PORT")

@@ -38,7 +38,7 @@ export interface LintArguments {
   readonly stdinFilename?: string | undefined;
   /** Gossip address of a member of a live pool to compare with, and how to read it. */
   readonly against?: readonly string[] | undefined;
-  readonly poolType?: "lan" | "wan" | undefined;
+  readonly plane?: "lan" | "wan" | undefined;
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
   readonly via?: string | undefined;

@@ -4,7 +4,7 @@
  */
 import type { Command } from "commander";
 import type { McpAccess } from "./tools.ts";
-import { askServersOption, cidrOption, keyFileOption, poolTypeOption, viaOption } from "../../options.ts";
+import { askServersOption, cidrOption, keyFileOption, planeOption, viaOption } from "../../options.ts";
 
 export function addCommand(program: Command): void {
   program
@@ -23,7 +23,7 @@ export function addCommand(program: Command): void {
       "file with the ACL token for all these HTTP APIs, except as the target of a join (default: as `consul` and `nomad` read it)",
     )
     .option("--ca-file <file>", "CA certificate for https addresses, PEM")
-    .addOption(poolTypeOption("which gossip pool uses these addresses"))
+    .addOption(planeOption("which gossip pool uses these addresses"))
     .action(async (addresses: string[], options: McpAccess) => {
       const { serveMcp } = await import("./server.ts");
       await serveMcp(addresses, options);

@@ -225,13 +225,13 @@ export class ObserveRun {
     const isApi = session.pool.api !== undefined;
     const api = isApi ? (typed ?? this.given.find((each) => each.api))?.api : undefined;
     const address = isApi ? undefined : (typed?.address ?? session.view?.reporters[0]?.address);
-    return new PoolWords(address, { ...this.options, ...api, poolType: session.pool.poolType });
+    return new PoolWords(address, { ...this.options, ...api, plane: session.pool.plane });
   }
 
   /** The pool's name in titles, metrics and alarms. */
   nameOf(session: LocalSession): string {
     const typed = this.given[this.cluster.named.indexOf(session)];
-    return typed?.name ?? (session.pool.poolType === "wan" ? this.wanName : session.pool.name);
+    return typed?.name ?? (session.pool.plane === "wan" ? this.wanName : session.pool.name);
   }
 
   private get wanName(): string {

@@ -136,7 +136,7 @@ function wrongFederation(given: readonly RequestedPool[], options: ObserveOption
   if (options.federation !== true) return undefined;
 
   const apis = given.filter(({ api }) => api !== undefined).length;
-  if (apis > 1 || given.length - apis > 1 || options.poolType === "wan")
+  if (apis > 1 || given.length - apis > 1 || options.plane === "wan")
     return "--federation starts from one LAN pool";
   if (options.record !== undefined) return "--record saves one pool; leave out --federation";
   if (options.attach === "member") return "--federation observes as a guest; leave out --attach member";

@@ -111,7 +111,7 @@ export class PoolPrinter implements UpdateSink {
   /** Several pools may know a datacenter's leader. Its own LAN pool has the name. */
   private tellsLeaderOf(datacenter: string): boolean {
     const { own, pools } = this.pool.cluster().whole;
-    const lan = pools.find(({ view }) => view.info.poolType === "lan" && ownDatacenter(view) === datacenter);
+    const lan = pools.find(({ view }) => view.info.plane === "lan" && ownDatacenter(view) === datacenter);
     return (lan?.view ?? own).info.id === this.pool.view().info.id;
   }
 
@@ -119,9 +119,9 @@ export class PoolPrinter implements UpdateSink {
   private isToldByLan(datacenter: string): boolean {
     const { pools } = this.pool.cluster().whole;
     return (
-      this.pool.view().info.poolType === "wan" &&
+      this.pool.view().info.plane === "wan" &&
       pools.some(
-        ({ view }) => view.info.poolType === "lan" && isAnswering(view) && ownDatacenter(view) === datacenter,
+        ({ view }) => view.info.plane === "lan" && isAnswering(view) && ownDatacenter(view) === datacenter,
       )
     );
   }

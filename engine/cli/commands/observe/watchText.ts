@@ -81,7 +81,7 @@ export class Changes {
 function whoAndWhere(member: string, view: PoolView): { name: string; place: string } {
   const id = findMember(view, member);
   if (id === undefined)
-    return { name: member, place: view.info.poolType === "wan" ? "WAN" : ownDatacenter(view) };
+    return { name: member, place: view.info.plane === "wan" ? "WAN" : ownDatacenter(view) };
 
   const place = shownDatacenter(view, id);
   return { name: withoutDatacenter(shownName(view, id), [place]), place };

@@ -98,11 +98,11 @@ export async function poolRequests(
     authFileB: _b,
     ...rest
   } = given;
-  const { poolType, poolKind, members } = journal.case;
+  const { plane, poolKind, members } = journal.case;
   const shared = {
     ...rest,
     cidr: cidr.length > 0 ? cidr : (remembered.cidr ?? []),
-    poolType,
+    plane,
     ring: poolKind === "ring" && !isAlertmanager(members),
   };
 

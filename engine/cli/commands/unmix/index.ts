@@ -7,7 +7,7 @@ import {
   keyFileOption,
   kubeOptions,
   labelOption,
-  poolTypeOption,
+  planeOption,
   RenamedOption,
   repeatable,
   rosterOptions,
@@ -211,7 +211,7 @@ function addVerify(unmix: Command): void {
     .addOption(viaOption())
     .addOption(keyFileOption())
     .addOption(labelOption())
-    .addOption(poolTypeOption())
+    .addOption(planeOption())
     .option("--send", "send the pings; without it, only the plan is printed", false)
     .option(
       "--record <folder>",

@@ -219,7 +219,7 @@ function outputToCollect(
     return agents.length === 0 ? [] : [...onEach(agents), command];
   };
   const lines = withApiSettings(journal, [
-    ...block("lists", membersCommandOf(journal.case.poolKind, journal.case.poolType)),
+    ...block("lists", membersCommandOf(journal.case.poolKind, journal.case.plane)),
     ...block("wan", membersCommandOf(journal.case.poolKind, "wan")),
     ...block("raft", listPeers(journal.case.poolKind)),
   ]);

@@ -20,7 +20,7 @@ import {
 } from "../../../simulate/rehearse/unmix/selection.ts";
 import type { RunbookCase } from "../../../remediate/runbook/state/case.ts";
 import { ruleSetOf } from "../../../remediate/runbook/commands/ruleSet.ts";
-import type { PoolType } from "../../../view/pool/poolView.ts";
+import type { Plane } from "../../../view/pool/poolView.ts";
 import { prepareReading } from "../lint/prepareRun.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
 import { readCase } from "../../input/rosterSource.ts";
@@ -33,7 +33,7 @@ export interface RehearseUnmixOptions {
   readonly assign: readonly string[];
   readonly keyFile?: string;
   readonly label?: string;
-  readonly poolType?: PoolType;
+  readonly plane?: Plane;
   readonly firewallFormat: FirewallFormatId;
   readonly kind?: MergeKind;
   /** Folders with agent configs. */

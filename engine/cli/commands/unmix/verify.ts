@@ -87,7 +87,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
   if (journal === undefined && from.length > 1)
     return exitWith(2, "several --from need a runbook, whose members are known: --record FOLDER");
 
-  const poolType = journal?.value.case.poolType ?? options.poolType;
+  const plane = journal?.value.case.plane ?? options.plane;
   const pools: GuestPool[] = [];
   try {
     for (const place of from) {
@@ -97,7 +97,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
         via: remembered.via,
         ...options,
         cidr: options.cidr.length > 0 ? options.cidr : cidr,
-        poolType,
+        plane,
       });
       if (!request.ok) return exitWith(2, request.error);
       const { via } = request.value;

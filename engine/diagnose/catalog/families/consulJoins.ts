@@ -1,6 +1,6 @@
 /** Log lines of Consul agents joining, and of servers finding each other over LAN and WAN. */
 import { family, NOT_JOINED } from "../entry.ts";
-import { poolTypeNamed, splitAddresses } from "../facts.ts";
+import { planeNamed, splitAddresses } from "../facts.ts";
 
 export const CONSUL_JOINS = family("Consul", [
   {
@@ -15,7 +15,7 @@ export const CONSUL_JOINS = family("Consul", [
     fact: ({ pool, addresses }) =>
       addresses === undefined
         ? undefined
-        : { kind: "joinStarted", addresses: splitAddresses(addresses), poolType: poolTypeNamed(pool) },
+        : { kind: "joinStarted", addresses: splitAddresses(addresses), plane: planeNamed(pool) },
   },
   {
     id: "consul-joined",
@@ -27,7 +27,7 @@ export const CONSUL_JOINS = family("Consul", [
     fact: ({ pool, cluster, agents = "0" }) =>
       pool === undefined && agents === "0"
         ? undefined
-        : { kind: "joinSucceeded", poolType: poolTypeNamed(pool ?? cluster) },
+        : { kind: "joinSucceeded", plane: planeNamed(pool ?? cluster) },
   },
   {
     id: "consul-join-failed",
@@ -43,7 +43,7 @@ export const CONSUL_JOINS = family("Consul", [
       const text = pool === "WAN" ? /Must be a server to join WAN cluster/.exec(message)?.[0] : undefined;
       return text === undefined
         ? undefined
-        : { kind: "joinFailed", address: "", refusal: "notWanMember", text, poolType: "wan" };
+        : { kind: "joinFailed", address: "", refusal: "notWanMember", text, plane: "wan" };
     },
   },
   {
@@ -80,7 +80,7 @@ export const CONSUL_JOINS = family("Consul", [
       // Consul before 0.7 says the same of the WAN pool, where a server is called `node.dc`. So does Nomad.
       const isOldLan = message.startsWith("consul: ") && !server.endsWith(`.${datacenter}`);
       const isLan = plane === undefined ? tcp !== undefined || isOldLan : plane === "LAN ";
-      return isLan ? { kind: "serverSeen", name: server, ip, datacenter, poolType: "lan" } : undefined;
+      return isLan ? { kind: "serverSeen", name: server, ip, datacenter, plane: "lan" } : undefined;
     },
   },
   {

@@ -103,5 +103,5 @@ export function deployedPeers(from: string, pods: readonly Pod[]): MemberCount[]
     ({ agent, ips, stuckIn, isFinished }) =>
       agent?.product === ALERTMANAGER && ips.length === 0 && stuckIn === undefined && isFinished !== true,
   ).length;
-  return members < 2 ? [] : [{ from, poolType: "lan", members, isDeployed: true }];
+  return members < 2 ? [] : [{ from, plane: "lan", members, isDeployed: true }];
 }

@@ -103,7 +103,7 @@ export function findRecords(value: unknown, command: TypedCommand): FoundRecords
       if (key === "raft_peers" && text !== undefined) walk(text.split(","), inner, "", depth + 1);
       if (count > 0) {
         const failed = Number(field(asRecord(one), "failed")) || 0;
-        counts.push({ poolType: key === "serf_wan" ? "wan" : "lan", members: count, failed });
+        counts.push({ plane: key === "serf_wan" ? "wan" : "lan", members: count, failed });
       }
 
       const servers = key.toLowerCase() === "servers" ? asRecord(one) : undefined;
@@ -191,9 +191,9 @@ function ringOf(key: string, first: Fields, members: readonly Member[]): Pick<Fo
  */
 function poolOf(record: JsonRecord, command: TypedCommand): TypedCommand {
   const pool = asRecord(field(record, "pool"));
-  const poolType = asText(field(pool, "plane"));
+  const plane = asText(field(pool, "plane"));
   const isPartial = command.isPartial || field(pool, "isWhole") === false;
-  return { ...command, isPartial, ...(poolType === "lan" || poolType === "wan" ? { poolType } : {}) };
+  return { ...command, isPartial, ...(plane === "lan" || plane === "wan" ? { plane } : {}) };
 }
 
 /** A record's fields by normalized name: `NodeStatus`, `node_status` and `Node Status` all become `nodestatus`. */

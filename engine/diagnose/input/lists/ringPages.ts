@@ -102,7 +102,7 @@ function readDeployed(lines: readonly string[], at: number): ParsedBlock | undef
   for (; countIn(lines[next]) > 0; next += 1) count += countIn(lines[next]);
   if (count < 2) return undefined;
   // Add one, because the flags may list only the other Alertmanagers.
-  const counts = [{ poolType: "lan", members: count + 1, isDeployed: true }] as const;
+  const counts = [{ plane: "lan", members: count + 1, isDeployed: true }] as const;
   return { kind: "found", next, lists: [], raft: [], counts, stores: [], unreadAt: [] };
 }
 

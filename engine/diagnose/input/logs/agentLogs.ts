@@ -29,7 +29,7 @@ type Writer = AgentLog["program"] | "serf";
  * One occurrence of a fact. Repeats share the `fact` object, and `time` is parsed only at the end, for those that are
  * kept.
  */
-interface Sighting extends Pick<LogLine, "time" | "poolType"> {
+interface Sighting extends Pick<LogLine, "time" | "plane"> {
   readonly fact: BareFact;
   readonly line: number;
 }
@@ -44,7 +44,7 @@ interface OpenLog {
   program: Writer;
   raftStart: RaftStart;
   facts: Sighting[];
-  readonly symptoms: (Pick<LogLine, "time" | "poolType"> & { readonly symptom: BareSymptom })[];
+  readonly symptoms: (Pick<LogLine, "time" | "plane"> & { readonly symptom: BareSymptom })[];
   readonly unread: TextLine[];
   /** The members and addresses that were mentioned in passing, each with the number of the first line that does so. */
   readonly mentioned: Map<string, number>;
@@ -104,7 +104,7 @@ export class AgentLogs {
 
   /** `agent`: the agent named earlier in the text, or "". `isPartial`: a command filtered the lines. */
   add(message: LogLine, parsed: ParsedMessage, cursor: PartCursor, agent: string, isPartial: boolean): void {
-    const { host, product, poolType } = message;
+    const { host, product, plane } = message;
     const { number, text } = cursor.line;
     if (isNextStart(this.logOf(host, agent), message, parsed)) {
       this.byHost.delete(host);
@@ -130,7 +130,7 @@ export class AgentLogs {
 
     log.reporter ||= parsed.ownName;
     // Ignore mentions in lines about the WAN pool, where other datacenters' servers are expected.
-    if (poolType !== "wan")
+    if (plane !== "wan")
       for (const name of parsed.mentioned)
         if (log.mentioned.size < LINES_MAX && !log.mentioned.has(name)) log.mentioned.set(name, number);
 
@@ -140,14 +140,14 @@ export class AgentLogs {
     for (const fact of facts) {
       if (fact.kind === "serverSeen" && log.product === "serf") log.product = "consul";
       if (repeatsFailedJoin(log.facts, fact, number) && !message.text.startsWith("memberlist: ")) continue;
-      log.facts.push({ fact, line: number, time, poolType });
+      log.facts.push({ fact, line: number, time, plane });
       this.size += 1;
     }
 
     if (symptom !== undefined) {
       const most = Math.min(SYMPTOMS_MAX.log, SYMPTOMS_MAX.all / this.logs.length);
       if (log.symptoms.length >= most) log.symptoms.splice(0, Math.ceil(log.symptoms.length / 2));
-      log.symptoms.push({ symptom, time, poolType });
+      log.symptoms.push({ symptom, time, plane });
     }
 
     if (parsed.isUnread && log.unread.length < LINES_MAX) {
@@ -191,10 +191,10 @@ export class AgentLogs {
       product: log.product,
       program: writerOf(log),
       facts: oldestFirst(
-        log.facts.map(({ fact, line, time, poolType }) => ({ line, atMs: timeIn(time), poolType, ...fact })),
+        log.facts.map(({ fact, line, time, plane }) => ({ line, atMs: timeIn(time), plane, ...fact })),
       ),
       symptoms: oldestFirst(
-        log.symptoms.map(({ symptom, time, poolType }) => ({ ...symptom, atMs: timeIn(time), poolType })),
+        log.symptoms.map(({ symptom, time, plane }) => ({ ...symptom, atMs: timeIn(time), plane })),
       ),
       coverage: { unread: log.unread, truncated: [] },
       ...(this.isShortened ? { isShortened: true } : {}),
@@ -351,9 +351,9 @@ const keyOf = memoize((fact: BareFact) => JSON.stringify(fact));
 /** Of each fact for which `mayDrop` is true, keeps only the first and the last occurrence, separately for LAN and WAN. */
 function dropRepeats(facts: readonly Sighting[], mayDrop: (fact: BareFact) => boolean): Sighting[] {
   const ends = new Map<string, { readonly first: number; last: number }>();
-  const endsAt = facts.map(({ fact, poolType }, at) => {
+  const endsAt = facts.map(({ fact, plane }, at) => {
     if (!mayDrop(fact)) return undefined;
-    const key = poolType === "wan" ? `wan${keyOf(fact)}` : keyOf(fact);
+    const key = plane === "wan" ? `wan${keyOf(fact)}` : keyOf(fact);
     const known = ends.get(key) ?? { first: at, last: at };
     if (known.first === at) ends.set(key, known);
     known.last = at;

@@ -64,8 +64,8 @@ export function readLogLines(line: string, hostColumn?: number): readonly LogLin
   if (one === undefined || read.length > 1 || HAS_TIME.test(one.time)) return read;
   // The message has no time. The envelope may have the time and the logger in separate fields, so search the whole
   // line.
-  const { time, logger, product, poolType } = readUnknownFormat(line);
-  return [{ ...one, time, ...(one.logger === "" && logger !== "" ? { logger, product, poolType } : {}) }];
+  const { time, logger, product, plane } = readUnknownFormat(line);
+  return [{ ...one, time, ...(one.logger === "" && logger !== "" ? { logger, product, plane } : {}) }];
 }
 
 /** Parses a line whose envelope is removed. The envelope supplies the host, and the time if the line has none. */
@@ -82,13 +82,13 @@ function readOpened({ host, time, text, fields }: Opened): LogLine | undefined {
 const NOMAD_LOGGER = /^(?:nomad|client|worker|agent\.joiner)\b/;
 
 function logLine(time: string, level: string, logger: string, text: string, host = ""): LogLine {
-  const poolType = poolTypeOf(logger);
+  const plane = planeOf(logger);
   const productOfLogger = NOMAD_LOGGER.test(logger) ? "nomad" : "consul";
   const product = logger === "" ? productIn(text) : productOfLogger;
-  return { host, time, product, poolType, level: level === "ERR" ? "ERROR" : level, logger, text };
+  return { host, time, product, plane, level: level === "ERR" ? "ERROR" : level, logger, text };
 }
 
-function poolTypeOf(logger: string): LogLine["poolType"] {
+function planeOf(logger: string): LogLine["plane"] {
   if (logger.endsWith(".lan")) return "lan";
   return logger.endsWith(".wan") ? "wan" : undefined;
 }

@@ -11,7 +11,7 @@ import { copyText, memoize, memoizeByText } from "../../../base/collections.ts";
 import type { RaftPeer } from "../../../view/pool/raft.ts";
 import { matchCauses } from "../../catalog/causes.ts";
 import type { BareFact, CatalogEntry } from "../../catalog/entry.ts";
-import { poolTypeNamed } from "../../catalog/facts.ts";
+import { planeNamed } from "../../catalog/facts.ts";
 import { factOf, findEntry, findFrequentEntry, type Meaning } from "../../catalog/lookup.ts";
 import { symptomOf, type BareSymptom } from "../../catalog/symptoms.ts";
 import { peerIn, turnsOf, type Turn } from "../../catalog/turns.ts";
@@ -164,7 +164,7 @@ function nestedFacts(message: string, { match, causes }: Meaning): readonly Bare
   const failures = [...message.matchAll(/\b[Ff]ailed to join \S+: (?:(?!\\n).)+/g)]
     .map(([line]) => factOf(line, findEntry(line)))
     .filter((fact) => fact !== undefined)
-    .map((fact) => (pool === undefined ? fact : { ...fact, poolType: poolTypeNamed(pool) }));
+    .map((fact) => (pool === undefined ? fact : { ...fact, plane: planeNamed(pool) }));
   if (failures.length > 0) return failures;
   return causes.flatMap(({ of, names }) => of.fact?.(names, message) ?? []).slice(0, 1);
 }

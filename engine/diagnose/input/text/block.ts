@@ -8,13 +8,13 @@ import type { AgentLog } from "../../evidence/logFact.ts";
 import type { MemberCount, MemberList, RaftConfiguration, SeenStore } from "../../evidence/evidence.ts";
 import type { Member } from "../../evidence/member.ts";
 import type { Pod } from "../../evidence/pods.ts";
-import type { PoolType, RaftPeer } from "../../../view/pool/poolView.ts";
+import type { Plane, RaftPeer } from "../../../view/pool/poolView.ts";
 
 /** A shell command in the text, such as `consul members -wan`, and what it tells about the output below it. */
 export interface TypedCommand {
   /** The host that the output comes from, as `-http-addr`, a URL, `ssh` or the prompt names it; "" if unknown. */
   readonly host: string;
-  readonly poolType: PoolType | undefined;
+  readonly plane: Plane | undefined;
   /** Its output is a list of members. */
   readonly isMembers: boolean;
   /** Its output was filtered, for example by `-status=alive` or `| grep web`. */
@@ -23,7 +23,7 @@ export interface TypedCommand {
   readonly columns?: readonly string[];
 }
 
-export const NO_COMMAND: TypedCommand = { host: "", poolType: undefined, isMembers: false, isPartial: false };
+export const NO_COMMAND: TypedCommand = { host: "", plane: undefined, isMembers: false, isPartial: false };
 
 /**
  * The layout of a table:

@@ -89,7 +89,7 @@ export function readCommand(
     command: {
       ...(isMembers && columns.length > 1 ? { columns } : {}),
       host: hostInOption ?? hostInUrl ?? elsewhere ?? prompt?.host ?? "",
-      poolType: isWan ? "wan" : defaultPool,
+      plane: isWan ? "wan" : defaultPool,
       isMembers,
       isPartial: (isMembers && FILTER.test(words.replace(JQ, "jq"))) || picks.test(wholeCommand),
     },

@@ -9,7 +9,7 @@
  */
 import { hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { copyText } from "../../../base/collections.ts";
-import type { PoolType } from "../../../view/pool/poolView.ts";
+import type { Plane } from "../../../view/pool/poolView.ts";
 import type { TextLine } from "../../evidence/evidence.ts";
 import type { AgentLog } from "../../evidence/logFact.ts";
 
@@ -40,7 +40,7 @@ export interface LogLine {
    */
   readonly product: AgentLog["product"];
   /** From the logger's name, such as `…serf.lan`. */
-  readonly poolType: PoolType | undefined;
+  readonly plane: Plane | undefined;
   /** Such as `INFO` or `WARN`; "" where the line has none. */
   readonly level: string;
   /** Such as `agent.server.memberlist.lan`; "" where the line has none. */

@@ -19,7 +19,7 @@ import { splitMember } from "../../../observe/client/connection/tunnels.ts";
 import { parseVia, type Via } from "../../../base/via.ts";
 import { kubeTarget } from "../../kubernetes/kubeFlags.ts";
 import { readKeyFile } from "../../files/secretFiles.ts";
-import type { PoolType, PoolInfo, PoolView } from "../../../view/pool/poolView.ts";
+import type { Plane, PoolInfo, PoolView } from "../../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import {
   apiOf,
@@ -46,7 +46,7 @@ export interface PoolAccess extends ApiFlags {
   readonly via?: string | undefined;
   readonly keyFile?: string;
   readonly label?: string;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** The pool belongs to Loki, Tempo or Mimir. */
   readonly ring?: boolean;
   readonly cidr: readonly string[];
@@ -64,7 +64,7 @@ export interface ClusterAccess {
   /** Besides the ways, only addresses in these ranges are contacted. */
   readonly ranges: readonly string[];
   readonly via: Via | undefined;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   readonly asksServers: boolean | undefined;
   readonly environment: PoolInfo["environment"];
 }
@@ -130,7 +130,7 @@ export async function parseClusterAccess(
     spareApis: mayUseSpare ? spareApisOf(shared, variables) : [],
     ranges: options.cidr,
     via: via.value,
-    poolType: options.poolType,
+    plane: options.plane,
     asksServers: options.askServers,
     environment: options.environment ?? "unknown",
   });
@@ -218,9 +218,9 @@ async function parseGossipAddress(
   address: string,
   options: PoolAccess,
 ): Promise<Result<GossipAddress, string>> {
-  const { ring = false, poolType, keyFile, label = "" } = options;
+  const { ring = false, plane, keyFile, label = "" } = options;
   const { member, place } = splitMember(address);
-  const seed = parseHostPort(place, gossipPortOf(ring ? "ring" : "consul", poolType));
+  const seed = parseHostPort(place, gossipPortOf(ring ? "ring" : "consul", plane));
   if (!seed.ok) return seed;
 
   const keys = keyFile === undefined ? ok([]) : await readKeyFile(keyFile);
@@ -251,14 +251,14 @@ function spareApisOf(options: PoolAccess, variables: Environment): SpareApi[] {
 }
 
 function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachRequest {
-  const { poolType, environment, asksServers, ranges, via } = access;
+  const { plane, environment, asksServers, ranges, via } = access;
   // With a gossip address, Lanekeeper normally also asks the servers' RPC ports who leads. Skip that if one of the cluster's
   // APIs uses HTTPS: such servers refuse a call without TLS, and log it.
   const isInVain = way.api === undefined && access.ways.some((each) => each.address.startsWith("https:"));
   return {
     poolId: address,
     poolName: address,
-    poolType,
+    plane,
     environment,
     label: "",
     keys: [],

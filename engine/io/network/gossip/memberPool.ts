@@ -208,9 +208,9 @@ export class MemberPool extends GuestPool {
   }
 }
 
-function configOf({ kind, poolType }: PoolInfo): SerfConfig {
+function configOf({ kind, plane }: PoolInfo): SerfConfig {
   if (kind === "consul") return consulLan({ timeoutOverride: reconnectTimeoutMs });
-  return serfAgent({ swim: poolType === "wan" ? wan() : lan() });
+  return serfAgent({ swim: plane === "wan" ? wan() : lan() });
 }
 
 /** Waits for `work`, but no longer than `ms`. */

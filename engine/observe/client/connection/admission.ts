@@ -28,7 +28,7 @@ export interface JoinIdentity {
 export const MEMBER_NAME = /^[A-Za-z0-9.-]{1,128}$/;
 
 /** Why this type of pool must never be joined, regardless of its members; undefined if it may be. */
-export function refusalOfPool({ name, poolType, environment, kind }: PoolInfo): PoolProblem | undefined {
+export function refusalOfPool({ name, plane, environment, kind }: PoolInfo): PoolProblem | undefined {
   if (environment === "production") {
     return refused(
       msg`${name} is marked as production. Lanekeeper observes such pools as a guest and never joins them.`,
@@ -36,7 +36,7 @@ export function refusalOfPool({ name, poolType, environment, kind }: PoolInfo): 
     );
   }
   if (PRODUCTS[kind].onlyServersGossip) return onlyServersJoin(name);
-  if (!isWanPool(kind, poolType)) return undefined;
+  if (!isWanPool(kind, plane)) return undefined;
   return refused(
     msg`Consul's WAN pool admits only servers, so Lanekeeper observes it as a guest.`,
     msg`You can join the LAN pool of a datacenter instead.`,
@@ -141,7 +141,7 @@ export function laneOf(
   const guests = isConsul ? members.filter((member) => !isConsulAgent(member)).map(({ name }) => name) : [];
   return {
     product: isConsul ? "consul" : "serf",
-    poolType: "lan",
+    plane: "lan",
     datacenter: members.find(isConsulAgent)?.tags["dc"] ?? "",
     ranges,
     isKnown: (name) => seen.has(name) || isKnown(name),

@@ -9,7 +9,7 @@ import { isInLane, laneAmong, parseLane } from "../../../diagnose/census/sides.t
 import { byCluster, grouped, ownDatacenter, type Pool } from "../../../diagnose/model/pools.ts";
 import type { CensusView } from "../../../view/pool/census.ts";
 import { isInPool } from "../../../view/members/memberStates.ts";
-import type { EdgeRow, PoolType } from "../../../view/pool/poolView.ts";
+import type { EdgeRow, Plane } from "../../../view/pool/poolView.ts";
 
 /** Most edges in one view. */
 const EDGES_MAX = 500;
@@ -26,8 +26,8 @@ export function edgesOf(pool: Pool): EdgeRow[] {
   const edges = namesakeEdges(pool, groups);
   for (const from of names) {
     for (const to of names.slice(names.indexOf(from) + 1)) {
-      if ((pool.poolType === "lan" && from !== own) || edges.length >= EDGES_MAX) continue;
-      edges.push(edge(pool.poolType, from, to, groups.get(to) ?? []));
+      if ((pool.plane === "lan" && from !== own) || edges.length >= EDGES_MAX) continue;
+      edges.push(edge(pool.plane, from, to, groups.get(to) ?? []));
     }
   }
   return edges;
@@ -53,7 +53,7 @@ function namesakeEdges(pool: Pool, groups: ReadonlyMap<string, readonly Member[]
     const isOfName = (member: Member): boolean => name === "" || groups.get(name)?.includes(member) === true;
     const arrived = sides.came.filter(isOfName);
     if (arrived.length === 0 || !sides.own.some(isOfName)) return [];
-    return [{ ...edge(pool.poolType, name, name, arrived), expected: false }];
+    return [{ ...edge(pool.plane, name, name, arrived), expected: false }];
   });
 }
 
@@ -67,15 +67,15 @@ function groupsOf(pool: Pool): ReadonlyMap<string, readonly Member[]> {
   );
 }
 
-function edge(poolType: PoolType, from: string, to: string, members: readonly Member[]): EdgeRow {
+function edge(plane: Plane, from: string, to: string, members: readonly Member[]): EdgeRow {
   const [first] = [...members].sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
   // A Consul server under its LAN name does not belong in a WAN pool.
   const isExpected =
-    poolType === "wan" &&
+    plane === "wan" &&
     members.every((member) => PRODUCTS[member.agent.product].onlyServersGossip || isWanSelf(member));
   return {
-    id: `edge/${poolType}/${from}/${to}`,
-    poolType,
+    id: `edge/${plane}/${from}/${to}`,
+    plane,
     from,
     to,
     members: members.flatMap(({ id }) => (id === undefined ? [] : [id])),

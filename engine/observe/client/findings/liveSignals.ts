@@ -187,7 +187,7 @@ export class LiveSignals {
     const info = this.viewBuilder.get("info");
     // A gossip address doesn't say which product is there.
     const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
-    const isWide = spansDatacenters({ kind, poolType: info.poolType });
+    const isWide = spansDatacenters({ kind, plane: info.plane });
 
     const signals = [
       ...this.keyRefusals(nowMs, listed),
@@ -229,7 +229,7 @@ export class LiveSignals {
       listed,
       recorded,
       input,
-      pools: [{ kind, poolType: info.poolType, members, signals: all }],
+      pools: [{ kind, plane: info.plane, members, signals: all }],
     };
   }
 
@@ -248,7 +248,7 @@ export class LiveSignals {
     kind: PoolKind,
     pods: ReadonlyMap<MemberId | undefined, string>,
   ): HealthMember[] {
-    const { poolType } = this.viewBuilder.get("info");
+    const { plane } = this.viewBuilder.get("info");
     const { stateSinceMs, firstSeenMs: firstSeen } = this.viewBuilder.table.columns;
     const [beganMs = 0] = firstSeen;
 
@@ -257,7 +257,7 @@ export class LiveSignals {
       const sinceMs = crashedAtMs ?? stateSinceMs[member.id ?? 0] ?? 0;
       // An Alertmanager's own name is random.
       const label = member.system === ALERTMANAGER ? pods.get(member.id) : undefined;
-      const named = placedByName(member, kind, poolType);
+      const named = placedByName(member, kind, plane);
       const placed = label === undefined ? named : { ...named, label };
 
       const { firstSeenMs = beganMs } = member;

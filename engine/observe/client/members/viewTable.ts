@@ -136,11 +136,11 @@ export class ViewTable {
  * A member's datacenter, from its tags or, in a Consul WAN pool, from its name `node.datacenter`. For a Nomad
  * server it is the region, which is the unit that shares a Raft.
  */
-export function datacenterOf(name: string, tags: Tags, { poolType }: PoolInfo): string {
+export function datacenterOf(name: string, tags: Tags, { plane }: PoolInfo): string {
   const isNomad = tags.some(([key, value]) => key === "role" && value === NOMAD.roles.server);
   const region = isNomad ? tags.find(([key]) => key === "region") : undefined;
   if (region !== undefined) return region[1];
   const tag = tags.find(([key]) => key === "dc") ?? tags.find(([key]) => key === "datacenter");
   if (tag !== undefined) return tag[1];
-  return poolType === "wan" && name.includes(".") ? name.slice(name.lastIndexOf(".") + 1) : "";
+  return plane === "wan" && name.includes(".") ? name.slice(name.lastIndexOf(".") + 1) : "";
 }

@@ -100,7 +100,7 @@ function entriesOf(whole: WholeCluster, { near, far }: Ends = { near: [], far: [
   ]);
 
   return whole.pools.flatMap(({ view }) => {
-    const { kind, poolType, members } = rosterOfView(view);
+    const { kind, plane, members } = rosterOfView(view);
     return members.flatMap((member) => {
       const row = whole.rowOf({ view, id: member.id });
       if (row === undefined || member.agent.isObserver) return [];
@@ -112,12 +112,12 @@ function entriesOf(whole: WholeCluster, { near, far }: Ends = { near: [], far: [
         names: [
           name,
           endName(whole, row),
-          ...(isServer(member) || isWanPool(kind, poolType) ? [shownDatacenter(whole.view, row)] : []),
+          ...(isServer(member) || isWanPool(kind, plane) ? [shownDatacenter(whole.view, row)] : []),
           ...whole.placesOf(row).map((place) => memberName(place.view, place.id)),
         ],
         state: stateOf(whole.view.columns.state[row]),
         datacenter: clusterName(member) || shownDatacenter(view, member.id),
-        isInWan: isWanPool(kind, poolType),
+        isInWan: isWanPool(kind, plane),
         end: endOf.get(row),
       };
     });
@@ -152,7 +152,7 @@ function listenersOf(member: Entry): Listener[] {
 }
 
 function aboutHidden({ pools, own }: WholeCluster): string[] {
-  return pools.every(({ view }) => view.info.poolType !== own.info.poolType || mayLackMembers(view))
+  return pools.every(({ view }) => view.info.plane !== own.info.plane || mayLackMembers(view))
     ? [t`Some members may be hidden, as by ACLs. Their addresses and ports are missing here.`]
     : [];
 }
@@ -170,7 +170,7 @@ function aboutUnread(whole: WholeCluster, datacenters: readonly DatacenterHosts[
 
   if (
     datacenters.some((each) => has(each, "wanGossip")) &&
-    pools.every(({ view }) => view.info.poolType === "lan")
+    pools.every(({ view }) => view.info.plane === "lan")
   )
     warnings.push(t`The WAN pool wasn't read, so other datacenters are missing. Add the URL of a server.`);
 

@@ -63,8 +63,8 @@ function allowedText(policy: Policy): string {
   );
 }
 
-function settingOf({ poolType }: Policy): string {
-  return poolType === "wan" ? "serf_wan_allowed_cidrs" : "serf_lan_allowed_cidrs";
+function settingOf({ plane }: Policy): string {
+  return plane === "wan" ? "serf_wan_allowed_cidrs" : "serf_lan_allowed_cidrs";
 }
 
 function allowedLine(policy: Policy, { ranges }: Side): string {

@@ -61,7 +61,7 @@ export function agentCommands(journal: Journal, action: AgentAction): ActionComm
 }
 
 function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommands {
-  const { members, poolType, poolKind } = journal.case;
+  const { members, plane, poolKind } = journal.case;
   const down = downMembers(journal);
   const stuck = members.filter(({ id }) => ids.includes(id));
   // The members in `stuck` join through a peer. That peer must have an address, must not have left or been stopped, and
@@ -73,8 +73,7 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
 
   const [partition] = partitionsOf(journal.case);
   const inPartition = partition === undefined ? "" : ` -partition ${shellWord(partition)}`;
-  const join =
-    agentProductOf(poolKind).commands.join + (isWanPool(poolKind, poolType) ? " -wan" : inPartition);
+  const join = agentProductOf(poolKind).commands.join + (isWanPool(poolKind, plane) ? " -wan" : inPartition);
   const alone = stuck.filter((member) => peerOf(member) === undefined);
 
   return {
@@ -169,8 +168,8 @@ const REJOINS_AWK = [
 
 /** Searches each host's Serf snapshot of the merged pool for the other side's addresses. */
 function searchLines(runbookCase: RunbookCase, hostsOn: (side: SideKey) => CaseMember[]): string[] {
-  const { poolKind, poolType } = runbookCase;
-  const inFolder = isWanPool(poolKind, poolType)
+  const { poolKind, plane } = runbookCase;
+  const inFolder = isWanPool(poolKind, plane)
     ? "serf/remote.snapshot"
     : raftProductOf(poolKind).files.serfSnapshot;
   const kinds = sideKinds(runbookCase);

@@ -21,10 +21,8 @@ export function isOnOneLoopbackAddress({ members }: RunbookCase): boolean {
  * Whether the editor can carry out the action on its own test cluster. `lift` and `rollBack` both remove the firewall rules
  * that `block` adds.
  */
-export function canPractice({ isPractice, poolType }: RunbookCase, { kind }: Action): boolean {
-  return (
-    isPractice === true && poolType === "lan" && ["block", "lift", "rollBack", "forceLeave"].includes(kind)
-  );
+export function canPractice({ isPractice, plane }: RunbookCase, { kind }: Action): boolean {
+  return isPractice === true && plane === "lan" && ["block", "lift", "rollBack", "forceLeave"].includes(kind);
 }
 
 /** Undefined for an action that a test cluster can't do. */

@@ -143,11 +143,11 @@ export function setReadme(policy: Policy, format: FirewallFormat): string {
 }
 
 /** Says how long each side takes to show the other as failed. The larger side is faster, so force-leaves begin there. */
-function failureText({ a, b, kind, poolType }: Policy): string {
+function failureText({ a, b, kind, plane }: Policy): string {
   const sideA = { name: a.name, count: agentCount(a.members) };
   const sideB = { name: b.name, count: agentCount(b.members) };
   const [more, fewer] = sideB.count > sideA.count ? [sideB, sideA] : [sideA, sideB];
-  const within = (own: number, others: number): string => waitText(failureWindow(own, others, poolType).toMs);
+  const within = (own: number, others: number): string => waitText(failureWindow(own, others, plane).toMs);
   const next = hasForceLeave(kind) ? t`Begin a force-leave on ${more.name}.` : "";
   if (more.count === fewer.count) return t`That takes up to ${within(more.count, fewer.count)}.`;
   const times = t`That takes up to ${within(more.count, fewer.count)} on ${more.name}, and up to ${within(fewer.count, more.count)} on ${fewer.name}: the fewer agents a side has, the longer they need to find all others.`;

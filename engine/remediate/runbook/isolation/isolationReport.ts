@@ -30,7 +30,7 @@ import { agentCount } from "../../firewall/roster.ts";
 import type { RosterMember } from "../../../diagnose/evidence/member.ts";
 import type { SideKey, Split } from "../../../diagnose/census/sides.ts";
 import { capital } from "../../../view/text/formatting.ts";
-import type { PoolType } from "../../../view/pool/poolView.ts";
+import type { Plane } from "../../../view/pool/poolView.ts";
 import type { IsolationRow } from "../state/observation.ts";
 import type { SidedList } from "../../forceLeave/agentLists.ts";
 import {
@@ -229,12 +229,12 @@ function isAcross({ case: { members } }: Journal, helper: number, target: number
 export function conclusiveFromMs(
   split: Pick<Split, SideKey>,
   side: SideKey,
-  poolType: PoolType,
+  plane: Plane,
   blockedAtMs: number,
 ): number {
   const own = agentCount(split[side]);
   const others = agentCount(split[otherSide(side)]);
-  return blockedAtMs + failureWindow(own, others, poolType).toMs;
+  return blockedAtMs + failureWindow(own, others, plane).toMs;
 }
 
 /**
@@ -246,11 +246,11 @@ export function conclusiveFromMs(
 export function judgeLists(
   lists: readonly SidedList[],
   split: Pick<Split, SideKey>,
-  poolType: PoolType,
+  plane: Plane,
   blockedAtMs: number,
 ): ListsSay {
   const side = (key: SideKey): SideSays => {
-    const conclusiveMs = conclusiveFromMs(split, key, poolType, blockedAtMs);
+    const conclusiveMs = conclusiveFromMs(split, key, plane, blockedAtMs);
     const own = new Set(split[key].filter(({ state }) => state !== "left").map(({ id }) => id));
     const others = split[otherSide(key)];
     const read = lists.filter(({ agent, atMs }) => own.has(agent) && atMs > blockedAtMs);

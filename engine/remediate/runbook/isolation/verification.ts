@@ -11,7 +11,7 @@ import type { Document } from "../../../base/document.ts";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { readScale } from "../../../observe/client/guest/budget.ts";
-import type { PoolType, PoolView } from "../../../view/pool/poolView.ts";
+import type { Plane, PoolView } from "../../../view/pool/poolView.ts";
 import type { Split } from "../../../diagnose/census/sides.ts";
 import { caseSplit } from "../state/case.ts";
 import {
@@ -33,7 +33,7 @@ export interface Verification {
   /** Absent if the members' lists can't be matched with the sides. */
   readonly lists?: {
     readonly split: Split;
-    readonly poolType: PoolType;
+    readonly plane: Plane;
     /** The lists as they are now, with the ids of `split`. */
     readonly read: () => readonly SidedList[];
   };
@@ -69,13 +69,13 @@ export function runbookVerification(
       t`the runbook is at "${step?.title ?? t`the end`}". Verify isolation only when it asks for it: pings between the two sides can merge the pools again`,
     );
   const read = () => views().flatMap((view) => observeView(view, journal.case).lists);
-  const lists = { split: caseSplit(journal.case), poolType: journal.case.poolType, read };
+  const lists = { split: caseSplit(journal.case), plane: journal.case.plane, read };
   return ok({ plan: casePlan(journal), lists });
 }
 
 /** Plans a verification without a runbook, for a live pool whose sides the user has named. */
 export function poolVerification(view: () => PoolView, split: Split): Verification {
-  const lists = { split, poolType: view().info.poolType, read: () => readLists(view()) };
+  const lists = { split, plane: view().info.plane, read: () => readLists(view()) };
   return { plan: planIsolation(split), lists };
 }
 
@@ -97,15 +97,13 @@ export async function verify(
 }
 
 async function awaitLists(
-  { split, poolType, read }: NonNullable<Verification["lists"]>,
+  { split, plane, read }: NonNullable<Verification["lists"]>,
   verifier: Verifier,
   blockedAtMs: number,
 ): Promise<ListsSay> {
-  const judge = (): ListsSay => judgeLists(read(), split, poolType, blockedAtMs);
+  const judge = (): ListsSay => judgeLists(read(), split, plane, blockedAtMs);
   const members = split.a.length + split.b.length;
-  const conclusiveMs = (["a", "b"] as const).map((side) =>
-    conclusiveFromMs(split, side, poolType, blockedAtMs),
-  );
+  const conclusiveMs = (["a", "b"] as const).map((side) => conclusiveFromMs(split, side, plane, blockedAtMs));
   // After the time by which the failures should show, allow for reading each agent once more.
   const readingMs = 5_000 + 1_000 * members * readScale(members);
   await verifier.waitForLists(

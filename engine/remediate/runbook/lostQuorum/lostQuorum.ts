@@ -55,7 +55,7 @@ export function serversToRecover(
   { roster, view, evidence }: Source,
   place = "",
 ): Result<LostQuorum, Message> {
-  const { kind, poolType, members, unread, isPartial = false } = roster;
+  const { kind, plane, members, unread, isPartial = false } = roster;
   const isCutShort =
     evidence.lists.some((list) => list.isPartial) ||
     evidence.raft.some(({ coverage }) => coverage.unread.length > 0);
@@ -73,7 +73,7 @@ export function serversToRecover(
     : (clusters.find(({ raft }) => raft?.leader === "") ??
       clusters.find(({ tolerance }) => tolerance < 0) ??
       clusters[0]);
-  if (!hasRaft(kind) || isWanPool(kind, poolType) || servers === undefined || servers.running.length === 0)
+  if (!hasRaft(kind) || isWanPool(kind, plane) || servers === undefined || servers.running.length === 0)
     return fail(
       msg`${roster.name} lists no running server of Nomad, or of a LAN pool of Consul. Start the servers that are left`,
     );

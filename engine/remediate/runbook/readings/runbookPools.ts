@@ -58,7 +58,7 @@ export function observePools(
   const read: string[] = [];
   const alike: string[] = [];
   for (const { view, aheadMs } of pools) {
-    if (view.info.poolType !== runbookCase.poolType) continue;
+    if (view.info.plane !== runbookCase.plane) continue;
     const reporters = isSameNetwork(view, own, ownView) ? knownReporters(view, own, runbookCase) : [];
     const seen = observeView(view, runbookCase, aheadMs, reporters);
     const isRead = seen.lists.length + (seen.rings?.length ?? 0) > 0;

@@ -40,7 +40,7 @@ export function readingsView(
   context: RunbookContext,
   problems: ReadonlyMap<number, string>,
 ): ReadingsView | undefined {
-  const { names, poolKind, poolType } = context.journal.case;
+  const { names, poolKind, plane } = context.journal.case;
   if (isLabelRunbook(context.journal.case)) return undefined;
 
   const lists = readingsSince(context, 0);
@@ -58,7 +58,7 @@ export function readingsView(
     Math.min(listAtMs, raftAtMs);
 
   const members =
-    agentProductOf(poolKind).commands.membersWithTags + (isWanPool(poolKind, poolType) ? " -wan" : "");
+    agentProductOf(poolKind).commands.membersWithTags + (isWanPool(poolKind, plane) ? " -wan" : "");
   const commands = [
     members,
     ...(wanCaseOf(context.journal.case) === undefined ? [] : [membersCommandOf(poolKind, "wan")]),

@@ -29,7 +29,7 @@ export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | 
     return { name: runbookCase.names[key], members: members.map(({ name }) => name), addresses };
   };
   const merge = {
-    poolType: runbookCase.poolType,
+    plane: runbookCase.plane,
     datacenters: distinctDatacenters([...split.a, ...split.b].map(clusterName)),
     sides: [side("a"), side("b")],
     sinceMs: runbookCase.openedAtMs,

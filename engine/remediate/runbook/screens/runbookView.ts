@@ -187,7 +187,7 @@ function isolationView({ journal, seen, running }: RunbookViewInput): IsolationV
   const lists =
     kept === undefined
       ? undefined
-      : judgeLists(seen.lists, caseSplit(journal.case), journal.case.poolType, kept.atMs);
+      : judgeLists(seen.lists, caseSplit(journal.case), journal.case.plane, kept.atMs);
   const report = reportIsolation(pairsOf(journal.case, rows), running === undefined ? lists : undefined);
   const pairs = shownPairs(plan, rows, running !== undefined);
   const isVoid = running === undefined && kept !== undefined && !kept.isConfirmed;

@@ -33,7 +33,7 @@ import { wanName } from "../../../protocol/products/wanNames.ts";
 import { CLI, withValues } from "../../../view/text/commandWords.ts";
 import { forbidsCut, isMerge, type Certainty, type MergeKind } from "../../../view/kinds/findingKinds.ts";
 import { isGone } from "../../../view/members/memberStates.ts";
-import type { PoolKind, PoolType, PoolView } from "../../../view/pool/poolView.ts";
+import type { PoolKind, Plane, PoolView } from "../../../view/pool/poolView.ts";
 import type { FirewallFormatId, RuleFile } from "../../firewall/format.ts";
 import { fingerprint, lineText, slug } from "../../firewall/plainText.ts";
 import {
@@ -105,7 +105,7 @@ export interface RunbookCase {
   /** The members are those of a test cluster in the editor, which has no hosts. */
   readonly isPractice?: true;
   readonly poolKind: PoolKind;
-  readonly poolType: PoolType;
+  readonly plane: Plane;
   /** The names of the sides, safe to print. For kind `lan-wan`, all members are on side `a`. */
   readonly names: Readonly<Record<SideKey, string>>;
   readonly members: readonly CaseMember[];
@@ -201,7 +201,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     ...detected,
     pool: lineText(roster.name),
     poolKind: roster.kind,
-    poolType: roster.poolType,
+    plane: roster.plane,
     names: { a: lineText(names.a, 40), b: lineText(names.b, 40) },
     members: caseMembers(roster, split, detected.kind),
     firewallFormat: options.firewallFormat,
@@ -289,8 +289,8 @@ export function straySide(runbookCase: RunbookCase): SideKey | undefined {
 }
 
 /** The case's members as a roster, the member list from which firewall rules and force-leaves are generated. */
-export function caseRoster({ pool, poolKind, poolType, members }: RunbookCase): Roster {
-  return { name: pool, kind: poolKind, poolType, members, unread: [] };
+export function caseRoster({ pool, poolKind, plane, members }: RunbookCase): Roster {
+  return { name: pool, kind: poolKind, plane, members, unread: [] };
 }
 
 /** All addresses of an agent. Rules must name each of them, and a list may show any of them. */
@@ -348,7 +348,7 @@ export const wanCaseOf = memoize(({ coversWan, ...runbookCase }: RunbookCase): R
     const { datacenter, wanJoinPort } = member.agent;
     return { ...member, name: wanName(member.name, datacenter), port: wanJoinPort || CONSUL.wanPort };
   });
-  return { ...runbookCase, poolType: "wan", members };
+  return { ...runbookCase, plane: "wan", members };
 });
 
 /** Whether the sides may share a Raft cluster, so that Raft must be read before anything is blocked. */

@@ -255,8 +255,8 @@ function observeAgents(
 
   const reported = parts.flatMap(({ evidence, reporter }) => {
     const { pools: all } = poolsOf(evidence, []);
-    const ofPoolType = all.filter(({ poolType }) => poolType === runbookCase.poolType);
-    const pools = (ofPoolType.length > 0 ? ofPoolType : all.filter(isOfBothPools)).map((pool) => ({
+    const ofPlane = all.filter(({ plane }) => plane === runbookCase.plane);
+    const pools = (ofPlane.length > 0 ? ofPlane : all.filter(isOfBothPools)).map((pool) => ({
       ...pool,
       agent: agentOf(pool.reporter === "" ? reporter : pool.reporter),
       isCounted: all.length === 1 && hasAllCounted(pool, evidence),
@@ -309,7 +309,7 @@ function pastedPeers({ raft }: Evidence, runbookCase: RunbookCase): RaftMember[]
 
 /**
  * Returns a test for whether a list has both LAN names (`srv-1`) and WAN names (`srv-1.dc1`) of the case. After LAN and
- * WAN pools have merged, such a list belongs to the case, whichever pool type it was taken for.
+ * WAN pools have merged, such a list belongs to the case, whichever plane it was taken for.
  */
 function hasLanAndWanNames(
   runbookCase: RunbookCase,
@@ -323,8 +323,8 @@ function hasLanAndWanNames(
 }
 
 /** Whether `consul info` in the same text counts as many members as the list has: then ACLs hide none. */
-function hasAllCounted({ poolType, members }: Pool, { counts }: Evidence): boolean {
-  const own = counts.filter((count) => count.poolType === poolType && count.isDeployed !== true);
+function hasAllCounted({ plane, members }: Pool, { counts }: Evidence): boolean {
+  const own = counts.filter((count) => count.plane === plane && count.isDeployed !== true);
   return own.length > 0 && own.every((count) => count.members === members.length);
 }
 

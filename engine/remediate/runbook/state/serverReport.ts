@@ -231,12 +231,12 @@ function readMembers(
 ): Pick<ServerReport, "alive" | "listed" | "unknownMembers" | "datacenters"> {
   const shared = sharedCluster(caseSplit(runbookCase)) ?? "";
   const idOf = memberIdLookup(runbookCase);
-  const rows = lists.flatMap(({ members, poolType }) =>
+  const rows = lists.flatMap(({ members, plane }) =>
     members
       .filter(({ state }) => state !== "left")
       .map(({ name, ip, state, agent }) => {
         // Consul's WAN pool lists the servers again, as `prod-1.dc1`. Nomad's WAN pool is its only one.
-        const isSecondPool = poolType === "wan" && !PRODUCTS[agent.product].onlyServersGossip;
+        const isSecondPool = plane === "wan" && !PRODUCTS[agent.product].onlyServersGossip;
         return {
           name,
           id: idOf(isSecondPool ? name.slice(0, -`.${shared}`.length) : name, ip),

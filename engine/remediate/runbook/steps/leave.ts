@@ -72,7 +72,7 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
 export function scriptSettleMs(journal: Journal, on?: SideKey): number {
   const hasWaited =
     journal.verified.waitFailed !== undefined && (on === undefined || on !== unreadSide(journal));
-  return hasWaited ? 0 : settleMs(journal.case.poolType);
+  return hasWaited ? 0 : settleMs(journal.case.plane);
 }
 
 /** Only the user can say that a side which isn't read from here is clean. */
@@ -80,13 +80,13 @@ function toConfirmUnread({ journal }: RunbookContext, step: StepId): Partial<Ste
   const side = unreadSide(journal);
   if (side === undefined || hasStatement(journal, step)) return {};
 
-  const { names, poolKind, poolType } = journal.case;
+  const { names, poolKind, plane } = journal.case;
   const here = names[otherSide(side)];
   const there = names[side];
   return {
     ...confirmationCheck(
       false,
-      msg`${there} can't be read from here. Run \`${membersCommandOf(poolKind, poolType)}\` on each of its agents. Confirm that it lists every member of ${here} as left, or not at all.`,
+      msg`${there} can't be read from here. Run \`${membersCommandOf(poolKind, plane)}\` on each of its agents. Confirm that it lists every member of ${here} as left, or not at all.`,
     ),
     progress: msg`${here} is clean; ${there} isn't read`,
   };

@@ -6,8 +6,8 @@ import { firewallFormatOf } from "../../firewall/formats/index.ts";
 import { sideKinds, type RunbookCase } from "../state/case.ts";
 import { isOnOneLoopbackAddress } from "../commands/practiceCommands.ts";
 
-function joinSettings({ poolKind, poolType }: RunbookCase): string[] {
-  const suffix = isWanPool(poolKind, poolType) ? "_wan" : "";
+function joinSettings({ poolKind, plane }: RunbookCase): string[] {
+  const suffix = isWanPool(poolKind, plane) ? "_wan" : "";
   return [`retry_join${suffix}`, `start_join${suffix}`];
 }
 
@@ -22,8 +22,8 @@ export function findJoinsCommand(runbookCase: RunbookCase): string {
   return `grep -rnE '${joinSettings(runbookCase).join("|")}' ${[...new Set(folders)].join(" ")}`;
 }
 
-export function listMembersCommand({ poolKind, poolType }: RunbookCase): string {
-  return isWanPool(poolKind, poolType)
+export function listMembersCommand({ poolKind, plane }: RunbookCase): string {
+  return isWanPool(poolKind, plane)
     ? "consul members -wan -detailed"
     : agentProductOf(poolKind).commands.membersWithTags;
 }

@@ -21,7 +21,7 @@ export const waitFailed = (runbookCase: RunbookCase): RunbookStep => ({
   goBack: msg`${undoRulesText(runbookCase)} The pools merge again within 31 s.`,
   window: () => {
     const { fromMs, toMs } = bothFailedWindow(runbookCase);
-    const calmMs = settleMs(runbookCase.poolType);
+    const calmMs = settleMs(runbookCase.plane);
     return { fromMs: fromMs + calmMs, toMs: toMs + calmMs };
   },
   check: (context) => {
@@ -36,7 +36,7 @@ export const waitFailed = (runbookCase: RunbookCase): RunbookStep => ({
         bySide,
       };
 
-    const untilMs = journal.failedSinceMs + settleMs(journal.case.poolType);
+    const untilMs = journal.failedSinceMs + settleMs(journal.case.plane);
     if (nowMs >= untilMs) return { isDone: true, progress: shown.progress, missing: [], untilMs, bySide };
     const wait = msg`Wait ${waitText(untilMs - nowMs)} more, because agents still send part of their gossip to failed members.`;
     return { isDone: false, progress: shown.progress, missing: [wait], untilMs, bySide };
@@ -46,20 +46,20 @@ export const waitFailed = (runbookCase: RunbookCase): RunbookStep => ({
 /** Time from the rules until each side shows the other one as failed. The smaller side takes longest. */
 function bothFailedWindow(runbookCase: RunbookCase): Window {
   const [more, fewer] = largerFirst(runbookCase);
-  return failureWindow(fewer.count, more.count, runbookCase.poolType);
+  return failureWindow(fewer.count, more.count, runbookCase.plane);
 }
 
 function bothFailedLimitMs(runbookCase: RunbookCase): number {
   const [more, fewer] = largerFirst(runbookCase);
-  return failureLimitMs(fewer.count, more.count, runbookCase.poolType);
+  return failureLimitMs(fewer.count, more.count, runbookCase.plane);
 }
 
 /** Why the wait is long; nothing if both sides need about the same time. */
 function smallSideText({ journal: { case: runbookCase } }: RunbookContext): Message[] {
   const [more, fewer] = largerFirst(runbookCase);
-  const { poolType, names } = runbookCase;
-  const soonMs = failureWindow(more.count, fewer.count, poolType).toMs;
-  const lateMs = failureWindow(fewer.count, more.count, poolType).toMs;
+  const { plane, names } = runbookCase;
+  const soonMs = failureWindow(more.count, fewer.count, plane).toMs;
+  const lateMs = failureWindow(fewer.count, more.count, plane).toMs;
   return lateMs < 2 * soonMs
     ? []
     : [

@@ -130,8 +130,8 @@ export function leaveWanCommands(context: RunbookContext): ActionCommands {
   // An older server takes the LAN name, and removes it from both pools.
   const line = ({ agent, member }: Sighting): string =>
     knowsWanFlag(agent)
-      ? forceLeaveLine({ kind: "consul", poolType: "wan", partition: "" }, member.name)
-      : forceLeaveLine({ kind: "consul", poolType: "lan", partition: "" }, inLanPool(member).name);
+      ? forceLeaveLine({ kind: "consul", plane: "wan", partition: "" }, member.name)
+      : forceLeaveLine({ kind: "consul", plane: "lan", partition: "" }, inLanPool(member).name);
 
   const lines = (["a", "b"] as const).flatMap((side) => {
     const server = failed.find(({ agent }) => agent.side === side)?.agent;
@@ -155,10 +155,10 @@ export function wanRelapse(context: RunbookContext): Relapse | undefined {
 
 /** What the last screen says if both sides have servers, and their WAN lists weren't seen apart. */
 export function uncheckedWan(journal: Journal): Remaining | undefined {
-  const { poolKind, poolType, isPractice = false } = journal.case;
+  const { poolKind, plane, isPractice = false } = journal.case;
   const { a, b } = caseSplit(journal.case);
   const servers = [a, b].flatMap((side) => side.find(isServer) ?? []);
-  const mayShareWan = hasWanPool(poolKind) && poolType === "lan" && servers.length === 2 && !isPractice;
+  const mayShareWan = hasWanPool(poolKind) && plane === "lan" && servers.length === 2 && !isPractice;
   if (!mayShareWan || journal.isWanApart === true) return undefined;
 
   const note = hasSharedRaft(journal.case)

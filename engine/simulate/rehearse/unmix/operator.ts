@@ -95,7 +95,7 @@ export class RunbookOperator {
         return this.startMembers((member) => !isServer(member));
       case "forgetWan":
         // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
-        return this.selection.case.poolType === "wan" ? this.rollingRestart() : undefined;
+        return this.selection.case.plane === "wan" ? this.rollingRestart() : undefined;
       case "leaveWan":
       case "cure":
       case "saveSnapshots":

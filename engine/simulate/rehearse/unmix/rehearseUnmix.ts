@@ -321,12 +321,12 @@ class Performance {
   }
 
   private waitFailed(): void {
-    const { poolType } = this.selection.case;
+    const { plane } = this.selection.case;
     const [more, fewer] = largerFirst(this.selection.case);
-    const untilMs = this.nowMs + failureLimitMs(fewer.count, more.count, poolType);
+    const untilMs = this.nowMs + failureLimitMs(fewer.count, more.count, plane);
     while (this.nowMs < untilMs && this.aliveAcrossSides(this.operator.read(this.nowMs)) !== "")
       this.operator.pass(READ_EVERY_MS);
-    this.operator.pass(settleMs(poolType));
+    this.operator.pass(settleMs(plane));
   }
 
   private aliveAcrossSides(seen: Observation): string {

@@ -115,7 +115,7 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
   const unplaced = members.filter(({ ip }) => ip === "");
   const absent = members.filter(({ state }) => state === "failed");
   const apart = members.filter(({ side }) => side === "apart");
-  const { poolKind, poolType } = whole;
+  const { poolKind, plane } = whole;
 
   return [
     ...(whole.kind === "pools" && hasSharedRaft(whole)
@@ -142,7 +142,7 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
     profileText(poolKind),
     t`Gossip keys and datacenter names don't keep the sides apart, since they didn't before.`,
     t`The network loses no packets and takes 0.2 to 2 ms. Each step is done as soon as the runbook allows it.`,
-    ...(hasRaft(poolKind) && !isWanPool(poolKind, poolType)
+    ...(hasRaft(poolKind) && !isWanPool(poolKind, plane)
       ? [
           t`Raft is simulated without its log. With merged Raft, all servers of both sides vote.`,
           t`This plays the runbook with a firewall. The short one, which is the default, depends on the servers' data and can't be rehearsed.`,
@@ -198,9 +198,9 @@ export const AS_ASKED: WhatIf = {
 /** The loops between two members of the case, and how many agents in the files are not members of it. */
 export function retryLoopsOf(
   fleet: Fleet,
-  { members, poolType, poolKind }: RunbookCase,
+  { members, plane, poolKind }: RunbookCase,
 ): { readonly loops: readonly RetryLoop[]; readonly strangers: number } {
-  const list = poolType === "wan" ? federationListOf(poolKind) : "lan";
+  const list = plane === "wan" ? federationListOf(poolKind) : "lan";
   const agents = fleet.agents.filter(({ isDev }) => !isDev);
   const loops: RetryLoop[] = [];
   let strangers = 0;

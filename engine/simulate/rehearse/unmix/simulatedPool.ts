@@ -30,8 +30,8 @@ export class SimulatedPool {
     /** `ip:port` of each member, by its id. */
     addresses: readonly Address[],
   ) {
-    const { members, poolKind, poolType } = runbookCase;
-    const config = agentConfig(poolKind, poolType);
+    const { members, poolKind, plane } = runbookCase;
+    const config = agentConfig(poolKind, plane);
     const addressOf = ({ id, ip, port }: CaseMember): Address => addresses[id] ?? { ip, port };
 
     // Rules match these addresses. They cannot name a member whose address the case does not know.

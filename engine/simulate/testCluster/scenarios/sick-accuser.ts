@@ -19,7 +19,7 @@ export const sickAccuser: ClusterScenario = {
     let accusations = 0;
     let deaths = 0;
     let worst = 0;
-    const stop = run.cluster.onEvent(({ name }, _poolType, event) => {
+    const stop = run.cluster.onEvent(({ name }, _plane, event) => {
       if (name !== "dc1-client-1" && event.kind === "memberFailed" && event.name !== "dc1-client-1")
         deaths += 1;
       if (event.kind !== "swim") return;

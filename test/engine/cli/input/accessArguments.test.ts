@@ -12,7 +12,7 @@ const listing = (address: string, names: number, isDown = false): Reporter => ({
   incarnations: new Uint32Array(8),
 });
 const viewOf = (...reporters: Reporter[]): PoolView => ({ reporters }) as unknown as PoolView;
-const access = { poolType: "lan", cidr: [], keyFile: "my key.txt" } as const;
+const access = { plane: "lan", cidr: [], keyFile: "my key.txt" } as const;
 
 it("names the place that the user gave, unless another member lists more of two pools that have just met", () => {
   const words = new PoolWords("consul.example", access);
@@ -24,7 +24,7 @@ it("names the place that the user gave, unless another member lists more of two 
 });
 
 it("asks the same API again, without the login in its address, and a gossip port where only that will do", () => {
-  const api = { poolType: "lan", cidr: [], http: "https://ops:hush@c:8501", tokenFile: "t" } as const;
+  const api = { plane: "lan", cidr: [], http: "https://ops:hush@c:8501", tokenFile: "t" } as const;
   const words = new PoolWords(undefined, api);
   expect(words.reading(viewOf())).toBe("--http https://c:8501 --token-file t");
   expect(words.gossip(viewOf())).toBe("--from HOST:PORT");
@@ -35,7 +35,7 @@ it("observes a pool the way it was checked, without a login", () => {
   expect(new PoolWords("loki:7946", ring).observing()).toBe(
     "loki:7946 --key-file 'my key.txt' --ring --cidr 10.1.0.0/24 --no-ask-servers",
   );
-  expect(new PoolWords("https://ops:hush@c:8501", { poolType: "wan", cidr: [] }).observing()).toBe(
+  expect(new PoolWords("https://ops:hush@c:8501", { plane: "wan", cidr: [] }).observing()).toBe(
     "--http https://c:8501 --plane wan",
   );
 });

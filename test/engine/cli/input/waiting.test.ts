@@ -10,7 +10,7 @@ it("says which datacenter a request is waiting for, and why nothing is asked in 
   const shown = vi.spyOn(progress, "showProgress");
 
   await withCapturedApi({}, async (url) => {
-    const access = await parseClusterAccess([url], { poolType: "lan", cidr: [] });
+    const access = await parseClusterAccess([url], { plane: "lan", cidr: [] });
     if (!access.ok) expect.fail(access.error);
     await whileReading(access.value, () => once(get(`${url}/v1/status/leader?stale&dc=ams`), "close"));
   });

@@ -61,7 +61,7 @@ it("a WAN list without datacenters isn't taken for a second LAN pool", () => {
   const header = HEADER.replace("  DC", "");
   const lan = `$ consul members\n${header}oak-1  10.1.0.1:8301  alive  server  0.4.1  2\n`;
   const wan = `$ consul members -wan\n${header}oak-1.oslo  10.1.0.1:8302  alive  server  0.4.1  2\n`;
-  expect(diagnosed(lan + wan).censuses.map(({ pool }) => pool.poolType)).toEqual(["lan", "wan"]);
+  expect(diagnosed(lan + wan).censuses.map(({ pool }) => pool.plane)).toEqual(["lan", "wan"]);
 });
 
 it.each([

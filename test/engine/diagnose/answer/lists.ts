@@ -62,7 +62,7 @@ export function list(members: readonly Member[], rest: Partial<MemberList> = {})
   return {
     from: "the list",
     reporter: "",
-    poolType: undefined,
+    plane: undefined,
     isPartial: false,
     isLoose: false,
     beganAs: "",

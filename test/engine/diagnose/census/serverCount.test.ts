@@ -27,7 +27,7 @@ function examined(
   rest: Partial<MemberList> = {},
   raft: RaftConfiguration[] = [],
 ) {
-  return examine(evidence([list(members, { poolType: "lan", ...rest })], { raft }));
+  return examine(evidence([list(members, { plane: "lan", ...rest })], { raft }));
 }
 
 it.each([
@@ -140,7 +140,7 @@ it("two of three servers and one that elects itself are two sets, if gossip has 
 it("a watch that began with two Rafts in one pool calls them separate only after two minutes", () => {
   const sets = [servers("3 3 3"), servers("3 3 3", 4)];
   const stepAt = (atMs: number): string | undefined => {
-    const signals = [{ kind: "consul", poolType: "lan", members: sets.flat(), signals: [] } as const];
+    const signals = [{ kind: "consul", plane: "lan", members: sets.flat(), signals: [] } as const];
     const lists = [list(sets.flat(), { atMs })];
     return examine(evidence(lists, { raft: sets.map(raftOf), signals })).findings[0]?.step;
   };

@@ -91,7 +91,7 @@ it("a selector means the same members as a lane and as a side", () => {
 });
 
 describe("Nomad's servers", () => {
-  const pool = (members: readonly RosterMember[]) => roster(members, { kind: "nomad", poolType: "wan" });
+  const pool = (members: readonly RosterMember[]) => roster(members, { kind: "nomad", plane: "wan" });
 
   it.each([
     { places: ["global/east", "global/west"], mayShare: true },

@@ -5,7 +5,7 @@ import { stateCode, type MemberState, type Reporter } from "../../../../engine/v
 
 /** For how many seconds a has listed b alone, after rounds 30 s apart in which a lists b so, and b never lists a. */
 function secondsAfter(...rounds: readonly MemberState[]): number[] {
-  const pool = { id: "p", name: "p", kind: "serf", poolType: "lan", attach: "shadow" } as const;
+  const pool = { id: "p", name: "p", kind: "serf", plane: "lan", attach: "shadow" } as const;
   const builder = new ViewBuilder({ ...pool, environment: "unknown", encrypted: false });
   for (const name of ["a", "b"]) builder.setBelief(builder.table.idOf(name, 0), "alive", 1, 0);
   const { count, columns, strings, tagSets } = builder.table;

@@ -269,11 +269,11 @@ describe("kind M, LAN and WAN mingled", () => {
   const double = [...A, server("s12.dc1", "10.1.0.12", "dc1")];
 
   it.each([
-    ["WAN names in the LAN pool", list(double, { poolType: "lan" })],
-    ["LAN names in the WAN pool", list([...WAN, server("s11", "10.1.0.11", "dc1")], { poolType: "wan" })],
+    ["WAN names in the LAN pool", list(double, { plane: "lan" })],
+    ["LAN names in the WAN pool", list([...WAN, server("s11", "10.1.0.11", "dc1")], { plane: "wan" })],
     [
       "seen from a federated datacenter",
-      list([WAN_FOREIGN, ...WAN, server("s11", "10.1.0.11", "dc1")], { poolType: "wan" }),
+      list([WAN_FOREIGN, ...WAN, server("s11", "10.1.0.11", "dc1")], { plane: "wan" }),
     ],
   ])("is certain by the node id: %s", (_, pool) => {
     const finding = only(evidence([pool]));
@@ -304,7 +304,7 @@ describe("kind M, LAN and WAN mingled", () => {
 
 describe("kind H, half-mixed", () => {
   it("is likely for LAN names of another datacenter in the WAN pool", () => {
-    const pool = list([...WAN, server("h3", "10.3.0.1", "dc3")], { poolType: "wan" });
+    const pool = list([...WAN, server("h3", "10.3.0.1", "dc3")], { plane: "wan" });
     expect(told(evidence([pool]))).toEqual(["one-sided likely"]);
   });
 
@@ -335,7 +335,7 @@ describe("kind H, half-mixed", () => {
     [100_000, ["one-sided likely"]],
     [200_000, ["one-sided certain"]],
   ])("between members that were asked is reported only after a while: %i ms", (forMs, findings) => {
-    const found = evidence([list([p, client("c", "10.1.0.9", "dc1")], { poolType: "lan" })], {
+    const found = evidence([list([p, client("c", "10.1.0.9", "dc1")], { plane: "lan" })], {
       oneSided: [{ lister: p, unlisting: r, forMs }],
     });
     expect(told(found)).toEqual(findings);
@@ -384,7 +384,7 @@ describe("kind B, a member that belongs to neither", () => {
 
 describe("kind W, a federation", () => {
   it("that began while the pool was watched is possible, and fine if it was meant", () => {
-    const pool = list([...at(0, WAN), ...at(60_000, [WAN_FOREIGN])], { poolType: "wan" });
+    const pool = list([...at(0, WAN), ...at(60_000, [WAN_FOREIGN])], { plane: "wan" });
     expect(told(evidence([pool]))).toEqual(["federation possible"]);
   });
 

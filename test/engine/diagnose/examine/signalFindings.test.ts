@@ -36,7 +36,7 @@ function causes(...signals: (Signal | Signal[])[]): string[] {
   );
   const pool: PoolSignals = {
     kind: "serf",
-    poolType: "lan",
+    plane: "lan",
     members: NAMES.map((name, at) => ({
       name,
       ip: `10.1.0.${at + 1}`,

@@ -32,7 +32,7 @@ class Watch {
     id: "fra",
     name: "fra",
     kind: "consul",
-    poolType: "lan",
+    plane: "lan",
     environment: "unknown",
     attach: "api",
     encrypted: false,

@@ -9,7 +9,7 @@ import { validCidrs } from "../../../../engine/observe/client/connection/ranges.
 import type { World } from "../../../../engine/simulate/world/world.ts";
 import type { Fault } from "../../../../engine/view/testCluster/testCluster.ts";
 import type { Report } from "../../../../engine/view/report/report.ts";
-import type { PoolType } from "../../../../engine/view/pool/poolView.ts";
+import type { Plane } from "../../../../engine/view/pool/poolView.ts";
 import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { WatchedFederation } from "../../../simulation/watchedFederation.ts";
 
@@ -17,15 +17,11 @@ const LINK = "wanUnreachable possible link ams,nyc";
 const WARNING = { check: "wan", status: "warning", subject: { kind: "link", between: ["ams", "nyc"] } };
 const targets = ["nyc-server-1"];
 
-function check(
-  { cluster, runtime }: WatchedFederation,
-  isPortNamed: boolean,
-  poolType: PoolType = "wan",
-): PingRun {
+function check({ cluster, runtime }: WatchedFederation, isPortNamed: boolean, plane: Plane = "wan"): PingRun {
   const machine = new PoolCheck(
     {
       seeds: [cluster.agent("fra-server-1")?.nodes.get("wan")?.node.address ?? []].flat(),
-      poolType,
+      plane,
       onlyLinks: isPortNamed ? undefined : { spentMs: 0 },
       security: { label: "" },
       confirmed: validCidrs(["127.0.0.0/8"]),
@@ -63,7 +59,7 @@ it("a check tries the links even if it wasn't told that the address is a WAN poo
 it("a watch that takes the WAN pool for a LAN pool says so", () => {
   const { observer, nowMs } = new WatchedFederation(1, 1).guest;
   const wan = observer.viewBuilder.snapshot(nowMs);
-  const view = { ...wan, info: { ...wan.info, poolType: "lan" as const } };
+  const view = { ...wan, info: { ...wan.info, plane: "lan" as const } };
   expect(wanRow(makeReport({ cluster: new WholeCluster({ view, nowMs }) }))).toContain(
     "this is the WAN pool",
   );

@@ -54,7 +54,7 @@ function ask(script: string, said: string, lastContactMs?: number) {
   const raftAnswers = new RaftAnswers().update(0, reports, () => members);
   const states = { kind: "states", members, isComplete: true, raft: raftAnswers } as const;
   const raft = configurationsOf({ raftAnswers });
-  const signals = [{ kind: "consul", poolType: "lan", members, signals: [states] }] as const;
+  const signals = [{ kind: "consul", plane: "lan", members, signals: [states] }] as const;
   const watched = list(members, { atMs: BETWEEN_RAFT_READINGS_MS });
   return { members, states, raft, ...reported(evidence([watched], { raft, signals })) };
 }
@@ -356,7 +356,7 @@ it.each([
   const asked = ask("aaaaaa", "1::123456", sinceMs);
   const members = asked.members.map((each, at) => ({ ...each, name: `${at < 3 ? "prod" : "stage"}-${at}` }));
   const signals = [
-    { kind: "consul", poolType: "lan", members, signals: [{ ...asked.states, members }] },
+    { kind: "consul", plane: "lan", members, signals: [{ ...asked.states, members }] },
   ] as const;
 
   const { problems: reasons } = reported(evidence([members], { raft: asked.raft, signals })).report;

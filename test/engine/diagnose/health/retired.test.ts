@@ -31,7 +31,7 @@ function stepsFor(list: string, said: string, expected = 3): string {
   });
 
   const states = { kind: "states", members, isComplete: true, raft } as const;
-  const signals = [{ kind: "consul", poolType: "lan", members, signals: [states] }] as const;
+  const signals = [{ kind: "consul", plane: "lan", members, signals: [states] }] as const;
   return examine(evidence([members], { signals }))
     .findings.map(({ firstStep }) => textOf(firstStep))
     .join();

@@ -21,13 +21,13 @@ function watch(count: number, seed: number, home: string, fault: Fault, hidden: 
   const simulated = simulateCluster(specOf({ datacenters, seed }), 1_000_000);
   if (!simulated.ok) throw new Error(simulated.error);
   const { cluster, runtime } = simulated.value;
-  const pool = [...cluster.pools.values()].find(({ info }) => info.poolType === "wan");
+  const pool = [...cluster.pools.values()].find(({ info }) => info.plane === "wan");
   const asked = cluster.agent(`${home}-server-1`)?.nodes.get("wan");
   if (pool === undefined || asked === undefined) throw new Error("no WAN pool");
 
   const guest = new GuestInPool({ world: runtime, run: (ms) => runtime.runFor(ms) }, asked, seed, 5_000, {
     kind: "consul",
-    poolType: "wan",
+    plane: "wan",
   });
   const api = new Observer({ ...pool.info, attach: "api" });
   const readApi = (): void => {

@@ -141,9 +141,7 @@ describe("lists", () => {
   it("get their pool, their host and whether they are filtered from the command", () => {
     const text = `root@s1:~# consul members -wan\n${WAN}\n[ops@c7 ~]$ sudo consul members | grep alive\n${CONSUL}$ curl -s http://10.0.0.9:8500/v1/agent/members?wan=1\n${CONSUL_JSON}root@c7:~# exit`;
     const { evidence, unreadCount } = readPaste(text, "x");
-    expect(
-      evidence.lists.map(({ reporter, poolType, isPartial }) => [reporter, poolType, isPartial]),
-    ).toEqual([
+    expect(evidence.lists.map(({ reporter, plane, isPartial }) => [reporter, plane, isPartial])).toEqual([
       ["s1", "wan", false],
       ["c7", "lan", true],
       ["10.0.0.9", "wan", false],
@@ -159,9 +157,9 @@ describe("lists", () => {
     ["# consul of dc1", undefined, false],
     ["$ kubectl -n ops exec consul-server-0 -c consul -- consul members -wan -status=alive", "wan", true],
     ["$ docker compose exec agent consul members -wan", "wan", false],
-  ])("are understood by what was typed at the prompt %s", (typed, poolType, isPartial) => {
+  ])("are understood by what was typed at the prompt %s", (typed, plane, isPartial) => {
     const [list] = readPaste(`${typed}\n${CONSUL}`, "x").evidence.lists;
-    expect([list?.poolType, list?.isPartial]).toEqual([poolType, isPartial]);
+    expect([list?.plane, list?.isPartial]).toEqual([plane, isPartial]);
   });
 
   it.each(["-q", "-p 2222", "-i key.pem -4"])(
@@ -169,7 +167,7 @@ describe("lists", () => {
     (options) => {
       const text = `ops@desk:~$ ssh ${options} root@s1 'consul members -wan'\n${WAN}`;
       const [list] = readPaste(text, "x").evidence.lists;
-      expect([list?.reporter, list?.poolType]).toEqual(["s1", "wan"]);
+      expect([list?.reporter, list?.plane]).toEqual(["s1", "wan"]);
     },
   );
 
@@ -358,7 +356,7 @@ describe("logs", () => {
       `{"@level":"info","@message":"${joined}","@module":"agent.server.serf.lan","@timestamp":"2026-11-23T01:36:34.000Z"}`,
       "lan",
     ],
-  ])("in %s are read", (_, line, poolType) => {
+  ])("in %s are read", (_, line, plane) => {
     const [log] = readPaste(line, "x").evidence.logs;
     expect(log?.facts).toEqual([
       {
@@ -367,7 +365,7 @@ describe("logs", () => {
         ip: "10.77.2.11",
         line: 1,
         atMs: Date.UTC(2026, 10, 23, 1, 36, 34),
-        poolType: poolType === "" ? undefined : poolType,
+        plane: plane === "" ? undefined : plane,
       },
     ]);
   });
@@ -422,7 +420,7 @@ describe("logs", () => {
         kind: "joinFailed",
         address: "10.77.2.11:8301",
         refusal: "wrongDatacenter",
-        poolType: "lan",
+        plane: "lan",
       });
     });
   });
@@ -609,7 +607,7 @@ it("takes the time of a syslog line from syslog, where the agent writes none", (
       name: "web-3",
       ip: "10.1.0.3",
       line: 1,
-      poolType: "lan",
+      plane: "lan",
       atMs: Date.UTC(2026, 10, 23, 1, 54, 36),
     },
   ]);

@@ -81,7 +81,7 @@ export function watch(members: readonly string[], more: Partial<Cluster> = {}, t
   if (pool === undefined) throw new Error("no pool was found");
   const agent = new KubeAgent(kubectl, pool, "lan");
   const observer = new Observer({
-    ...{ id: "ring", name: target, kind: "ring", poolType: "lan" },
+    ...{ id: "ring", name: target, kind: "ring", plane: "lan" },
     ...{ attach: "api", environment: "unknown", encrypted: undefined },
   });
   let nowMs = 1_700_000_000_000;

@@ -35,7 +35,7 @@ async function attachTo(
     poolId: "p",
     poolName: "p",
     kind: "consul",
-    poolType: "lan",
+    plane: "lan",
     environment: "unknown",
     seed: { host, port },
     api: { kind: "consulHttp", url: `http://${host}:${port}`, tls: {}, ...login },
@@ -57,7 +57,7 @@ it("finds out by itself that an HTTP API is Nomad's, and shows its pool as one o
   }, {});
   if (!attached.ok) throw new Error(textOf(attached.error.message));
   const { info, count, problems } = attached.value.snapshot();
-  expect(info).toMatchObject({ kind: "nomad", poolType: "wan" });
+  expect(info).toMatchObject({ kind: "nomad", plane: "wan" });
   expect(count).toBe(1);
   expect(worded(problems)).toMatchObject([
     { message: expect.stringContaining("refuses /v1/status/leader?stale (403)") },

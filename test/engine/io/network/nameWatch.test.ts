@@ -11,7 +11,7 @@ const INFO = {
   id: "p",
   name: "p",
   kind: "ring",
-  poolType: "lan",
+  plane: "lan",
   attach: "api",
   environment: "unknown",
   encrypted: undefined,

@@ -37,7 +37,7 @@ function agentWith(members: unknown, withoutToken = 200) {
 async function attach(http: string | true, variables: Environment = {}): Promise<string> {
   const request = await attachRequest(
     undefined,
-    { http, poolType: "lan", cidr: [] },
+    { http, plane: "lan", cidr: [] },
     { ...TOKENS, ...variables },
   );
   if (!request.ok) return request.error;

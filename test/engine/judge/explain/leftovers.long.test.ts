@@ -62,7 +62,7 @@ it.each([
     { name: "ours", members: ["east-s1", ...(side === 0 ? names : [])] },
     { name: "theirs", members: ["stray", ...(side === 1 ? names : [])] },
   ] as const;
-  const merges = [{ poolType: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity }] as const;
+  const merges = [{ plane: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity }] as const;
 
   const cluster = wholeOf(withFinding(pool, "clientsDown", /-c/));
   const { problems, explained } = makeReport({ cluster, background: { accepted: [], inWaves: [], merges } });

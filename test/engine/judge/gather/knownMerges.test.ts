@@ -30,7 +30,7 @@ function runbook({ nowMs }: MergedWatch, isApplied: boolean): RunbookMerge {
     { name: "queue", members: QUEUE },
   ] as const;
   const cure = { runbook: "r", nextStep: isApplied ? "Force-leave" : "Isolate", alarm: "", isApplied };
-  return { poolType: "lan", datacenters: [], sides, sinceMs: nowMs, untilMs: nowMs, cure };
+  return { plane: "lan", datacenters: [], sides, sinceMs: nowMs, untilMs: nowMs, cure };
 }
 
 describe("a merge that was seen", () => {
@@ -225,7 +225,7 @@ it("a merge of Consul agents names Consul's command, although the pool was obser
     { name: "ours", members: ["east-s1"] },
     { name: "theirs", members: ["stray"] },
   ] as const;
-  const merges = [{ poolType: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity }] as const;
+  const merges = [{ plane: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity }] as const;
 
   const cluster = wholeOf({ ...pool, info: { ...pool.info, kind: "serf" } });
   const { step } = makeReport({ cluster, background: { accepted: [], inWaves: [], merges } });
@@ -242,7 +242,7 @@ it.each([false, true])("each reading of the pool has its remembered merge (silen
     { name: "theirs", members: ["stray"] },
   ] as const;
   const merges = [
-    { poolType: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity, finding: findings[0] },
+    { plane: "lan", datacenters: ["east"], sides, sinceMs: 0, untilMs: Infinity, finding: findings[0] },
   ] as const;
 
   const cluster = wholeOf(gossip, { view: api, isFailing }, west);

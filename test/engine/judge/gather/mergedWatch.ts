@@ -142,7 +142,7 @@ function ipOf(name: string): string {
 
 function newObserver(): Observer {
   const info = { id: "p", name: "p", environment: "unknown", encrypted: false } as const;
-  const observer = new Observer({ ...info, kind: "serf", poolType: "lan", attach: "shadow" });
+  const observer = new Observer({ ...info, kind: "serf", plane: "lan", attach: "shadow" });
   observer.contact.intervalMs = ROUND_MS;
   return observer;
 }

@@ -29,7 +29,7 @@ function reportOn(behindMtu: string) {
     }),
   );
   const states = { kind: "states", members, isComplete: true, raft } as const;
-  const signals = [{ kind: "consul", poolType: "lan", members, signals: [states, ...probes] }] as const;
+  const signals = [{ kind: "consul", plane: "lan", members, signals: [states, ...probes] }] as const;
   const examined = toExamined(examine(evidence([members], { signals })), []);
 
   const { headline, step, problems } = makeReport({ examined }, { openPorts: "open" });

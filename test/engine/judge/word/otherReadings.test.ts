@@ -80,7 +80,7 @@ const CUT: Partial<Problem> = {
 };
 
 it("rules out stopped servers only if their own pool answers", () => {
-  const lists = [{ poolType: "lan", datacenter: "ams", isWhole: true, isByGossip: true }] as const;
+  const lists = [{ plane: "lan", datacenter: "ams", isWhole: true, isByGossip: true }] as const;
 
   expect(told(CUT, {}, { lists })[1]).toBe(
     "fra can't reach ams, although its 3 servers run. Check the route. Keep their data.",

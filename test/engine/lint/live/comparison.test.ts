@@ -39,7 +39,7 @@ function pool(name: string, members: readonly LivePoolMember[], more: Partial<Li
   return {
     id: name,
     name,
-    poolType: "lan",
+    plane: "lan",
     atMs: NOW - 1_000,
     isWhole: true,
     askedOf: ["10.1.0.1:8301"],
@@ -105,7 +105,7 @@ describe("a seed", () => {
   it("is not missed in a list that may lack members, nor in a pool of another datacenter, nor in the other plane", () => {
     expect(facts("10.1.0.9", [pool("dc1 LAN", DC1.members, { isWhole: false })])).toEqual([]);
     expect(facts("10.1.0.9", [DC2])).toEqual([]);
-    expect(facts("10.2.0.1", [pool("WAN", DC2.members, { poolType: "wan" })])).toEqual([]);
+    expect(facts("10.2.0.1", [pool("WAN", DC2.members, { plane: "wan" })])).toEqual([]);
   });
 
   it("that is a name is never compared", () => {

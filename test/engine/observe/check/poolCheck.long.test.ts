@@ -81,7 +81,7 @@ class Scene {
     const check = new PoolCheck(
       {
         seeds: seeds.map((name) => this.address(name)),
-        poolType: "lan",
+        plane: "lan",
         security: { label: "" },
         confirmed: cidr.ok ? [cidr.value] : [],
         isRing: false,
@@ -411,7 +411,7 @@ it("waits for the slower answers of a WAN pool", () => {
   const datacenters = ["dc1", "dc2"].map((name) => ({ name, servers: 3, clients: 0 }));
   const scene = new Scene(0, { product: "consul", datacenters });
   scene.after({ kind: "delay", delayMs: 400, jitterMs: 0, from: ["dc1"], to: ["dc2"], isOneWay });
-  const wan = { seeds: [{ ...scene.address("dc1-server-1"), port: 8302 }], poolType: "wan" } as const;
+  const wan = { seeds: [{ ...scene.address("dc1-server-1"), port: 8302 }], plane: "wan" } as const;
   expect(scene.check([], wan)).toMatchObject({ verdict: "healthy", pairsTried: 30 });
   scene.after({ kind: "partition", from: ["dc1-server-2"], to: ["dc2-server-3"], isOneWay });
   expect(causes(scene.check([], wan))).toEqual(["linkCut dc1-server-2.dc1 dc2-server-3.dc2"]);

@@ -36,7 +36,7 @@ function check(scene: string, { ips = ["10.77.1.11"], cidr = "10.77.0.0/16", end
   const peers = seeds.map((seed) => ({ name: "", endpoint: new Endpoint(seed, transport) }));
   const plan = planCheck(peers, checked, [], new SeededRandom(1));
   const exchanges: SentRequest[] = [];
-  const results = () => new Results({ seeds, poolType: "lan" }, transport, [...exchanges]);
+  const results = () => new Results({ seeds, plane: "lan" }, transport, [...exchanges]);
   for (let step = plan.next(); step.done !== true; step = plan.next(results()))
     exchanges.push(...step.value.map(answer));
 

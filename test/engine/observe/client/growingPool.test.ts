@@ -25,7 +25,7 @@ function mergesOf(kind: PoolKind, lists: readonly (readonly ListedMember[])[]): 
     id: "p",
     name: "p",
     kind,
-    poolType: "lan",
+    plane: "lan",
     attach: "api",
     environment: "unknown",
     encrypted: undefined,

@@ -39,7 +39,7 @@ function findingsAfter(...answers: readonly JoinTimes[]): string[][] {
     id: "p",
     name: "p",
     kind: "consul",
-    poolType: "lan",
+    plane: "lan",
     environment: "unknown",
     attach: "shadow",
     encrypted: false,

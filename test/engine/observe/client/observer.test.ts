@@ -12,7 +12,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "p",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   environment: "unknown",
   attach: "api",
   encrypted: false,
@@ -73,7 +73,7 @@ describe("members that only Serf remembers", () => {
   const A = "10.1.0.1:7946";
 
   it("lists members that Serf still remembers and memberlist has forgotten, from the first answer on", () => {
-    const info = { id: "p", name: "p", kind: "serf", poolType: "lan", environment: "unknown" } as const;
+    const info = { id: "p", name: "p", kind: "serf", plane: "lan", environment: "unknown" } as const;
     const observer = new Observer({ ...info, attach: "shadow", encrypted: false }, undefined, {
       observers: ["gone"],
     });

@@ -10,7 +10,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "p",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   environment: "unknown",
   attach: "shadow",
   encrypted: false,

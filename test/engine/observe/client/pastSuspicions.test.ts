@@ -34,7 +34,7 @@ it.each([
   ["a Serf agent with few tags may have done any of these", SERF, SERF, "memberUpdated"],
 ])("%s", (_, before, after, kind) => {
   for (const isGossiped of [false, true]) {
-    const place = { kind: "serf", poolType: "lan", environment: "unknown", attach: "shadow" } as const;
+    const place = { kind: "serf", plane: "lan", environment: "unknown", attach: "shadow" } as const;
     const observer = new Observer({ id: "p", name: "p", encrypted: false, ...place });
     read(observer, 1_000, node(before, 1));
     observer.viewBuilder.takeEvents();

@@ -19,7 +19,7 @@ function observing(view: PoolView, more: Partial<KnownPool> = {}): PoolSession {
   const session = idleSession({
     ...KNOWN_POOL,
     id: view.info.id,
-    poolType: view.info.poolType,
+    plane: view.info.plane,
     ...api,
     ...more,
   });

@@ -14,7 +14,7 @@ const at = (peers: string, answer?: NamedAddress["answer"]): NamedAddress[] =>
 
 function source(self: string) {
   const host = ipOf(self);
-  const pool = { id: host, name: host, kind: "ring", poolType: "lan" } as const;
+  const pool = { id: host, name: host, kind: "ring", plane: "lan" } as const;
   const observer = new Observer({ ...pool, attach: "api", environment: "unknown", encrypted: undefined });
   const session = sessionOf(
     { ...pool, host, port: 9093, confirmedCidrs: [], api: { kind: "ringPage" } },

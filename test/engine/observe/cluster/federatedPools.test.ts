@@ -95,7 +95,7 @@ it.each([
 it("reads the WAN pool through a server's API only until a guest reads it", async () => {
   const window = windowWith([], WAN, askedAt(EAST, "east-s1", "api"));
   await window.run();
-  expect(window.listed[1]?.pool).toMatchObject({ poolType: "wan", api: { kind: "consulHttp" } });
+  expect(window.listed[1]?.pool).toMatchObject({ plane: "wan", api: { kind: "consulHttp" } });
   const guest = idleSession(wanPoolOf({ ...KNOWN_POOL, id: "another" }));
   guest.handle({ kind: "snapshot", view: WAN });
   window.listed.push(guest);

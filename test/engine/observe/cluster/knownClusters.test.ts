@@ -58,7 +58,7 @@ class Watch {
       id: pool,
       name: pool,
       kind: "consul",
-      poolType: "lan",
+      plane: "lan",
       attach: "api",
       environment: "unknown",
       encrypted: false,

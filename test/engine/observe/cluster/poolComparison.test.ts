@@ -20,7 +20,7 @@ function listOf(self: string, ...members: ListedMember[]): NamedPool {
     id: name,
     name,
     kind: "consul",
-    poolType: "lan",
+    plane: "lan",
     environment: "unknown",
     attach: "api",
     encrypted: false,

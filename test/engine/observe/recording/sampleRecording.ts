@@ -9,7 +9,7 @@ export const INFO: PoolInfo = {
   id: "lan/consul-1.internal.example:8301",
   name: "payments LAN",
   kind: "consul",
-  poolType: "lan",
+  plane: "lan",
   attach: "api",
   environment: "production",
   encrypted: true,

@@ -270,7 +270,7 @@ function lanOf(node: string, datacenter = "dc1"): MergeGuard {
 function lane(given: Partial<PoolLane>): PoolLane {
   return {
     product: "consul",
-    poolType: "lan",
+    plane: "lan",
     datacenter: "dc1",
     ranges: [],
     guests: [],

@@ -45,8 +45,8 @@ it("takes the rows of one pool where a newer agent tells its pools apart, and sh
     Gauges: [gauge("lan", "alive", 3), gauge("lan", "dead", 1), gauge("wan", "alive", 6)],
     Samples: [gossip("lan", 50), gossip("wan", 20)],
   };
-  const shown = (poolType: "lan" | "wan"): unknown => {
-    const read = readAgentMetrics(JSON.stringify(body), poolType);
+  const shown = (plane: "lan" | "wan"): unknown => {
+    const read = readAgentMetrics(JSON.stringify(body), plane);
     return (
       read.ok && [
         read.value.isOnePool,

@@ -114,7 +114,7 @@ describe("a lane", () => {
   const lane = (given: Partial<PoolLane>): ((candidates: readonly IncomingMember[]) => unknown) =>
     laneGuard({
       product: "consul",
-      poolType: "lan",
+      plane: "lan",
       datacenter: "dc1",
       ranges: [],
       guests: ["obs"],
@@ -133,7 +133,7 @@ describe("a lane", () => {
     ["what is no agent", {}, "x", [["role", "web"]], "is no Consul agent"],
     [
       "a client in the WAN",
-      { poolType: "wan" },
+      { plane: "wan" },
       "x",
       clientTags(identity),
       "is no member of a WAN pool: its name has no datacenter",
@@ -164,7 +164,7 @@ describe("a lane", () => {
       { isKnown: (name) => name === "web" },
       [candidate("web", clientTags(identity)), candidate("new", clientTags(identity))],
     ],
-    ["servers in the WAN", { poolType: "wan" }, [candidate("srv.dc1", serverWanTags(server))]],
+    ["servers in the WAN", { plane: "wan" }, [candidate("srv.dc1", serverWanTags(server))]],
     ["nobody", {}, []],
   ] satisfies [string, Partial<PoolLane>, IncomingMember[]][])("lets in %s", (_, given, candidates) => {
     expect(lane(given)(candidates)).toBeUndefined();

@@ -225,7 +225,7 @@ describe("a warning is given", () => {
   });
 
   it("when a WAN pool is cut: that un-federates", () => {
-    expect(policyOf({ ...mergedRoster(), poolType: "wan" }).warnings[0]).toContain(
+    expect(policyOf({ ...mergedRoster(), plane: "wan" }).warnings[0]).toContain(
       "end the federation of the two datacenters",
     );
   });
@@ -237,7 +237,7 @@ describe("a warning is given", () => {
         names.map((datacenter, id) =>
           member({ ...server, id, name: `s${id}.${datacenter}`, ip: `10.${id}.0.1`, datacenter }),
         ),
-        { kind: "nomad", poolType: "wan" },
+        { kind: "nomad", plane: "wan" },
       );
     const sides = membersAgainstRest("these", [1]);
     expect(policyOf(regions("eu", "us"), {}, sides).warnings).toEqual([

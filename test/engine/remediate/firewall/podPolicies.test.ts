@@ -121,7 +121,7 @@ describe("a NetworkPolicy, which can only allow,", () => {
   });
 
   it("isn't undone by the rule set of another pool", () => {
-    const wan = policyOf({ ...mergedRoster(), poolType: "wan" });
+    const wan = policyOf({ ...mergedRoster(), plane: "wan" });
     const to = chosen(policy, "a", "open");
     expect(networkPolicyJudge(textOf(networkPolicy, wan))({ ...gossip, pod: to, peer: pod("b") })).toBe(
       "unchanged",

@@ -9,17 +9,17 @@ import {
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { clusterName, isServer } from "../../../../engine/diagnose/evidence/member.ts";
-import { type PoolType, type PoolView } from "../../../../engine/view/pool/poolView.ts";
+import { type Plane, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { askedAt, poolOf } from "../../../webview/overview/scenes.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { wholeOf } from "../../view/judged.ts";
 
-const read = (text: string, poolType?: PoolType) =>
-  rosterOfEvidence(readPaste(text, "pasted").evidence, "pasted", poolType);
+const read = (text: string, plane?: Plane) =>
+  rosterOfEvidence(readPaste(text, "pasted").evidence, "pasted", plane);
 
 const short = (roster: Roster | undefined): unknown => ({
   kind: roster?.kind,
-  poolType: roster?.poolType,
+  plane: roster?.plane,
   members: roster?.members.map(({ name, ip, port, state, agent }) =>
     [
       name,
@@ -45,12 +45,12 @@ describe("a roster", () => {
   it("is the LAN list of pasted output, or the WAN list where that is asked for or alone", () => {
     const lan = {
       kind: "consul",
-      poolType: "lan",
+      plane: "lan",
       members: ["s1|10.1.0.10 8301|alive|dc1|server|1.8.7", "b2|10.2.0.12 7946|failed|||"],
     };
     const wan = {
       kind: "consul",
-      poolType: "wan",
+      plane: "wan",
       members: [
         "s1.dc1|10.1.0.10 8302|alive|dc1|server|1.8.7",
         "s2.dc2|10.2.0.10 8302|failed|dc2|server|1.8.7",
@@ -111,7 +111,7 @@ describe("a roster", () => {
     const roster = rosterOfView(samplePool(12));
     expect(short({ ...roster, members: roster.members.slice(0, 1) })).toEqual({
       kind: "consul",
-      poolType: "lan",
+      plane: "lan",
       members: ["edge-1|10.2.0.11 8301|alive|dc2||1.8.7"],
     });
     expect(roster.members).toHaveLength(12);
@@ -123,7 +123,7 @@ it("knows by its name where a server of another region was, of which gossip has 
     id: "n",
     name: "n",
     kind: "nomad",
-    poolType: "wan",
+    plane: "wan",
     attach: "shadow",
     environment: "unknown",
     encrypted: false,

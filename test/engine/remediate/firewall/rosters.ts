@@ -47,7 +47,7 @@ export function withFacts<Item extends Member>(of: Item, facts: Partial<AgentFac
 }
 
 export function roster(members: readonly RosterMember[], part: Partial<Roster> = {}): Roster {
-  return { name: "dc1 LAN", kind: "consul", poolType: "lan", members, unread: [], ...part };
+  return { name: "dc1 LAN", kind: "consul", plane: "lan", members, unread: [], ...part };
 }
 
 export function policyOf(

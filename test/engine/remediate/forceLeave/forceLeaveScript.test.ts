@@ -62,7 +62,7 @@ function run(
   };
   const plan: LeavePlan = {
     kind: "serf",
-    poolType: "lan",
+    plane: "lan",
     partition: "",
     sets: [set, set],
     settleSeconds: 30,
@@ -279,10 +279,10 @@ describe("a force-leave script", () => {
       refused: [],
     };
     for (const style of LEAVE_STYLES) {
-      for (const poolType of ["lan", "wan"] as const) {
+      for (const plane of ["lan", "wan"] as const) {
         const plan: LeavePlan = {
           kind: "consul",
-          poolType,
+          plane,
           partition: "",
           sets: [set, set],
           settleSeconds: 30,
@@ -341,7 +341,7 @@ describe("the bare commands", () => {
     run([], `${list.join("\n")}\n`, { targets });
     const byScript = called();
     rmSync(calls);
-    spawnSync("sh", ["-c", STAND_INS + bareForceLeave({ ...plan, kind: "serf", poolType: "lan" }, set)]);
+    spawnSync("sh", ["-c", STAND_INS + bareForceLeave({ ...plan, kind: "serf", plane: "lan" }, set)]);
     expect(called()).toBe(byScript);
     expect(byScript.trim().split("\n")).toHaveLength(3);
     expect(existsSync(canary)).toBe(false);
@@ -350,12 +350,12 @@ describe("the bare commands", () => {
   it.each([
     ["consul", "wan", "consul force-leave -wan web-1"],
     ["nomad", "wan", "nomad server force-leave web-1"],
-  ] as const)("are those of %s", (kind, poolType, line) => {
-    expect(bareForceLeave({ ...plan, kind, poolType }, { ...set, kind }).split("\n")).toContain(line);
+  ] as const)("are those of %s", (kind, plane, line) => {
+    expect(bareForceLeave({ ...plan, kind, plane }, { ...set, kind }).split("\n")).toContain(line);
   });
 
   it("are Serf's on a Serf cluster that has merged with Consul", () => {
-    expect(bareForceLeave({ ...plan, kind: "consul", poolType: "lan" }, set)).toContain(
+    expect(bareForceLeave({ ...plan, kind: "consul", plane: "lan" }, set)).toContain(
       "serf force-leave web-1",
     );
   });

@@ -138,7 +138,7 @@ describe("whom to force out", () => {
           ofA(1, { ...server, name: "s1.dc1", build: first }),
           ofB(2, { ...server, name: "s2.dc2", build: second }),
         ],
-        { poolType: "wan" },
+        { plane: "wan" },
       );
       const result = plan(wan);
       expect(names(result)).toEqual(isAllowed ? [["s2.dc2"], ["s1.dc1"]] : [[], []]);

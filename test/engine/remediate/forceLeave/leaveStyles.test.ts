@@ -8,9 +8,6 @@ it.each([
   ["nomad", "wan", "", "s1.global", "nomad server force-leave s1.global"],
   ["serf", "lan", "", "-prune", "serf force-leave -- -prune"],
   ["serf", "lan", "", "a;b", "serf force-leave 'a;b'"],
-] as const)(
-  "writes one line for %s, %s, partition '%s', member %s",
-  (kind, poolType, partition, name, line) => {
-    expect(forceLeaveLine({ kind, poolType, partition }, name)).toBe(line);
-  },
-);
+] as const)("writes one line for %s, %s, partition '%s', member %s", (kind, plane, partition, name, line) => {
+  expect(forceLeaveLine({ kind, plane, partition }, name)).toBe(line);
+});

@@ -56,7 +56,7 @@ describe("a case", () => {
   });
 
   it("of Nomad's merged Raft has no WAN lists to clean, and Nomad's own commands", () => {
-    const nomad = { ...mergedRoster(), kind: "nomad" as const, poolType: "wan" as const };
+    const nomad = { ...mergedRoster(), kind: "nomad" as const, plane: "wan" as const };
     const opened = caseOf(openCase(nomad, clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "raft" }));
     const journal = openJournal(opened, NOW);
     const { steps } = runbookStatus(journal, observeEvidence([], opened, NOW), NOW);
@@ -72,7 +72,7 @@ describe("a case", () => {
   });
 
   it("of two regions of Nomad is kind W, unless both have servers of one region", () => {
-    const nomad = { ...mergedRoster(), kind: "nomad" as const, poolType: "wan" as const };
+    const nomad = { ...mergedRoster(), kind: "nomad" as const, plane: "wan" as const };
     const sides = clusterSides(["dc1"], ["dc2"]);
     expect(caseOf(openCase(nomad, sides, OPTIONS)).kind).toBe("federation");
     const members = nomad.members.map((each) =>

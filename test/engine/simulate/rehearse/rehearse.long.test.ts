@@ -106,7 +106,7 @@ it("counts servers to one WAN pool only where they join each other over it", () 
     `datacenter = "${dc}"\nserver = true\ndata_dir = "/d"\nbind_addr = "${ip}"\n${more}`;
   const wanPools = (files: Readonly<Record<string, string>>): string[] =>
     rehearsed(files).asIs.pools.flatMap(({ pool, members, unknownSeeds }) =>
-      pool.poolType === "wan" ? [`${pool.title}: ${members + unknownSeeds}`] : [],
+      pool.plane === "wan" ? [`${pool.title}: ${members + unknownSeeds}`] : [],
     );
   const east = server("east", "10.1.0.1");
   const mate = server("east", "10.1.0.2", 'retry_join = ["10.1.0.1"]\n');

@@ -119,8 +119,8 @@ it.each([
 ] as const)("a member under $kind fails and returns again and again", (fault) => {
   const { cluster, runtime } = played();
   const kinds: string[] = [];
-  cluster.onEvent(({ name }, poolType, { kind }) => {
-    if (name === "dc1-server-1" && poolType === "lan") kinds.push(kind);
+  cluster.onEvent(({ name }, plane, { kind }) => {
+    if (name === "dc1-server-1" && plane === "lan") kinds.push(kind);
   });
   cluster.inject({ fault });
   runtime.runFor(240_000);
@@ -141,7 +141,7 @@ it("separated members form a pool that knows nothing of the rest", () => {
 it("a second agent of one name causes a conflict, which the first one survives", () => {
   const { cluster, runtime } = played();
   const events: string[] = [];
-  cluster.onEvent((_agent, _poolType, event) =>
+  cluster.onEvent((_agent, _plane, event) =>
     events.push(JSON.stringify(event.kind === "swim" ? event.event.kind : event.kind)),
   );
   cluster.inject({ fault: { kind: "duplicateName", targets: ["dc1-client-1"] } });

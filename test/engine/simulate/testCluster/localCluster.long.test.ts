@@ -54,7 +54,7 @@ it.each([
 it("suspects no member when a busy machine stalls them all", async () => {
   const { cluster } = await started();
   const accusations: string[] = [];
-  cluster.onEvent((_agent, _poolType, heard) => {
+  cluster.onEvent((_agent, _plane, heard) => {
     if (heard.kind === "memberFailed") accusations.push(`${heard.member.name} failed`);
     if (heard.kind === "swim" && heard.event.kind === "memberSuspected")
       accusations.push(`${heard.event.name} suspected`);

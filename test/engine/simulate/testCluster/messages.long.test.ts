@@ -66,7 +66,7 @@ it("shows all that a guest sends to an encrypted pool, and the answers", async (
       id: "test",
       name: "test",
       kind: "consul",
-      poolType: "lan",
+      plane: "lan",
       attach: "shadow",
       environment: "development",
       encrypted: true,
@@ -117,7 +117,7 @@ it("shows what our own member says and hears", async () => {
   if (!made.ok) throw new Error(made.error);
   const { lan } = made.value.cluster.agents[0]?.plan ?? {};
   if (lan === undefined) throw new Error("no member");
-  const place = { host: lan.ip, port: lan.port, poolType: "lan", key: undefined, cidrs: [] } as const;
+  const place = { host: lan.ip, port: lan.port, plane: "lan", key: undefined, cidrs: [] } as const;
   const request = attachRequest(place);
   try {
     const plan = await planMember(request, { name: "watcher", ip: `${LOOPBACK}.9.9` });

@@ -11,8 +11,8 @@ import {
 import { MERGE_KINDS } from "../../../../engine/view/kinds/findingKinds.ts";
 
 it("renames an object's own fields in their order, and nothing inside them", () => {
-  const pool = { id: "a", poolType: "wan", tags: { poolType: "x" } };
-  expect(JSON.stringify(toPublicFields(pool))).toBe('{"id":"a","plane":"wan","tags":{"poolType":"x"}}');
+  const pool = { id: "a", plane: "wan", tags: { plane: "x" } };
+  expect(JSON.stringify(toPublicFields(pool))).toBe('{"id":"a","plane":"wan","tags":{"plane":"x"}}');
   expect(fromPublicFields(toPublicFields(pool))).toEqual(pool);
 });
 

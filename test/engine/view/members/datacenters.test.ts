@@ -10,8 +10,8 @@ it.each([
   ["lan", "a-s1 a-s2:left", "1 server"],
   ["lan", "web-1 web-2:left", "2 members, 1 has left"],
   ["wan", "a-s1 a-s2", "2 of 2 servers · only servers seen"],
-] as const)("sums up the %s pool of %s", (poolType, members, line) => {
-  expect(lineOf(poolOf(poolType, { a: members }))).toBe(line);
+] as const)("sums up the %s pool of %s", (plane, members, line) => {
+  expect(lineOf(poolOf(plane, { a: members }))).toBe(line);
 });
 
 it("counts the servers that a finding misses, although they have left or lost their tags", () => {

@@ -45,13 +45,13 @@ it("names the keys that an agent can't filter by, and then lists more members, n
     text: "consul members",
     leftOut: ["state", "rtt"],
   });
-  expect(membersCommand("dc:dc1 | addr:10.0.0.0/12", { ...info, poolType: "wan" })?.text).toBe(
+  expect(membersCommand("dc:dc1 | addr:10.0.0.0/12", { ...info, plane: "wan" })?.text).toBe(
     "consul members -wan",
   );
   expect(membersCommand("dc:dc1", { ...info, kind: "nomad" })).toBeUndefined();
 });
 
 it("asks for one name in any letters, and not for what begins like it", () => {
-  const info = { kind: "consul", poolType: "lan" } as Parameters<typeof membersCommand>[1];
+  const info = { kind: "consul", plane: "lan" } as Parameters<typeof membersCommand>[1];
   expect(membersCommand("name:=web名", info)?.text).toContain('$1 == "web\\345\\220\\215"');
 });

@@ -6,9 +6,9 @@ import { samplePool } from "../../../webview/samplePool.ts";
 const { info } = samplePool(1);
 
 it.each([
-  ["LAN", { ...info, poolType: "lan" }, lan()],
-  ["WAN", { ...info, poolType: "wan" }, wan()],
-  ["WAN", { ...info, kind: "nomad", poolType: "lan" }, wan()],
+  ["LAN", { ...info, plane: "lan" }, lan()],
+  ["WAN", { ...info, plane: "wan" }, wan()],
+  ["WAN", { ...info, kind: "nomad", plane: "lan" }, wan()],
 ] as const)("gives a %s pool the times that its members use", (profile, pool, config) => {
   for (const members of [1, 9, 10, 412, 10_000]) {
     const timings = timingsOf(pool, members);

@@ -453,7 +453,7 @@ describe("a merge", () => {
     const { picture } = read(lan, withFinding({ ...asked, info: WAN.info }, "raft", /-s1/));
     expect(picture.pools.map(({ links }) => links.length)).toEqual([1, 1]);
     expect(picture.links.map(({ kind }) => kind)).toEqual(["merge"]);
-    expect(picture.links.map(({ to }) => to.view.info.poolType)).toEqual(["lan"]);
+    expect(picture.links.map(({ to }) => to.view.info.plane)).toEqual(["lan"]);
   });
 
   it("leaves a member that joined later on neither side", () => {

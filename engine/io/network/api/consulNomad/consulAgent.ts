@@ -32,7 +32,7 @@ import type { AttachRequest } from "../../../../view/requests/poolProtocol.ts";
 import { SETTLED_MS } from "../../../../view/members/timings.ts";
 import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
 import { keyringWithheld, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
-import type { PoolProblem, PoolType, RaftPeer } from "../../../../view/pool/poolView.ts";
+import type { PoolProblem, Plane, RaftPeer } from "../../../../view/pool/poolView.ts";
 import { CatalogReader } from "./catalogReader.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import type { ApiAgent } from "../apiPool.ts";
@@ -73,14 +73,14 @@ export class ConsulAgent implements ApiAgent {
    */
   constructor(
     private readonly http: ConsulHttp,
-    private readonly poolType: PoolType,
+    private readonly plane: Plane,
     private readonly scope?: OtherServers | "listOnly",
     private readonly otherClients?: AttachRequest["otherClients"],
   ) {
     const servers = scope === "listOnly" ? undefined : scope;
     this.mesh = new MeshReader(http, this.failed);
     this.raft = new RaftReader(http, this.failed, "consul", servers, otherClients && this.mesh);
-    this.catalog = servers && poolType === "lan" ? new CatalogReader(http, this.failed) : undefined;
+    this.catalog = servers && plane === "lan" ? new CatalogReader(http, this.failed) : undefined;
   }
 
   get reporter(): string {
@@ -111,7 +111,7 @@ export class ConsulAgent implements ApiAgent {
     const hasNoId = self.ok && self.value.disabled.connect;
     const federated = (more: readonly string[]) => this.otherDatacenters(now, self, members, more);
     const lost = () => this.lostDatacenters(now);
-    const leftGracefully = this.poolType === "lan" ? await this.leftGracefully(now, members) : undefined;
+    const leftGracefully = this.plane === "lan" ? await this.leftGracefully(now, members) : undefined;
     this.mesh.learn(self.ok ? self.value : undefined, members);
     const raft: RaftFacts =
       this.scope === "listOnly"
@@ -166,15 +166,15 @@ export class ConsulAgent implements ApiAgent {
   async metrics(now: Instant): Promise<Result<AgentMetrics, PoolProblem>> {
     if (this.metricsHeld !== undefined && now < this.metricsDueAt) return this.metricsHeld;
     this.metricsDueAt = now + METRICS_EVERY_MS;
-    const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.poolType));
+    const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.plane));
     this.metricsHeld = metrics;
     return metrics;
   }
 
   /** The request for the WAN pool takes the token to every datacenter, so it is sent only if all are proved ours. */
   async keyring(now: Instant): Promise<KeyringAnswer> {
-    const { http, poolType } = this;
-    if (poolType === "lan" || !http.hasToken) return http.keyring(poolType);
+    const { http, plane } = this;
+    if (plane === "lan" || !http.hasToken) return http.keyring(plane);
 
     const [all, self] = await Promise.all([
       http.datacenters(),
@@ -185,7 +185,7 @@ export class ConsulAgent implements ApiAgent {
     const others =
       all.value.length < 2 ? [] : all.value.filter((name) => !self.ok || name !== self.value.datacenter);
     const unproved = await this.raft.unprovedAmong(now, others, this.mesh);
-    return unproved.length === 0 ? http.keyring(poolType) : keyringWithheld(unproved);
+    return unproved.length === 0 ? http.keyring(plane) : keyringWithheld(unproved);
   }
 
   async hasRaftData(): Promise<boolean | undefined> {
@@ -226,7 +226,7 @@ export class ConsulAgent implements ApiAgent {
   private async list(): Promise<
     Result<ConsulMemberList & { members: readonly ListedMember[] }, PoolProblem>
   > {
-    const list = await this.http.members(this.poolType === "wan");
+    const list = await this.http.members(this.plane === "wan");
     if (!list.ok) return list;
     const { members } = list.value;
     if (members === null) return fail(notInWan(this.http.url));
@@ -282,7 +282,7 @@ export class ConsulAgent implements ApiAgent {
     const all = [...answer.value, ...ofServers.filter((name) => !this.everListed.has(name))];
     if (all.length < 2) return ok([]);
 
-    const ofLan = this.poolType === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
+    const ofLan = this.plane === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
     const own = self.ok ? self.value.datacenter : ofLan;
     return ok(all.filter((name) => name !== own).sort());
   }
@@ -330,22 +330,22 @@ export class ConsulAgent implements ApiAgent {
 
   /** The admin partition that the list is limited to; "" if there is none, as in a WAN pool. */
   private partition(self: Result<ConsulSelf, PoolProblem>): string {
-    if (this.poolType === "wan") return "";
+    if (this.plane === "wan") return "";
     const named = this.http.partition ?? (self.ok ? self.value.partition : "");
     return /^default$/i.test(named) ? "" : named;
   }
 
   private stats(self: ConsulSelf): ConsulSelf["lan"] {
-    return this.poolType === "wan" ? self.wan : self.lan;
+    return this.plane === "wan" ? self.wan : self.lan;
   }
 
   /** Servers are called `node.datacenter` in the WAN pool. Source: consul server_serf.go. */
   private memberName({ nodeName, datacenter }: ConsulSelf): string {
-    return this.poolType === "wan" ? `${nodeName}.${datacenter}` : nodeName;
+    return this.plane === "wan" ? `${nodeName}.${datacenter}` : nodeName;
   }
 
   private async coordinates(now: Instant): Promise<AgentReading["coordinates"]> {
-    if (this.poolType === "wan" || now < this.coordinatesDueAt) return [];
+    if (this.plane === "wan" || now < this.coordinatesDueAt) return [];
     this.coordinatesDueAt = now + COORDINATES_EVERY_MS;
     const coordinates = await this.failed.ask("coordinates", now, () => this.http.coordinates());
     return coordinates.ok ? coordinates.value : [];

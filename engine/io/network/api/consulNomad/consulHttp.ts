@@ -53,7 +53,7 @@ import type { ListedMember } from "../../../../protocol/serf/tags.ts";
 import type { ClusterId } from "../../../../view/pool/clusterIds.ts";
 import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
 import type { KeyringAnswer } from "../../../../view/requests/keyring.ts";
-import type { PoolType, PoolProblem } from "../../../../view/pool/poolView.ts";
+import type { Plane, PoolProblem } from "../../../../view/pool/poolView.ts";
 import { wallMs } from "../../../clock.ts";
 import { readAgain, secretFiles } from "../../../files/secretFiles.ts";
 import {
@@ -437,8 +437,8 @@ export class ConsulHttp {
   }
 
   /** The agent's gossip counters of its last full interval of ten seconds. */
-  async metrics(poolType: PoolType): Promise<Result<AgentMetrics, PoolProblem>> {
-    const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, poolType);
+  async metrics(plane: Plane): Promise<Result<AgentMetrics, PoolProblem>> {
+    const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, plane);
     const read = await this.read("/v1/agent/metrics", reader, ASIDE_TIMEOUT_MS);
     return read.ok ? ok({ agent: this.url, ...read.value }) : read;
   }
@@ -447,12 +447,12 @@ export class ConsulHttp {
    * Makes the servers query every member. The body has the keys, so it is not kept. For the WAN pool, the agent
    * forwards the token to every datacenter.
    */
-  async keyring(poolType: PoolType): Promise<KeyringAnswer> {
+  async keyring(plane: Plane): Promise<KeyringAnswer> {
     const answer = await this.ask(
-      `/v1/operator/keyring${poolType === "wan" ? "" : "?local-only=true"}`,
+      `/v1/operator/keyring${plane === "wan" ? "" : "?local-only=true"}`,
       KEYRING_TIMEOUT_MS,
     );
-    if (answer.ok) return readKeyrings(answer.value.body.toString("utf8"), poolType);
+    if (answer.ok) return readKeyrings(answer.value.body.toString("utf8"), plane);
     return { kind: "unknown", reason: hideSecrets(textOf(answer.error.message)) };
   }
 

@@ -71,10 +71,10 @@ describe("the pages that a browser gets", () => {
   });
 });
 
-const words = new PoolWords("10.1.0.1:8301", { poolType: "lan", cidr: [] });
+const words = new PoolWords("10.1.0.1:8301", { plane: "lan", cidr: [] });
 const wan = {
   view: poolOf("wan", { fra: "fra-s1", ams: "ams-s1:failed" }),
-  words: new PoolWords("10.1.0.1:8302", { poolType: "wan", cidr: [] }),
+  words: new PoolWords("10.1.0.1:8302", { plane: "wan", cidr: [] }),
 };
 const handlers = pageHandlers({
   poolOf: (id) => (id === "WAN" ? wan : { view, words }),

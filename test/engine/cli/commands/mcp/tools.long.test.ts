@@ -4,7 +4,7 @@ import { callTool, TOOLS } from "../../../../../engine/cli/commands/mcp/tools.ts
 import { mergedMembers, ShellFolder } from "../../../../support/shell.ts";
 import { runBuilt, serveApi, serveConsul } from "../../../../support/standInApi.ts";
 
-const access = { poolType: "lan", cidr: [] } as const;
+const access = { plane: "lan", cidr: [] } as const;
 const withoutTimes = (text: string): string => text.replace(/\d+ s\b/g, "").trim();
 
 it("every tool answers with what its command prints, also while the others run", async () => {

@@ -25,7 +25,7 @@ const blocked = viewAfter(60_000);
 const QUIET = { durationMs: 20_000, ended: [], open: [], count: 0 };
 
 it("names the check only if some members that run were never pinged", () => {
-  const words = new PoolWords("10.1.0.1:7946", { cidr: ["10.1.0.0/24"], poolType: "lan" });
+  const words = new PoolWords("10.1.0.1:7946", { cidr: ["10.1.0.0/24"], plane: "lan" });
   const summary = (last: PoolView): string =>
     toTerminal(summaryDocument(QUIET, last, reportOn(last), { words }));
   expect(summary(healthy)).toBe("No incident in 20 s.\n");

@@ -12,7 +12,7 @@ const VARIABLES = { CONSUL_HTTP_ADDR: URL, CONSUL_HTTP_TOKEN: "secret" };
 async function accessOf(places: string[], options: Partial<PoolAccess> = {}) {
   const access = await parseClusterAccess(
     places,
-    { poolType: "lan", cidr: [], askServers: true, ...options },
+    { plane: "lan", cidr: [], askServers: true, ...options },
     VARIABLES,
   );
   assert(access.ok);

@@ -20,7 +20,7 @@ async function observe(pages: Readonly<Record<string, string>>, path = "") {
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const http = `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`;
-  const options = { http, ring: true, poolType: "lan", cidr: [] } as const;
+  const options = { http, ring: true, plane: "lan", cidr: [] } as const;
   const request = await attachRequest(undefined, options, { CONSUL_HTTP_TOKEN: "for-consul" });
   if (!request.ok) throw new Error(request.error);
   const attached = await attachPool(request.value);

@@ -17,7 +17,7 @@ const INFO: PoolInfo = {
   id: "hostile",
   name: "hostile",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

@@ -39,7 +39,7 @@ describe("nobody joins", () => {
       identity,
       /marked as production/,
     ],
-    ["a WAN pool", viewOf(members, { poolType: "wan" }), identity, /admits only servers/],
+    ["a WAN pool", viewOf(members, { plane: "wan" }), identity, /admits only servers/],
     ["a pool of Nomad servers", viewOf(members, { kind: "nomad" }), identity, /admits only servers/],
     [
       "a pool whose members are Nomad servers",
@@ -102,7 +102,7 @@ it("may take the name again that an observer has left", () => {
 });
 
 it("may join a pool of Serf that has WAN timings", () => {
-  const pool = viewOf([["cache-1", "10.0.0.1", {}]], { kind: "serf", poolType: "wan" });
+  const pool = viewOf([["cache-1", "10.0.0.1", {}]], { kind: "serf", plane: "wan" });
   expect(refusalToJoin(identity, pool)).toBeUndefined();
 });
 
@@ -143,7 +143,7 @@ function viewOf(rows: readonly Row[], info: Partial<PoolInfo> = {}, left: readon
     id: "p",
     name: "dc1 LAN",
     kind: "consul",
-    poolType: "lan",
+    plane: "lan",
     attach: "shadow",
     environment: "development",
     encrypted: false,

@@ -10,7 +10,7 @@ const INFO: PoolInfo = {
   id: "p",
   name: "dc1 LAN",
   kind: "consul",
-  poolType: "lan",
+  plane: "lan",
   attach: "api",
   environment: "unknown",
   encrypted: undefined,
@@ -68,7 +68,7 @@ it("names the foreign rows and draws the edge", () => {
   expect(observer.viewBuilder.get("edges")).toEqual([
     {
       id: "edge/lan/dc1/dc2",
-      poolType: "lan",
+      plane: "lan",
       from: "dc1",
       to: "dc2",
       members: [3],

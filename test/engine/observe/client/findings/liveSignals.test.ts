@@ -29,7 +29,7 @@ function peers(hasLeader: boolean): RaftPeer[] {
 
 /** Reads an agent every 5 s. A script has one letter for each server: alive, failed, left, or - for unlisted. */
 function watch(kind: PoolKind = "consul") {
-  const info = { id: "p", name: "p", kind, poolType: "lan", attach: "api" } as const;
+  const info = { id: "p", name: "p", kind, plane: "lan", attach: "api" } as const;
   const observer = new Observer({ ...info, environment: "unknown", encrypted: undefined });
   let nowMs = 1_000;
   return (script: string, seconds: number, raft?: readonly RaftPeer[], userState?: Uint8Array): string => {

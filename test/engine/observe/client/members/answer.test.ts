@@ -11,7 +11,7 @@ const info: PoolInfo = {
   id: "api",
   name: "dc1 LAN",
   kind: "consul",
-  poolType: "lan",
+  plane: "lan",
   attach: "api",
   environment: "unknown",
   encrypted: undefined,

@@ -9,7 +9,7 @@ const info: PoolInfo = {
   id: "p",
   name: "p",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   environment: "unknown",
   attach: "shadow",
   encrypted: false,

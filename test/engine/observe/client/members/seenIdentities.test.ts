@@ -10,7 +10,7 @@ const INFO: PoolInfo = {
   id: "lan",
   name: "dc1 LAN",
   kind: "serf",
-  poolType: "lan",
+  plane: "lan",
   attach: "shadow",
   environment: "unknown",
   encrypted: false,

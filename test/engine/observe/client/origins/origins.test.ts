@@ -9,7 +9,7 @@ function newViewBuilder(): ViewBuilder {
     id: "p",
     name: "p",
     kind: "serf",
-    poolType: "lan",
+    plane: "lan",
     attach: "shadow",
     environment: "unknown",
     encrypted: false,

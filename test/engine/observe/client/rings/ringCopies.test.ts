@@ -34,7 +34,7 @@ const byUrl: Ask = (observer, nowMs, scene, ip) => {
 
 /** Returns a function that asks these members in turn, and gives the events of the incidents and the last steps. */
 function watch(ask: Ask) {
-  const info = { id: "p", name: "p", kind: "ring", poolType: "lan", environment: "unknown" } as const;
+  const info = { id: "p", name: "p", kind: "ring", plane: "lan", environment: "unknown" } as const;
   const observer = new Observer({ ...info, attach: ask === byUrl ? "api" : "shadow", encrypted: false });
   let tracking = startTracking("watch");
   let nowMs = 1_800_000_000_000;

@@ -42,7 +42,7 @@ function captured(name: string): Answer {
 
 /** The answers come five seconds apart. */
 function viewOf(...answers: readonly Answer[]): PoolView {
-  const info = { id: "p", name: "p", kind: "ring", poolType: "lan", attach: "shadow" } as const;
+  const info = { id: "p", name: "p", kind: "ring", plane: "lan", attach: "shadow" } as const;
   const observer = new Observer({ ...info, environment: "unknown", encrypted: false });
   for (const [at, [rows, store]] of answers.entries())
     observer.handleState(

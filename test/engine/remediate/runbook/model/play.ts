@@ -232,7 +232,7 @@ function caseOf(world: World, kind: "pools" | "raft", raft: "none" | "apart" | "
     certainty: "certain",
     pool: "model",
     poolKind: raft === "none" ? "serf" : "consul",
-    poolType: "lan",
+    plane: "lan",
     names: { a: "A", b: "B" },
     members: world.agents.map(({ id, side }): CaseMember => {
       const ports = { port: 8301, wanPort: 8302, rpcPort: 8300 };

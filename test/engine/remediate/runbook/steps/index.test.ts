@@ -67,13 +67,13 @@ describe("a runbook", () => {
   });
 
   it("of Nomad has no command of Consul", () => {
-    expect(allText(journalOf("raft", { kind: "nomad", poolType: "wan" }))).not.toMatch(/consul |_wan/);
+    expect(allText(journalOf("raft", { kind: "nomad", plane: "wan" }))).not.toMatch(/consul |_wan/);
   });
 
   it("of new Consul servers has no step for old ones", () => {
     const members = mergedRoster().members.map((each) => withFacts(each, { build: "1.16.4" }));
-    expect(idsOf(journalOf("federation", { members, poolType: "wan" }))).not.toContain("rollingRestart");
-    expect(idsOf(journalOf("federation", { poolType: "wan" }))).toContain("rollingRestart");
+    expect(idsOf(journalOf("federation", { members, plane: "wan" }))).not.toContain("rollingRestart");
+    expect(idsOf(journalOf("federation", { plane: "wan" }))).toContain("rollingRestart");
   });
 
   it("demands no new key and no new name", () => {

@@ -62,7 +62,7 @@ export function nomadRaftCase(): RunbookCase {
       }),
     ),
   );
-  const mixed = roster(members, { kind: "nomad", poolType: "wan" });
+  const mixed = roster(members, { kind: "nomad", plane: "wan" });
   return opened(openCase(mixed, membersAgainstRest("site b", [3, 4, 5]), { ...OPTIONS, kind: "raft" }));
 }
 
@@ -96,7 +96,7 @@ export function federationCase(build: string): RunbookCase {
       }),
     ),
   );
-  const found = openCase(roster(members, { poolType: "wan" }), clusterSides(["dc1"], ["dc2"]), {
+  const found = openCase(roster(members, { plane: "wan" }), clusterSides(["dc1"], ["dc2"]), {
     ...OPTIONS,
     kind: "federation",
   });

@@ -21,7 +21,7 @@ const INFO = {
   id: "p",
   name: "p",
   kind: "consul",
-  poolType: "lan",
+  plane: "lan",
   attach: "api",
   environment: "unknown",
   encrypted: undefined,

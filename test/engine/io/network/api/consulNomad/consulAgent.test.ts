@@ -18,7 +18,7 @@ const INFO = {
   id: "p",
   name: "p",
   kind: "consul",
-  poolType: "lan",
+  plane: "lan",
   attach: "api",
   environment: "unknown",
   encrypted: undefined,
@@ -105,7 +105,7 @@ class StandIn {
   }
 }
 
-async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "lan", otherClients?: "named") {
+async function watch(layout: Partial<StandIn> = {}, plane: "lan" | "wan" = "lan", otherClients?: "named") {
   const api = Object.assign(new StandIn(), layout);
   const base = await serveApi(({ url = "" }, response) => {
     api.requests.push(url);
@@ -116,10 +116,10 @@ async function watch(layout: Partial<StandIn> = {}, poolType: "lan" | "wan" = "l
   });
   const http = new ConsulHttp(new URL(base), api.token, {});
   const others = new OtherServers(http, { seed: { host: http.host, port: 0 }, confirmedCidrs: [] });
-  const agent = new ConsulAgent(http, poolType, poolType === "lan" ? others : "listOnly", otherClients);
+  const agent = new ConsulAgent(http, plane, plane === "lan" ? others : "listOnly", otherClients);
   onTestFinished(() => agent.end());
 
-  const observer = new Observer({ ...INFO, poolType });
+  const observer = new Observer({ ...INFO, plane });
   let nowMs = 0;
   const read = async () => {
     nowMs += 5_000;
@@ -167,8 +167,8 @@ it.each([
   expect(await after(5, change)).toBe("");
 });
 
-it.each(["lan", "wan"] as const)("gives a server that leaves the %s pool five minutes", async (poolType) => {
-  const { after } = await watch({}, poolType);
+it.each(["lan", "wan"] as const)("gives a server that leaves the %s pool five minutes", async (plane) => {
+  const { after } = await watch({}, plane);
   await after(10);
   expect(await after(300, GONE)).toMatch(/^warning: Server srv-3.* may be restarting/);
   expect(await after(5, GONE)).toMatch(/^error: Server srv-3.* is down/);
@@ -178,8 +178,8 @@ it.each([
   ["failed first", "lan", { lan: FAILED }, 5],
   ["failed and was removed between two readings", "lan", { ...GONE, wan: LEAVING }, 5],
   ["was removed long before the WAN pool missed it", "wan", { ...GONE, wan: LEAVING }, 25],
-] as const)("gives no extra time to a server that %s", async (_, poolType, change, seconds) => {
-  const { after } = await watch({}, poolType);
+] as const)("gives no extra time to a server that %s", async (_, plane, change, seconds) => {
+  const { after } = await watch({}, plane);
   await after(10);
   await after(seconds, change);
   expect(await after(25, GONE)).toMatch(/^error: Server srv-3.* is down/);
@@ -345,11 +345,11 @@ it.each([
   ["lan", ["oslo"], true],
 ] as const)(
   "sends the keyring's request for the %s pool, with the strangers %j: %s",
-  async (poolType, strangers, isSent) => {
+  async (plane, strangers, isSent) => {
     const token = new Secret(Buffer.from("token"));
     const { api, agent, read } = await watch(
       { token, others: ["ams", "oslo"], strangers: [...strangers] },
-      poolType,
+      plane,
     );
     await read();
     const answer = await agent.keyring(10_000);
