@@ -5,4 +5,6 @@
   let { text }: { text: Message } = $props();
 </script>
 
-{#each textOf(text).split("`") as part, i (i)}{#if i % 2 === 1}<code>{part}</code>{:else}{part}{/if}{/each}
+{#each textOf(text).split("`") as part, i (i)}
+  {#if i % 2 === 1}<code>{part}</code>{:else}{part}{/if}
+{/each}

@@ -16,9 +16,9 @@
 </script>
 
 <span class="state state-{look}">
-  <span class="shape" aria-hidden="true">{STATE_SHAPES[look]}</span>{word}{#if suffix !== ""}<span
-      class="quiet since"
-    >
+  <span class="shape" aria-hidden="true">{STATE_SHAPES[look]}</span>{word}{#if suffix !== ""}
+    <span class="quiet since">
       {suffix}
-    </span>{/if}
+    </span>
+  {/if}
 </span>

@@ -14,12 +14,18 @@
 
 <div class="scroll-x">
   <table class={["plain", look]}>
-    {#if caption !== undefined}<caption class="unseen">{caption}</caption>{/if}
+    {#if caption !== undefined}
+      <caption class="unseen">
+        {caption}
+      </caption>
+    {/if}
     <thead>
       <tr>
         {#each heads as head, index (index)}<th scope="col">{head}</th>{/each}
       </tr>
     </thead>
-    <tbody>{@render children()}</tbody>
+    <tbody>
+      {@render children()}
+    </tbody>
   </table>
 </div>

@@ -67,12 +67,16 @@
     <span class="product quiet" title={encryptionText(view.info.encrypted)}>
       {isRingView(view) ? productIn(view) : PRODUCTS[dashboard.report.survey.kind].name}
     </span>
-    {#if view.info.environment in ENVIRONMENTS}<span class="chip environment-{view.info.environment}">
+    {#if view.info.environment in ENVIRONMENTS}
+      <span class="chip environment-{view.info.environment}">
         {ENVIRONMENTS[view.info.environment]}
-      </span>{/if}
-    {#if playback !== undefined}<span class="chip">
+      </span>
+    {/if}
+    {#if playback !== undefined}
+      <span class="chip">
         {playback.isRedacted ? t`recording, names redacted` : t`recording`}
-      </span>{/if}
+      </span>
+    {/if}
   {/if}
   <div class="bar">{@render children()}</div>
   {#if view !== undefined}

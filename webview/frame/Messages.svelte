@@ -10,9 +10,11 @@
 {#if pool.playback !== undefined && pool.playback.report !== ""}
   <p class="message" role="status">⚠ {pool.playback.report}</p>
 {/if}
-{#each filter.filter.problems as problem (problem)}<p class="message" role="status">
+{#each filter.filter.problems as problem (problem)}
+  <p class="message" role="status">
     {t`Filter: ${problem}.`}
-  </p>{/each}
+  </p>
+{/each}
 {#if filter.text !== "" && dashboard.page === "overview"}
   <p class="message">
     {t`Members that don't match ${filter.text} are dimmed.`}

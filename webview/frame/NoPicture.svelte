@@ -41,10 +41,9 @@
           look={lack.isKeyWanted === true ? "secondary" : "primary"}
           onclick={() => command("observe")}
         />
-        {#if lack.mayNeedVia === true}<Button
-            label={t`Connect Through SSH…`}
-            onclick={() => command("connectVia")}
-          />{/if}
+        {#if lack.mayNeedVia === true}
+          <Button label={t`Connect Through SSH…`} onclick={() => command("connectVia")} />
+        {/if}
       {/if}
       <Button label={t`Show Log`} onclick={() => dashboard.send("showLog", {})} />
     </p>

@@ -27,14 +27,20 @@
           <thead>
             <tr>
               {#each block.head as text, at (at)}
-                {#if text === ""}<td></td>{:else}<th scope="col"><Sentence {text} /></th>{/if}
+                {#if text === ""}
+                  <td></td>
+                {:else}
+                  <th scope="col"><Sentence {text} /></th>
+                {/if}
               {/each}
             </tr>
           </thead>
           <tbody>
             {#each block.rows as cells, at (at)}
               <tr>
-                {#each cells as text, at (at)}<td><Sentence {text} /></td>{/each}
+                {#each cells as text, at (at)}
+                  <td><Sentence {text} /></td>
+                {/each}
               </tr>
             {/each}
           </tbody>
@@ -44,19 +50,27 @@
       <dl>
         {#each block.rows as [name, ...texts], at (at)}
           <dt>{name}</dt>
-          {#each texts as text, at (at)}<dd><Sentence {text} /></dd>{/each}
+          {#each texts as text, at (at)}
+            <dd><Sentence {text} /></dd>
+          {/each}
         {/each}
       </dl>
     {:else if block.kind === "list"}
       <ul>
-        {#each block.texts as text, at (at)}<li><Sentence {text} /></li>{/each}
+        {#each block.texts as text, at (at)}
+          <li><Sentence {text} /></li>
+        {/each}
       </ul>
     {:else}
       <div>
         {#each block.texts as text, at (at)}
-          {#if block.kind === "title"}<h3><Sentence {text} /></h3>{:else}<p class="quiet">
+          {#if block.kind === "title"}
+            <h3><Sentence {text} /></h3>
+          {:else}
+            <p class="quiet">
               <Sentence {text} />
-            </p>{/if}
+            </p>
+          {/if}
         {/each}
       </div>
     {/if}

@@ -118,13 +118,16 @@
   {#if tags.length > 0}
     <h3>{t`Tags`}</h3>
     <dl>
-      {#each tags as { key, value, others } (key)}<dt>{key}</dt>
+      {#each tags as { key, value, others } (key)}
+        <dt>{key}</dt>
         <dd>
           {value === "" ? "–" : value}
           {#if others !== ""}
             <span class="differs">≠ {others}</span>
-            <span class="quiet">{t`most other members`}</span>{/if}
-        </dd>{/each}
+            <span class="quiet">{t`most other members`}</span>
+          {/if}
+        </dd>
+      {/each}
     </dl>
   {/if}
 </Details>

@@ -146,17 +146,15 @@
               {@const mark = dashboard.marks?.members.get(id)}
               <div role="gridcell">
                 <StateBadge {state} {mark} suffix={(mark?.look ?? state) === state ? sinceText(id) : ""} />
-                {#if isForeign(view, id)}<span
-                    class="foreign"
-                    title={t`A member of another datacenter or cluster, in this pool`}
-                  >
+                {#if isForeign(view, id)}
+                  <span class="foreign" title={t`A member of another datacenter or cluster, in this pool`}>
                     {foreignText(view)}
-                  </span>{:else if mark === undefined && dashboard.named.has(id)}<span
-                    class="foreign"
-                    title={t`A finding names this member`}
-                  >
+                  </span>
+                {:else if mark === undefined && dashboard.named.has(id)}
+                  <span class="foreign" title={t`A finding names this member`}>
                     {t`⚠ see Overview`}
-                  </span>{/if}
+                  </span>
+                {/if}
               </div>
             {:else if key === "accusers"}
               <div role="gridcell" class="number">{accusers.get(id) ?? "–"}</div>

@@ -26,7 +26,9 @@
 />
 {#snippet endpoint({ name, member }: MessageEnd, address: string)}
   <dd>
-    {#if member === undefined}{name}{:else}
+    {#if member === undefined}
+      {name}
+    {:else}
       <Button
         label={name}
         look="link"

@@ -102,11 +102,15 @@
         <Button label={t`Copy as JSON`} onclick={() => dashboard.copy(linesJson(shown))} />
       </div>
       <p class="quiet">
-        {#if problem !== ""}{problem}
-        {:else if isPaused}{t`Paused. Messages sent while paused won't be shown.`}
-        {:else}{whose}
+        {#if problem !== ""}
+          {problem}
+        {:else if isPaused}
+          {t`Paused. Messages sent while paused won't be shown.`}
+        {:else}
+          {whose}
         {/if}
-        {#if leftOut > 0}{leftOut === 1
+        {#if leftOut > 0}
+          {leftOut === 1
             ? t`1 message was skipped because too many arrived at once.`
             : t`${wholeText(leftOut)} messages were skipped because too many arrived at once.`}
           {#if only === undefined}{t`Filter to one member to capture only its messages.`}{/if}
@@ -117,10 +121,15 @@
       {#if shown.length === 0}
         <div class="notice">
           <p role="status">
-            {#if lines.length > 0}{t`No message matches.`}
-            {:else if isPaused}{t`No messages received.`}
-            {:else if dashboard.cluster?.state === "paused"}{t`Simulated time is paused.`}
-            {:else}{t`Waiting for messages …`}{/if}
+            {#if lines.length > 0}
+              {t`No message matches.`}
+            {:else if isPaused}
+              {t`No messages received.`}
+            {:else if dashboard.cluster?.state === "paused"}
+              {t`Simulated time is paused.`}
+            {:else}
+              {t`Waiting for messages …`}
+            {/if}
           </p>
         </div>
       {:else}

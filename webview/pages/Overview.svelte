@@ -67,9 +67,11 @@
         <Later>
           {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
         </Later>
-        {#if picture.hidden > 0}<span class="quiet">
+        {#if picture.hidden > 0}
+          <span class="quiet">
             {t`${picture.hidden} more groups aren't drawn. See Members.`}
-          </span>{/if}
+          </span>
+        {/if}
         <Button
           label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
           look="link"

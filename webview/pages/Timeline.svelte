@@ -113,14 +113,18 @@
     <div class="verdict">
       <p>
         {summary}
-        {#if log.dropped > 0}<span class="quiet">
+        {#if log.dropped > 0}
+          <span class="quiet">
             {log.dropped === 1
               ? t`The oldest event was removed to save memory.`
               : t`The oldest ${wholeText(log.dropped)} events were removed to save memory.`}
-          </span>{/if}
-        {#if view.info.attach === "api"}<span class="quiet">
+          </span>
+        {/if}
+        {#if view.info.attach === "api"}
+          <span class="quiet">
             {t`An agent's API doesn't report suspicions.`}
-          </span>{/if}
+          </span>
+        {/if}
       </p>
       <div class="tools">
         <FilterBox {view} />
@@ -155,7 +159,8 @@
         <Button
           label={t`Copy Events`}
           onclick={() =>
-            dashboard.copy(eventsText(events.map((event) => ({ ...event, member: titleOf(event.member) }))))}
+            dashboard.copy(eventsText(events.map((event) => ({ ...event, member: titleOf(event.member) }))))
+          }
         />
       </div>
     </div>

@@ -45,9 +45,11 @@
           <tr class="pool-{pool.tone}">
             <th scope="row">
               {pool.name}
-              {#if pool.environment === "production"}<span class="chip environment-production">
+              {#if pool.environment === "production"}
+                <span class="chip environment-production">
                   {t`production`}
-                </span>{/if}
+                </span>
+              {/if}
               {#if !pool.name.includes(pool.address)}<span class="quiet address">{pool.address}</span>{/if}
               <span class="quiet address">{encryptionText(pool.isEncrypted)}</span>
             </th>
@@ -56,11 +58,15 @@
                 <span aria-hidden="true">{TONE_SIGNS[pool.tone]}</span>
                 {statusText(pool) || t`no problems seen`}
               </span>
-              {#if worst?.certainty !== undefined || (worst !== undefined && isKind(worst, "question", "gap", "awaited", "unreached", "requestFailed"))}<span
-                  class="quiet sentence"
-                >
+              {#if
+                worst?.certainty !== undefined ||
+                (worst !== undefined &&
+                  isKind(worst, "question", "gap", "awaited", "unreached", "requestFailed"))
+              }
+                <span class="quiet sentence">
                   {textOf(worst.sentence)}
-                </span>{/if}
+                </span>
+              {/if}
             </td>
             <td class="number" data-label={t`Alive`}>{wholeText(pool.alive)}</td>
             <td class="number" data-label={t`Suspect`}>

@@ -98,9 +98,9 @@
       viewBox={`0 0 ${playback.density.length} ${STRIP_HEIGHT}`}
       preserveAspectRatio="none"
       role="img"
-      aria-label={total === 1
-        ? t`1 event in this recording`
-        : t`${wholeText(total)} events in this recording`}
+      aria-label={
+        total === 1 ? t`1 event in this recording` : t`${wholeText(total)} events in this recording`
+      }
     >
       {#each playback.density as count, part (part)}
         {#if count > 0}

@@ -63,18 +63,24 @@
 </script>
 
 <Dialog
-  title={rules === undefined
-    ? t`Block traffic`
-    : t`Block traffic between ${rules.sides[0].name} and ${rules.sides[1].name}`}
+  title={
+    rules === undefined
+      ? t`Block traffic`
+      : t`Block traffic between ${rules.sides[0].name} and ${rules.sides[1].name}`
+  }
   isWide
   {onclose}
 >
-  {#if reply.error || writeError}<p class="outage" role="alert">
+  {#if reply.error || writeError}
+    <p class="outage" role="alert">
       <Sentence text={reply.error || writeError} />
-    </p>{/if}
+    </p>
+  {/if}
   {#if rules !== undefined}
     {@const { sides, caution, warnings, refusal, format, formats, scope, group, steps } = rules}
-    {#if caution !== ""}<p class="alarm" role="note">⚠ <Sentence text={caution} /></p>{/if}
+    {#if caution !== ""}
+      <p class="alarm" role="note">⚠ <Sentence text={caution} /></p>
+    {/if}
     <div class="rules-sides">
       {#each sides as { name, count, members, drops }, index (index)}
         <div>
@@ -99,7 +105,11 @@
           <label>
             {t`Firewall`}
             <select bind:value={() => format, (chosen: string) => choose({ format: chosen })}>
-              {#each formats.filter((each) => hasAllFormats || each.isTested || each.id === format) as each (each.id)}
+              {#each
+                formats.filter(
+                  (each) => hasAllFormats || each.isTested || each.id === format,
+                ) as each (each.id)
+              }
                 <option value={each.id}>{each.isTested ? each.title : t`${each.title} (not tested)`}</option>
               {/each}
             </select>
@@ -132,7 +142,9 @@
       <details>
         <summary>{t`How to apply it`}</summary>
         <ol>
-          {#each steps as step (step)}<li><Sentence text={step} /></li>{/each}
+          {#each steps as step (step)}
+            <li><Sentence text={step} /></li>
+          {/each}
         </ol>
       </details>
     {/if}

@@ -19,12 +19,14 @@
     look="tool"
     onclick={() => dashboard.send("saveRunbookFiles", { runbook, commands: id })}
   />
-  {#each files as file (file)}<Button
+  {#each files as file (file)}
+    <Button
       label={file}
       look="link"
       class="file"
       onclick={() => dashboard.send("openRunbookFile", { runbook, commands: id, file })}
-    />{/each}
+    />
+  {/each}
 {/snippet}
 
 <section class="commands" aria-label={title || t`Commands`}>
@@ -43,12 +45,16 @@
   {/if}
   <CommandLines {runbook} {lines} />
   {#if afterwards !== undefined}
-    <p><strong><Sentence text={afterwards.check} /></strong></p>
+    <p>
+      <strong><Sentence text={afterwards.check} /></strong>
+    </p>
     <CommandLines {runbook} lines={afterwards.lines} />
   {/if}
   {#if notes.length > 0}
     <ul>
-      {#each notes as note (note)}<li><Sentence text={note} /></li>{/each}
+      {#each notes as note (note)}
+        <li><Sentence text={note} /></li>
+      {/each}
     </ul>
   {/if}
 </section>

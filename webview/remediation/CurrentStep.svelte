@@ -65,7 +65,9 @@
     {#if now.reopenedFor !== ""}
       <p class="outage" role="status">⚠ {t`Back at this step.`} <Sentence text={now.reopenedFor} /></p>
     {/if}
-    {#if step.outage !== ""}<p class="outage" role="note">⚠ <Sentence text={step.outage} /></p>{/if}
+    {#if step.outage !== ""}
+      <p class="outage" role="note">⚠ <Sentence text={step.outage} /></p>
+    {/if}
     <p class="instruction"><Sentence text={step.instruction} /></p>
   {/if}
   {#if runbook.data !== ""}<p>{t`Data found on ${runbook.data}.`}</p>{/if}
@@ -99,7 +101,9 @@
   {/each}
   {#if now.statements.length > 0 || (isOptional && hidden.length > 0)}
     <div class="confirm">
-      {#if now.confirm !== ""}<p><Sentence text={now.confirm} /></p>{/if}
+      {#if now.confirm !== ""}
+        <p><Sentence text={now.confirm} /></p>
+      {/if}
       <p class="offers-row">
         {#each now.statements as what (what)}
           <Button
@@ -120,7 +124,9 @@
       <details open={isOverdue}>
         <summary aria-live="polite">{t`Status: ${now.progress}`}</summary>
         <ul>
-          {#each now.missing as sentence (sentence)}<li><Sentence text={sentence} /></li>{/each}
+          {#each now.missing as sentence (sentence)}
+            <li><Sentence text={sentence} /></li>
+          {/each}
         </ul>
       </details>
     {:else if (now.confirm === "" || now.step === "isolate") && !now.isStopped}

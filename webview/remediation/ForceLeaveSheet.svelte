@@ -65,9 +65,8 @@
     <Sheet sheet={{}} {mark} />
   {:else if sheet !== undefined}
     <Sheet {sheet} />
-    {#if sheet.needsRunbook}<Button
-        label={isSeparating ? t`Show the Step` : t`Separate Pools…`}
-        onclick={separate}
-      />{/if}
+    {#if sheet.needsRunbook}
+      <Button label={isSeparating ? t`Show the Step` : t`Separate Pools…`} onclick={separate} />
+    {/if}
   {/if}
 </Dialog>

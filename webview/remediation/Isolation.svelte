@@ -31,7 +31,10 @@
   {#if isVerifying}
     <p role="status">
       {t`Verifying: ${isolation.answered} of ${isolation.roundCount} rounds answered.`}
-      <progress value={isolation.answered} max={isolation.roundCount} aria-label={t`Rounds answered`}
+      <progress
+        value={isolation.answered}
+        max={isolation.roundCount}
+        aria-label={t`Rounds answered`}
       ></progress>
     </p>
   {:else if isolation.atMs > 0}
@@ -60,7 +63,9 @@
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="scroll-x" tabindex="0" role="group" aria-label={t`Isolation from ${from} to ${to}`}>
       <table class="matrix" class:is-void={isolation.voidReason !== ""}>
-        <caption class="quiet">{t`From ${from} (rows) to ${to} (columns)`}</caption>
+        <caption class="quiet">
+          {t`From ${from} (rows) to ${to} (columns)`}
+        </caption>
         <thead>
           <tr>
             <th scope="col">{t`helper → target`}</th>
@@ -73,10 +78,14 @@
               <th scope="row">{helper.name}</th>
               {#each cells as pair, index (targets[index]?.id)}
                 <td class="verdict-{pair?.verdict ?? 'none'}" title={title(pair)}>
-                  {#if pair === undefined}<span aria-hidden="true">·</span><span class="unseen">
+                  {#if pair === undefined}
+                    <span aria-hidden="true">·</span><span class="unseen">
                       {t`not checked`}
-                    </span>{:else}<span aria-hidden="true">{VERDICTS[pair.verdict].shape}</span>
-                    <span class="word">{VERDICTS[pair.verdict].word}</span>{/if}
+                    </span>
+                  {:else}
+                    <span aria-hidden="true">{VERDICTS[pair.verdict].shape}</span>
+                    <span class="word">{VERDICTS[pair.verdict].word}</span>
+                  {/if}
                 </td>
               {/each}
             </tr>
@@ -100,13 +109,17 @@
       {#if bad.length > LISTED_MAX}<li>{t`and ${bad.length - LISTED_MAX} more`}</li>{/if}
     </ul>
   {/if}
-  {#if rest > 0}<p class="quiet">
+  {#if rest > 0}
+    <p class="quiet">
       {rest === 1 ? t`1 more pair not shown.` : t`${wholeText(rest)} more pairs not shown.`}
-    </p>{/if}
+    </p>
+  {/if}
   {#if isolation.unproven.length > 0}
     <h3>{t`What a ping can't show`}</h3>
     <ul>
-      {#each isolation.unproven as line (line)}<li><Sentence text={line} /></li>{/each}
+      {#each isolation.unproven as line (line)}
+        <li><Sentence text={line} /></li>
+      {/each}
     </ul>
   {/if}
   {#if isolation.faults.length > 0}

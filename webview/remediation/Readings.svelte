@@ -25,10 +25,12 @@
         <th scope="row">{name}</th>
         <td>{side}</td>
         <td>{ageText(listAtMs, dashboard.runbookNowMs)}</td>
-        {#if hasRaft}<td>
+        {#if hasRaft}
+          <td>
             {raftAtMs === undefined ? "–" : ageText(raftAtMs, dashboard.runbookNowMs)}
             <span class="quiet"><Sentence text={problem} /></span>
-          </td>{/if}
+          </td>
+        {/if}
       </tr>
     {/each}
   </Table>

@@ -29,7 +29,9 @@
         {:else}
           <h2>✔ {runbook.remaining.headline}</h2>
           <ul>
-            {#each runbook.remaining.notes as note (note)}<li><Sentence text={note} /></li>{/each}
+            {#each runbook.remaining.notes as note (note)}
+              <li><Sentence text={note} /></li>
+            {/each}
           </ul>
           {#if runbook.remaining.lines.length > 0}
             <h3>{runbook.remaining.title}</h3>
@@ -51,10 +53,12 @@
     <details class="card">
       <summary>{t`Record, newest first`}</summary>
       <ul>
-        {#each runbook.record as { atMs, text }, index (index)}<li>
+        {#each runbook.record as { atMs, text }, index (index)}
+          <li>
             <span class="quiet">{clockText(atMs)}</span>
             {text}
-          </li>{/each}
+          </li>
+        {/each}
       </ul>
     </details>
   </div>
@@ -76,11 +80,13 @@
           look="link"
           onclick={() => dashboard.send("poolCommand", { command: "saveReport" })}
         />
-        {#if dashboard.remedy.current.joinLines !== undefined}<Button
+        {#if dashboard.remedy.current.joinLines !== undefined}
+          <Button
             label={t`Compare with Configs`}
             look="link"
             onclick={() => dashboard.send("poolCommand", { command: "compare" })}
-          />{/if}
+          />
+        {/if}
       {/if}
       {#if now !== undefined && !runbook.isShortCure}
         <Button

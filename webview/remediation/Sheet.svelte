@@ -99,9 +99,13 @@
   {#if mark !== undefined}
     <p class="sheet-mark is-{mark.state}" role="status">{SIGNS[mark.state]} {mark.text}</p>
   {/if}
-  {#each warnings as text, at (at)}<p class="outage">⚠ <Sentence {text} /></p>{/each}
+  {#each warnings as text, at (at)}
+    <p class="outage">⚠ <Sentence {text} /></p>
+  {/each}
   {#if choices !== undefined}<div class="sheet-choices">{@render choices()}</div>{/if}
-  {#if summary !== ""}<p><Sentence text={summary} /></p>{/if}
+  {#if summary !== ""}
+    <p><Sentence text={summary} /></p>
+  {/if}
   {#if table !== undefined}
     <table>
       <thead>
@@ -131,5 +135,7 @@
       </div>
     {/if}
   {/each}
-  {#each notes as text, at (at)}<p class="quiet"><Sentence {text} /></p>{/each}
+  {#each notes as text, at (at)}
+    <p class="quiet"><Sentence {text} /></p>
+  {/each}
 </div>

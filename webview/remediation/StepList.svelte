@@ -20,8 +20,11 @@
             {step.state === "current" && isAlarm ? "✕" : SHAPES[step.state]}
           </span>
           <span class="step-title">{index + 1} {step.title}</span>
-          {#if step.state === "done"}<span class="quiet">{clockText(step.verifiedAtMs)}</span>
-          {:else if step.outage !== ""}<span class="quiet">{t`⚠ outage`}</span>{/if}
+          {#if step.state === "done"}
+            <span class="quiet">{clockText(step.verifiedAtMs)}</span>
+          {:else if step.outage !== ""}
+            <span class="quiet">{t`⚠ outage`}</span>
+          {/if}
         </summary>
         <StepReasons {step} />
       </details>

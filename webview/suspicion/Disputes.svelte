@@ -33,8 +33,11 @@
         {#each new Set(beliefs.map(({ state }) => state)) as state (state)}
           {@const who = listed(beliefs.filter((belief) => belief.state === state).map(({ by }) => by))}
           <span>
-            {#if state === "unknown"}{t`not listed by ${who}`}{:else}<StateBadge {state} />
-              {t`as seen by ${who}`}{/if}
+            {#if state === "unknown"}
+              {t`not listed by ${who}`}
+            {:else}
+              <StateBadge {state} /> {t`as seen by ${who}`}
+            {/if}
           </span>
         {/each}
       </p>

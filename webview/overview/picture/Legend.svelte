@@ -36,9 +36,13 @@
   {#if halos.has("open") && !marks.some(({ look }) => look === "suspect")}
     <li><Glyph look="alive" halo="open" />{t`suspected`}</li>
   {/if}
-  {#if halos.has("over")}<li><Glyph look="alive" halo="over" />{t`just suspected`}</li>{/if}
+  {#if halos.has("over")}
+    <li><Glyph look="alive" halo="over" />{t`just suspected`}</li>
+  {/if}
   {#each new Map(servers.map(({ wan = "well" }) => [wanText(wan), wan])) as [text, wan] (text)}
-    {#if text !== ""}<li><span class="is-off-wan kind-{TONE_KINDS[wan]}"></span>{text}</li>{/if}
+    {#if text !== ""}
+      <li><span class="is-off-wan kind-{TONE_KINDS[wan]}"></span>{text}</li>
+    {/if}
   {/each}
   {#each leaders as leader (leader)}
     <li><span class="star">{LEADERS[leader].star}</span>{LEADERS[leader].words}</li>
@@ -47,8 +51,10 @@
     {#each new Map(links.map(({ label, kind }) => [label, kind])) as [label, kind] (label)}
       <li><span class="link-sign kind-{kind}">{KIND_SIGNS[kind]}</span>{t`link ${label}`}</li>
     {/each}
-    {#if links.some(({ roundTripMs }) => roundTripMs !== undefined)}<li class="unit">
+    {#if links.some(({ roundTripMs }) => roundTripMs !== undefined)}
+      <li class="unit">
         {t`round trips in ms`}
-      </li>{/if}
+      </li>
+    {/if}
   {/if}
 </ul>

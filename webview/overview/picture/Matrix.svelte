@@ -54,9 +54,11 @@
   bind:clientWidth={widthPx}
 >
   <span></span>
-  {#each cards as { key, title } (key)}<span class="column-head quiet" aria-hidden="true">
+  {#each cards as { key, title } (key)}
+    <span class="column-head quiet" aria-hidden="true">
       {title}
-    </span>{/each}
+    </span>
+  {/each}
   {#each widthPx > 0 ? cards : [] as card (card.key)}
     <GroupCard {card} {grid} {nowMs} />
     {#each cards as other (other.key)}

@@ -65,7 +65,9 @@
   {#if reasons.length > 0}
     <h3>{t`Why Lanekeeper thinks so`}</h3>
     <ul>
-      {#each reasons as text, at (at)}<li><Sentence {text} /></li>{/each}
+      {#each reasons as text, at (at)}
+        <li><Sentence {text} /></li>
+      {/each}
     </ul>
   {/if}
   <dl class="part-facts">
@@ -96,11 +98,9 @@
 
 <div class="selected" bind:this={panel}>
   {#if card !== undefined}
-    {#snippet members()}<Button
-        label={t`Show Members`}
-        look="tool"
-        onclick={() => openGroup(card)}
-      />{/snippet}
+    {#snippet members()}
+      <Button label={t`Show Members`} look="tool" onclick={() => openGroup(card)} />
+    {/snippet}
     <Details title={card.title}>{@render part(cardDetails(card), card, members)}</Details>
   {:else if link !== undefined}
     {#snippet rules()}<RulesButton {link} {onrules} />{/snippet}
@@ -109,7 +109,13 @@
     {@const place = whole.placeOf(row)}
     {@const problems = report.problems.filter((each) => rowsNamedBy(each, whole).includes(row))}
     <MemberDetails {...place}>
-      {#if !place.view.info.isForwarded && problems.length > 0 && problems.every(isListedFailed) && !isServer(whole.view, row) && suspectedMerge(report) === undefined}
+      {#if
+        !place.view.info.isForwarded &&
+        problems.length > 0 &&
+        problems.every(isListedFailed) &&
+        !isServer(whole.view, row) &&
+        suspectedMerge(report) === undefined
+      }
         <p>{t`Force-leave a member only if it is gone for good.`}</p>
         <p class="offers-row"><ForceLeave view={place.view} members={[place.id]} /></p>
       {:else}

@@ -72,17 +72,23 @@
     <p class="banner-why" title={`${advice} ${cautions}`.trim()}>
       <span class="banner-advice">
         {#if time !== ""}<span class="banner-time">{time}</span>{/if}
-        {#if advice !== ""}<span><Sentence text={advice} /></span>{/if}
+        {#if advice !== ""}
+          <span><Sentence text={advice} /></span>
+        {/if}
       </span>
-      {#if cautions !== ""}<span class="is-caution"><Sentence text={cautions} /></span>{/if}
+      {#if cautions !== ""}
+        <span class="is-caution"><Sentence text={cautions} /></span>
+      {/if}
     </p>
     <p class="banner-links">
       {#if hasStep && main !== "step"}<Button label={t`What to Do`} look="link" {...toggles("step")} />{/if}
       {#if hasFurther}
         <Button
-          label={further.length > 0
-            ? t`${further.length}{1 more problem|# more problems}`
-            : t`${notes.length}{1 note|# notes}`}
+          label={
+            further.length > 0
+              ? t`${further.length}{1 more problem|# more problems}`
+              : t`${notes.length}{1 note|# notes}`
+          }
           look="link"
           class="count kind-{TONE_KINDS[toneOf(further)]}"
           {...toggles("further")}

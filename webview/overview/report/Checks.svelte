@@ -48,14 +48,18 @@
   {#each marks as { check, title, kind, status, facts, problems } (check)}
     {@render heading(title, kind, STATUS_WORDS[status])}
     <div class="check-facts">
-      {#if facts !== ""}<p><Sentence text={facts} /></p>{/if}
+      {#if facts !== ""}
+        <p><Sentence text={facts} /></p>
+      {/if}
       <Problems problems={[...problems, ...liveAmong(report.notes).filter((note) => note.check === check)]} />
     </div>
   {/each}
   {#if obstacles.size > 0}
     {@render heading(t`Connection`, "question", t`some members or pools aren't read`)}
     <div class="check-facts">
-      {#each obstacles as text (text)}<p><Sentence {text} /></p>{/each}
+      {#each obstacles as text (text)}
+        <p><Sentence {text} /></p>
+      {/each}
     </div>
   {/if}
 </div>

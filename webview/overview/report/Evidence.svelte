@@ -18,7 +18,9 @@
   <details class="quiet">
     <summary>{t`Evidence`}</summary>
     <ul>
-      {#each lines as text, at (at)}<li><Sentence {text} /></li>{/each}
+      {#each lines as text, at (at)}
+        <li><Sentence {text} /></li>
+      {/each}
     </ul>
   </details>
 {/if}

@@ -94,9 +94,11 @@
           </span>
         {/each}
         {#if members.length > NAMED_MAX}<span>{t`and ${members.length - NAMED_MAX} more`}</span>{/if}
-        {#if !isOwn}<span>
+        {#if !isOwn}
+          <span>
             {source.view.info.plane === "wan" ? t`in the WAN pool` : t`in ${source.view.info.name}`}
-          </span>{/if}
+          </span>
+        {/if}
         <span>
           {contact !== undefined && contact.atMs === undefined
             ? t`since before observing began at ${clockText(pool.log.fromMs)}`
@@ -121,20 +123,24 @@
           <AcceptButton {problem} />
         </p>
       {/if}
-      {#if finding.toBeCertain !== ""}<p class="quiet">
+      {#if finding.toBeCertain !== ""}
+        <p class="quiet">
           <Sentence text={toBeCertainText(source.view, source.finding)} />
-        </p>{/if}
+        </p>
+      {/if}
       {#if problem !== lead || !leadsWithButtons(finding)}
-        {#if remedy.current.joinLines && hasJoinLines(finding, whole)}<JoinLines
-            found={remedy.current.joinLines}
-          />{/if}
+        {#if remedy.current.joinLines && hasJoinLines(finding, whole)}
+          <JoinLines found={remedy.current.joinLines} />
+        {/if}
         <FindingButtons {finding} {whole} />
       {/if}
       {#if evidence.length > 0}
         <details class="quiet" open={isAboutHealth(finding)}>
           <summary>{t`Evidence`}</summary>
           <ul>
-            {#each evidence as line, at (at)}<li><Sentence text={line} /></li>{/each}
+            {#each evidence as line, at (at)}
+              <li><Sentence text={line} /></li>
+            {/each}
           </ul>
         </details>
       {/if}

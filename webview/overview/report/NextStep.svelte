@@ -60,7 +60,9 @@
     <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
   {:else}
     {#each step as { text, commands = [], caution, needsSource, opens, revives }, at (at)}
-      {#if revives !== undefined && dashboard.cluster !== undefined && dashboard.pool.isLive && main !== "repair"}
+      {#if
+        revives !== undefined && dashboard.cluster !== undefined && dashboard.pool.isLive && main !== "repair"
+      }
         <p><TestStep cluster={dashboard.cluster} agents={revives} /></p>
       {:else if opens !== undefined && worst !== undefined}
         <p><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
@@ -87,7 +89,11 @@
       {/if}
     {/each}
   {/if}
-  {#if dashboard.pool.isLive && worst?.kind !== "leftovers" && step.some(({ offersForceLeave }) => offersForceLeave)}
+  {#if
+    dashboard.pool.isLive &&
+    worst?.kind !== "leftovers" &&
+    step.some(({ offersForceLeave }) => offersForceLeave)
+  }
     <p>
       {t`For clients that are gone for good:`}
       <Button
@@ -99,13 +105,17 @@
     </p>
   {/if}
   {#if lead && joinLines && hasJoinLines(lead, whole)}<JoinLines found={joinLines} />{/if}
-  {#if worst?.toAccept !== undefined && !isLeftovers(worst)}<p>
+  {#if worst?.toAccept !== undefined && !isLeftovers(worst)}
+    <p>
       <AcceptButton problem={worst} />
-    </p>{/if}
+    </p>
+  {/if}
 </div>
 {#if lead !== undefined}
   <h3>{t`Evidence`}</h3>
   <ul>
-    {#each [lead.sentence, ...lead.evidence] as text, at (at)}<li><Sentence {text} /></li>{/each}
+    {#each [lead.sentence, ...lead.evidence] as text, at (at)}
+      <li><Sentence {text} /></li>
+    {/each}
   </ul>
 {/if}

@@ -45,7 +45,9 @@
       {#each groups as { selector, label, description } (selector)}
         <p>{textOf(label)}: <span class="quiet">{textOf(description)}</span></p>
       {/each}
-      {#if question.caution !== ""}<p><Sentence text={question.caution} /></p>{/if}
+      {#if question.caution !== ""}
+        <p><Sentence text={question.caution} /></p>
+      {/if}
     </section>
   {/if}
   {#if shows !== "text"}
