@@ -9,8 +9,10 @@ updates:
       minor-and-patch:
         update-types: [minor, patch]
     ignore:
-      # These two follow the oldest versions in `engines`.
+      # These follow the oldest VS Code in `engines`, whose Node runs the extension and its command line.
       - dependency-name: "@types/vscode"
+      - dependency-name: commander
+        update-types: ["version-update:semver-major"]
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions

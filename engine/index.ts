@@ -92,7 +92,6 @@ export { isRingView } from "./view/members/ringRoles.ts";
 
 export * from "./view/pool/poolView.ts";
 export type { StoredJournal } from "./remediate/runbook/state/journal.ts";
-export { fromPublicFields, toPublicFields, type WithPublicFields } from "./view/kinds/publicNames.ts";
 export { clockText, durationText, momentText, sizeText } from "./view/text/formatting.ts";
 export { keysIn } from "./protocol/wire/encryption.ts";
 export type { WireAnswer, WireRequest } from "./view/requests/wireMessages.ts";

@@ -1,5 +1,5 @@
 /**
- * Runs a TypeScript file of `test/`, which Node 20 can't do by itself.
+ * Bundles and runs a TypeScript file of `test/`. Node alone can't run it, since our classes have parameter properties.
  *
  *   node test/script.mjs test/scenes/main.ts [WORD …]
  */

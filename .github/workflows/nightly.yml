@@ -25,7 +25,7 @@ jobs:
     timeout-minutes: 70
     # The tests install agents from Debian as root, and create network namespaces.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     env:
       REQUIRE: interop,netns,vscode,platforms

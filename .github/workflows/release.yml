@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - name: Compare the tag with the version
         run: |
           version="v$(node -p 'require("./package.json").version')"

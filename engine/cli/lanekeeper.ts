@@ -2,6 +2,7 @@
 /** The `lanekeeper` executable: checks Node's version before it loads the command line. */
 import module from "node:module";
 
+/** The extension runs this file too, with the Node of VS Code. */
 const OLDEST_NODE = 20;
 
 if (Number.parseInt(process.versions.node) < OLDEST_NODE) {

@@ -8,7 +8,6 @@ import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from "node:f
 import { tmpdir } from "node:os";
 import path from "node:path";
 
-/** By default the last version that runs on Node 20. A newer one needs a newer Node for all of this. */
 export const VSCODE_VERSION = process.env.CODE_SERVER ?? "4.100.3";
 /** Increase this when the steps below change, so that older installations are not used. */
 const RECIPE = 2;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { NO_EVENTS } from "../../engine/view/pool/event.ts";
 import {
@@ -63,7 +63,7 @@ it("answers whatever a page sends, with an error where it is no request", async 
   const request = fc.constantFrom(...Object.keys(requestSchemas()));
   const almost = fc.record({ id: fc.anything(), request, params: fc.anything() });
   await fc.assert(
-    fc.asyncProperty(fc.oneof(fc.anything(), almost), async (message) => {
+    fc.property(fc.oneof(fc.anything(), almost), async (message) => {
       expect(["reply", "error"]).toContain((await answerRequest(handlers(), message)).kind);
     }),
     { numRuns: 1_000, seed: 9 },

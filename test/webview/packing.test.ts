@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   packCoordinates,
@@ -9,16 +9,16 @@ import {
   unpackTexts,
 } from "../../webview/packing.ts";
 
-it("gives texts back, whatever is in them", () => {
-  fc.assert(
+it("gives texts back, whatever is in them", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: "binary" })), (texts) => {
       expect(unpackTexts(packTexts(texts))).toEqual(texts);
     }),
   );
 });
 
-it("gives lists of string ids back, empty ones too", () => {
-  fc.assert(
+it("gives lists of string ids back, empty ones too", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(fc.nat(0xffff_ffff))), (lists) => {
       expect(unpackLists(packLists(lists))).toEqual(lists);
     }),

@@ -5,7 +5,7 @@
 #
 # Tested: Buildah 1.28 builds and runs this on a base made of Debian's files and Node 20. The base below was not pulled,
 # and neither Docker nor hadolint has read this file.
-ARG BASE=node:24-slim
+ARG BASE=node:26-slim
 FROM ${BASE}
 COPY lanekeeper.cjs *.mjs /opt/lanekeeper/dist/
 COPY webview /opt/lanekeeper/dist/webview

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   base64FromBytes,
@@ -10,24 +10,24 @@ import {
   textFromBytes,
 } from "../../../engine/base/bytes.ts";
 
-it("turns any bytes into text and back without losing one", () => {
-  fc.assert(
+it("turns any bytes into text and back without losing one", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) =>
       sameBytes(bytesFromText(textFromBytes(bytes)), bytes),
     ),
   );
 });
 
-it("reads valid UTF-8 as every decoder does", () => {
-  fc.assert(
+it("reads valid UTF-8 as every decoder does", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), (text) => {
       expect(textFromBytes(new TextEncoder().encode(text))).toBe(text);
     }),
   );
 });
 
-it("speaks base64 and hexadecimal as Node does", () => {
-  fc.assert(
+it("speaks base64 and hexadecimal as Node does", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 50 }), (bytes) => {
       const base64 = Buffer.from(bytes).toString("base64");
       expect(base64FromBytes(bytes)).toBe(base64);

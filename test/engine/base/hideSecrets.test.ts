@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hideSecrets, hideSecretsOf, isSecretName } from "../../../engine/base/hideSecrets.ts";
 import { itInLongRun } from "../../support/longRun.ts";
@@ -11,8 +11,8 @@ describe("a secret is hidden", () => {
   const words = fc.stringMatching(/^[A-Za-z][A-Za-z0-9_.~+-]{7,30}$/);
   const secrets = fc.oneof(fc.constantFrom(KEY, TOKEN), words);
 
-  it("wherever configs, command lines and logs have one, whatever its form", () => {
-    fc.assert(
+  it("wherever configs, command lines and logs have one, whatever its form", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...SECRET_PLACES), secrets, (place, secret) => {
         const shown = hideSecrets(place.replace("SECRET", () => secret));
         expect(shown).not.toContain(secret);
@@ -34,9 +34,9 @@ describe("a secret is hidden", () => {
     ["JSON in JSON", (text) => JSON.stringify(text.replaceAll("/", "\\/"))],
     ["the JSON of .NET and Gson", (text) => text.replaceAll("+", "\\u002B").replaceAll("=", "\\u003d")],
     ["HTML", (text) => text.replaceAll("+", "&#43;").replaceAll("/", "&#x2F;")],
-  ])("as a gossip key that is escaped for %s, and nothing around it changes", (_, escape) => {
+  ])("as a gossip key that is escaped for %s, and nothing around it changes", async (_, escape) => {
     const keys = fc.constantFrom(16, 32).chain((size) => fc.uint8Array({ minLength: size, maxLength: size }));
-    fc.assert(
+    await fc.assert(
       fc.property(keys, (bytes) => {
         const key = Buffer.from(bytes).toString("base64");
         expect(hideSecrets(escape(`a/b "${key}" c+d "${key}"`))).toBe(

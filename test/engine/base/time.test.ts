@@ -1,14 +1,14 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { isoMs, utcMs, utcText } from "../../../engine/base/time.ts";
 
-it("agrees with the platform on every time of 4,000 years", () => {
+it("agrees with the platform on every time of 4,000 years", async () => {
   const range = {
     min: new Date("0400-01-01T00:00:00Z"),
     max: new Date("4400-01-01T00:00:00Z"),
     noInvalidDate: true,
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.date(range), (date) => {
       expect(isoMs(date.toISOString())).toBe(date.getTime());
     }),
@@ -29,8 +29,8 @@ it("refuses dates and times that do not exist", () => {
   expect(isoMs("yesterday")).toBeUndefined();
 });
 
-it("writes any moment of the years 0 to 9999 as ISO 8601 has it", () => {
-  fc.assert(
+it("writes any moment of the years 0 to 9999 as ISO 8601 has it", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -62_167_219_200_000, max: 253_402_300_799_999 }), (atMs) => {
       expect(utcText(atMs)).toBe(`${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")}Z`);
     }),

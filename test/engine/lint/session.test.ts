@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
@@ -134,8 +134,8 @@ describe("after any sequence of edits", () => {
     fleetSummary(open.fleet, open.findings(), open.sourceOf),
   ];
 
-  it("a session has found what a fresh one finds, at each step", () => {
-    fc.assert(
+  it("a session has found what a fresh one finds, at each step", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...workspaces.keys()),
         fc.array(edit, { maxLength: 8, size: "max" }),

@@ -1,5 +1,5 @@
 /** Pools are generated, observed, and shown everywhere. No surface may come to a verdict of its own. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { summaryDocument } from "../../../engine/cli/commands/observe/healthSummary.ts";
@@ -180,9 +180,9 @@ function isAlarmSent(view: PoolView): boolean {
   return new Playback().see(reportOn(view), 1).some(({ incident }) => incident.topic === "merge");
 }
 
-it("all surfaces agree with the verdict, and the verdict with what was done to the pool", () => {
+it("all surfaces agree with the verdict, and the verdict with what was done to the pool", async () => {
   const met = new Set<Outcome>();
-  fc.assert(
+  await fc.assert(
     fc.property(SCENES, (scene) => {
       const view = observed(scene);
       const truth = truthOf(scene);
@@ -217,7 +217,7 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
   expect(met.size).toBe(4);
 });
 
-it("every source gives the same findings, first steps and verdict for the same members", () => {
+it("every source gives the same findings, first steps and verdict for the same members", async () => {
   const states = (minLength: number, maxLength: number) =>
     fc.array(fc.constantFrom("alive", "alive", "alive", "alive", "failed", "left"), { minLength, maxLength });
   const client = { role: "node", dc: "dc1", vsn: "2", build: "1.8.7:" };
@@ -243,7 +243,7 @@ it("every source gives the same findings, first steps and verdict for the same m
     group("solo", "10.2.0.1", { ...server, bootstrap: "1" }, ["alive"]),
   );
   const met = new Set<Outcome>();
-  fc.assert(
+  await fc.assert(
     fc.property(states(2, 4), states(2, 5), strangers, (servers, clients, others) => {
       const answers = answersTo([
         ...group("srv", "10.1.0.1", server, ["alive", ...servers]),

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { declaredPools } from "../../../extension/pools/declaredPools.ts";
 
 it("reads a pool by its gossip address, its HTTP API or its RPC port", () => {
@@ -63,8 +63,8 @@ it("says when the list is too long to be read whole", () => {
   expect(problems).toEqual(["lanekeeper.pools has 101 entries. Only the first 100 are read."]);
 });
 
-it("never throws, whatever a settings file contains", () => {
-  fc.assert(
+it("never throws, whatever a settings file contains", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const { pools, problems } = declaredPools([value]);
       expect(pools.length + problems.length).toBe(1);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { EVENT_KINDS } from "../../../engine/view/pool/event.ts";
 import {
@@ -99,7 +99,7 @@ it("goes from event to event of a lane", () => {
   expect(spanAt(lane, 49)).toBeUndefined();
 });
 
-it("covers the time from the first moment until now without a gap, whatever happened", () => {
+it("covers the time from the first moment until now without a gap, whatever happened", async () => {
   const events = fc.array(
     fc.record({
       kind: fc.constantFrom(...EVENT_KINDS),
@@ -107,7 +107,7 @@ it("covers the time from the first moment until now without a gap, whatever happ
       after: fc.nat(50),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(events, (drawn) => {
       let atMs = 100;
       const log = logOf(

@@ -1,6 +1,6 @@
 /** An all-clear needs proof: no damage to a merged text gives one, and any unexplained warning takes it away. */
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
@@ -32,7 +32,7 @@ const DAMAGES: readonly ((line: string, at: number) => string)[] = [
   (line, at) => `${line.slice(0, at)}#?${line.slice(at + 2)}`,
 ];
 
-it("no damage to one line of a merged text gives an all-clear", () => {
+it("no damage to one line of a merged text gives an all-clear", async () => {
   const damaged = fc
     .tuple(fc.constantFrom(...MERGED), fc.nat(), fc.nat(), fc.constantFrom(...DAMAGES))
     .map(([text, row, column, damage]) => {
@@ -43,13 +43,13 @@ it("no damage to one line of a merged text gives an all-clear", () => {
         .map((line, index) => (index === row % lines.length ? damage(line, at(line)) : line))
         .join("\n");
     });
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, (text) => answerTo(text) !== "apart"),
     SEEDED,
   );
 });
 
-it("an unknown error about gossip takes the all-clear away", () => {
+it("an unknown error about gossip takes the all-clear away", async () => {
   const error = fc
     .tuple(
       fc.constantFrom("WARN", "ERROR"),
@@ -62,7 +62,7 @@ it("an unknown error about gossip takes the all-clear away", () => {
     )
     .map(([level, logger, words]) => `2026-03-01T09:00:00.000Z [${level}] ${logger}: ${words}`);
   expect([answerTo(HEALTHY_LIST), answerTo(HEALTHY_LOG)]).toEqual(["apart", "apart"]);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(HEALTHY_LIST, HEALTHY_LOG),
       error,
@@ -72,7 +72,7 @@ it("an unknown error about gossip takes the all-clear away", () => {
   );
 });
 
-it("the order of two lists changes nothing", () => {
+it("the order of two lists changes nothing", async () => {
   const [prompt = "", head = "", ...rows] = read("cases/text/replacement-or-merge/with-clients.txt").split(
     "\n",
   );
@@ -89,7 +89,7 @@ it("the order of two lists changes nothing", () => {
     const { verdict, findings } = inOneWord(diagnose(texts.map((text) => ({ name: "list", text }))));
     return [verdict, ...findings.map(({ id, certainty, step }) => `${id} ${certainty} ${step}`).sort()];
   };
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, (one, other) => {
       expect(answer(one, other)).toEqual(answer(other, one));
     }),

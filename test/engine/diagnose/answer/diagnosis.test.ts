@@ -1,6 +1,6 @@
 /** Captured logs and recorded outputs are diagnosed as the right kind or as "not known", never as a wrong "certain". */
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
@@ -220,11 +220,11 @@ ${evil} 10.0.0.2:8301 alive client 1.8.7 2 dc2`;
     expect(diagnosisText(diagnosis) + markdown).not.toMatch(/[\u001b\u202e]/);
   });
 
-  it("never makes it throw", () => {
+  it("never makes it throw", async () => {
     const pieces = readdirSync(LOGS)
       .filter((file) => file.endsWith(".log"))
       .flatMap((file) => readFileSync(`${LOGS}/${file}`, "utf8").split("\n"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces, list), { maxLength: 60 }), (lines) => {
         const diagnosis = diagnose([{ name: "x", text: lines.join("\n") }]);
         expect(diagnosisText(diagnosis).length).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { takeCensus } from "../../../../engine/diagnose/census/census.ts";
 import { sideChoices } from "../../../../engine/remediate/firewall/sideChoices.ts";
@@ -88,8 +88,8 @@ it("finds no groups among members that look alike", () => {
   expect(takeCensus(pool("n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3", ""))).toEqual([]);
 });
 
-it("offers only sides that have members, and that select exactly the members shown", () => {
-  fc.assert(
+it("offers only sides that have members, and that select exactly the members shown", async () => {
+  await fc.assert(
     fc.property(someRoster, (roster) => {
       for (const { a, b, sides } of sideChoices(roster)) {
         const split = splitMembers(roster.members, sides);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   isInLane,
@@ -73,14 +73,14 @@ it("a name or a pattern takes its members out of the other side's range", () => 
   expect(placesOf(members, "10.0.0.0/8", "n1*,n2.eu")).toEqual({ a: [0], b: [1, 2] });
 });
 
-it("a selector means the same members as a lane and as a side", () => {
+it("a selector means the same members as a lane and as a side", async () => {
   const name = fc.constantFrom("east", "west", "main");
   const places = fc.array(
     fc.tuple(name, name).map((pair) => pair.join("/")),
     { minLength: 1, maxLength: 6 },
   );
   const term = fc.oneof(name, fc.constantFrom("n1*", "n0.east", "*.west", "10.2.0.0/15"));
-  fc.assert(
+  await fc.assert(
     fc.property(places, fc.array(term, { minLength: 1, maxLength: 3 }), (words, terms) => {
       const members = nomad(...words);
       const [lane] = poolsOf({ ...NO_EVIDENCE, lists: [list(members)] }, lanesOf(terms.join())).lanes;

@@ -2,7 +2,7 @@
  * What four commands print of a pool, changed on its way to us: harmless changes keep the answer, and those that take a part of
  * the text away may make it "can't tell", but never the opposite.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeText } from "../../../../engine/io/files/decodeText.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
@@ -113,8 +113,8 @@ function verdict(text: string): string {
 const RUNS = { numRuns: runsOf(60), seed: 24 };
 
 describe.each(Object.entries(HARMLESS))("output that is %s", (_, change) => {
-  it("keeps its answer", () => {
-    fc.assert(
+  it("keeps its answer", async () => {
+    await fc.assert(
       fc.property(pool, ({ command, own, others }) => {
         expect(verdict(change(printed(command, own)))).toBe("apart");
         expect(verdict(change(printed(command, [...own, ...others])))).toBe("mix");
@@ -125,8 +125,8 @@ describe.each(Object.entries(HARMLESS))("output that is %s", (_, change) => {
 });
 
 describe.each(Object.entries(HARMFUL))("output that is %s", (_, change) => {
-  it("never gets the opposite answer", () => {
-    fc.assert(
+  it("never gets the opposite answer", async () => {
+    await fc.assert(
       fc.property(pool, fc.integer({ min: 45, max: 130 }), ({ command, own, others }, width) => {
         expect(["apart", "unknown"]).toContain(verdict(change(printed(command, own), width)));
         expect(["mix", "unknown"]).toContain(verdict(change(printed(command, [...own, ...others]), width)));
@@ -136,8 +136,8 @@ describe.each(Object.entries(HARMFUL))("output that is %s", (_, change) => {
   });
 });
 
-it("keeps two outputs apart that were joined without a newline", () => {
-  fc.assert(
+it("keeps two outputs apart that were joined without a newline", async () => {
+  await fc.assert(
     fc.property(hosts(1, "dc1"), hosts(2, "dc1"), (own, others) => {
       const text = [own, others].map((pool) => printed("consul members", pool).join("\n")).join("");
       expect(["apart", "unknown"]).toContain(verdict(text));

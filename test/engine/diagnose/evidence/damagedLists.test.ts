@@ -2,7 +2,7 @@
  * Lists as three products print them, with rows that were cut off, blacked out, renamed or wrapped on the way: no member is
  * forgotten without a word, and nothing counts as done that the whole list does not show.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
@@ -140,8 +140,8 @@ function membersOf(names: readonly string[], stateOf: (index: number) => string)
   });
 }
 
-it("every member is in the rules, or they are refused", () => {
-  fc.assert(
+it("every member is in the rules, or they are refused", async () => {
+  await fc.assert(
     fc.property(pools, ({ product, names, damages: all, width }) => {
       const members = membersOf(names, () => "alive");
       const text =
@@ -167,14 +167,14 @@ it("the whole list makes rules for everybody, whatever the names are", () => {
   }
 });
 
-it("no check of a runbook is met by a damaged list that the whole list does not meet", () => {
+it("no check of a runbook is met by a damaged list that the whole list does not meet", async () => {
   let met = 0;
   const states = fc.constantFrom("alive", "failed", "left");
   const foreign = fc.array(fc.tuple(fc.constantFrom("failed", "left"), fc.nat(7), states), {
     minLength: 1,
     maxLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       pools,
       foreign,

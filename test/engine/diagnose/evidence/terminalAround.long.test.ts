@@ -1,5 +1,5 @@
 /** Lists as people copy them from a terminal: whatever stands around them, their answer stays the same. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead } from "../../../../engine/diagnose/answer/diagnosis.ts";
@@ -115,10 +115,10 @@ describe.each(
         expect(answer(`${prompt} ${command}\n${list}\n${prompt}${typed}\n`), prompt + typed).toEqual(plain);
   });
 
-  it("keeps its answer between any two prompts and remarks", () => {
+  it("keeps its answer between any two prompts and remarks", async () => {
     const around = fc.array(fc.constantFrom(...AROUND), { maxLength: 3 });
     const prompt = fc.constantFrom(...PROMPTS);
-    fc.assert(
+    await fc.assert(
       fc.property(around, prompt, around, prompt, fc.constantFrom(...TYPED), (a, above, b, below, typed) => {
         const text = [...a, `${above} ${command}`, list, ...b, `${below}${typed}`, ""].join("\n");
         expect(answer(text), text).toEqual(plain);

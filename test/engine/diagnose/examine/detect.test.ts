@@ -1,5 +1,5 @@
 /** Each kind of mix is found by its evidence, and harmless pools that look similar are not reported. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { Evidence } from "../../../../engine/diagnose/evidence/evidence.ts";
@@ -445,10 +445,10 @@ describe("names", () => {
   });
 });
 
-it("offers no cut while Raft may be merged too, and none at all in kinds M, H and B, whatever is mixed", () => {
+it("offers no cut while Raft may be merged too, and none at all in kinds M, H and B, whatever is mixed", async () => {
   const anybody = fc.constantFrom(...A, ...B, ...FOREIGN, ...WAN, WAN_FOREIGN, member("plain", "10.9.0.1"));
   const lists = fc.array(fc.array(anybody, { maxLength: 12 }), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(lists, fc.boolean(), (members, isRaftRead) => {
       const raft = isRaftRead ? [raftOf(A.slice(0, 3))] : [];
       for (const { kind, step, evidence: reasons, checks, certainty } of findingsIn(

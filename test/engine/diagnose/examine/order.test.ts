@@ -1,6 +1,6 @@
 /** No finding depends on the order of independent failures, of members, or of unrelated files. */
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/answer/diagnosis.ts";
@@ -51,7 +51,7 @@ const FAILURES = [
   "memberlist: Too many pending push/pull requests",
 ].map((message) => `2026-03-01T09:00:00.000Z [ERROR] agent.server: ${message}`);
 
-it("the order of independent failures changes no finding, and not which comes first", () => {
+it("the order of independent failures changes no finding, and not which comes first", async () => {
   const findingsOf = (lines: string[]) =>
     diagnoseRead([read("log", repeating(...lines).join("\n"))]).findings.map(
       ({ id, sentence, firstStep }) => [id, sentence, firstStep],
@@ -60,16 +60,16 @@ it("the order of independent failures changes no finding, and not which comes fi
     expect(findingsOf(one)).not.toEqual([]);
     expect(findingsOf(other)).toEqual(findingsOf(one));
   });
-  fc.assert(property, { numRuns: runsOf(200) });
+  await fc.assert(property, { numRuns: runsOf(200) });
 });
 
-it("the order of members changes no finding", () => {
+it("the order of members changes no finding", async () => {
   for (const text of FILES) {
     const answer = answerTo([text]);
     const reordered = text.evidence.lists.map((list) =>
       shuffled(list.members).map((members) => ({ ...list, members })),
     );
-    for (const lists of fc.sample(fc.tuple(...reordered), { numRuns: runsOf(3), seed: 1 }))
+    for (const lists of await fc.sample(fc.tuple(...reordered), { numRuns: runsOf(3), seed: 1 }))
       expect(answerTo([{ ...text, evidence: { ...text.evidence, lists } }]), text.name).toEqual(answer);
   }
 });
@@ -82,8 +82,8 @@ function areUnrelated(texts: readonly ReadText[]): boolean {
   return new Set(marks).size === marks.length;
 }
 
-it("the order of unrelated files changes no finding", () => {
+it("the order of unrelated files changes no finding", async () => {
   const unrelated = twoOrders(FILES, 3).filter(([some]) => areUnrelated(some));
-  for (const [one, other] of fc.sample(unrelated, { numRuns: runsOf(200), seed: 1 }))
+  for (const [one, other] of await fc.sample(unrelated, { numRuns: runsOf(200), seed: 1 }))
     expect(answerTo(other), one.map(({ name }) => name).join()).toEqual(answerTo(one));
 });

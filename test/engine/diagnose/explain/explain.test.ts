@@ -1,5 +1,5 @@
 /** Finds the meaning of a message in any log format, and says so when it does not know it. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { explain, explainMessages, type Explained } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainMarkdown, explainText } from "../../../../engine/diagnose/explain/explainText.ts";
@@ -229,8 +229,8 @@ describe("whatever it is given", () => {
     fc.array(words, { maxLength: 30 }).map((parts) => parts.join("")),
   );
 
-  it("never throws, and accounts for every message", () => {
-    fc.assert(
+  it("never throws, and accounts for every message", async () => {
+    await fc.assert(
       fc.property(text, (given) => {
         const { explained, messages } = explain(given);
         expect(explained.reduce((sum, { count }) => sum + count, 0)).toBe(messages);
@@ -240,8 +240,8 @@ describe("whatever it is given", () => {
     );
   });
 
-  it("never claims to know a line that was changed by a word", () => {
-    fc.assert(
+  it("never claims to know a line that was changed by a word", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...CATALOG), (one) => {
         const [answer] = explain(`zebra ${one.example} zebra`).explained;
         expect(answer?.answer.kind).toBe("unknown");

@@ -1,5 +1,5 @@
 /** What one member list, with or without Raft's peers, shows to be down. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { Evidence } from "../../../../engine/diagnose/evidence/evidence.ts";
@@ -108,9 +108,9 @@ describe("servers", () => {
     expect(told(evidence([servers("aal"), other]))).toEqual(["serversDown:s3 likely"]);
   });
 
-  it("never go unmentioned while fewer run than they expect", () => {
+  it("never go unmentioned while fewer run than they expect", async () => {
     const script = fc.string({ unit: fc.constantFrom("a", "f", "l"), minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(script, fc.constantFrom(3, 5), (others, expected) => {
         const all = servers(`a${others}`, expected);
         fc.pre(all.filter(({ state }) => state === "alive").length < expected);

@@ -1,6 +1,6 @@
 /** Pasted output of real commands, mixed in the ways in which people paste it. */
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
@@ -549,8 +549,8 @@ describe("never throws, loses no line count and stays in bounds", () => {
   ];
   const runs = Number(process.env["FUZZ_CASES"] ?? runsOf(1_000));
 
-  it("for real output cut into pieces and shuffled", () => {
-    fc.assert(
+  it("for real output cut into pieces and shuffled", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.constantFrom(...pieces), fc.nat(300), fc.nat(300)), { maxLength: 12 }),
         (parts) => {
@@ -566,8 +566,8 @@ describe("never throws, loses no line count and stays in bounds", () => {
     );
   });
 
-  it("for any text", () => {
-    fc.assert(
+  it("for any text", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary", maxLength: 400 }), (text) => {
         expect(readPaste(text, "x").isCutOff).toBe(false);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
 import { NO_FACTS } from "../../../../engine/protocol/products/agentFacts.ts";
@@ -12,10 +12,10 @@ import { mergedMembers, ShellFolder } from "../../../support/shell.ts";
 import { caseOf, NOW } from "../../remediate/runbook/shortCure/outputs.ts";
 import { itInLongRun, runsOf } from "../../../support/longRun.ts";
 
-it("any text is a journal or refused with a reason", () => {
+it("any text is a journal or refused with a reason", async () => {
   const text = fc.oneof(fc.string({ unit: "binary" }), fc.json({ maxDepth: 4 }));
   const almost = fc.record({ version: fc.constant(1), case: fc.object(), said: fc.array(fc.object()) });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         text,

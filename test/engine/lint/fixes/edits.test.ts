@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { applyEdits, applyFixes } from "../../../../engine/lint/fixes/edits.ts";
 import type { Fix, TextEdit } from "../../../../engine/lint/finding.ts";
@@ -44,9 +44,9 @@ it.each([edit("c", 0, 0, "x"), edit("b", 2, 9, "x")])("leaves out %j, which fits
   expect(applyFixes([fix(unfitting)], textOf)).toMatchObject({ applied: [], postponed: 1 });
 });
 
-it("edits in any order give the same text", () => {
+it("edits in any order give the same text", async () => {
   const edits = [edit("a", 0, 3, "1"), edit("a", 4, 7, "2"), edit("a", 13, 13, "!")];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(edits, { minLength: 3 }), (shuffled) => {
       expect(applyEdits("one two three", shuffled)).toBe("1 2 three!");
     }),

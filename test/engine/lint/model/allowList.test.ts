@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { cidrContains, networkBase } from "../../../../engine/base/address.ts";
 import { allowListOf, allows } from "../../../../engine/lint/model/allowList.ts";
@@ -17,8 +17,8 @@ const ipv6 = fc
   .array(fc.nat(0xffff), { minLength: 8, maxLength: 8 })
   .map((groups) => networkBase(groups.map((group) => group.toString(16)).join(":"), 128));
 
-it("lets in what a range of the address library holds", () => {
-  fc.assert(
+it("lets in what a range of the address library holds", async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.tuple(ipv4, ipv4, fc.nat(32)),

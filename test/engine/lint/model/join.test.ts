@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readJoinAddress } from "../../../../engine/lint/model/join.ts";
 
@@ -47,8 +47,8 @@ it("a template of go-sockaddr names the joiner itself, which is a warning", () =
   expect(readJoinAddress("{{ GetPrivateIP }}")).toMatchObject({ kind: "malformed", severity: "warning" });
 });
 
-it("reads any text without throwing, and what it repairs needs no further repair", () => {
-  fc.assert(
+it("reads any text without throwing, and what it repairs needs no further repair", async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.constantFrom(...Array.from("af01:.[]/, x")), maxLength: 24 }),
       (text) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { ListIndex } from "../../../../engine/lint/model/listIndex.ts";
 
@@ -6,9 +6,9 @@ const lettersOf = (word: string): string[] => word.split("");
 const firstLetter = (word: string): string[] => [word.charAt(0)];
 const isLong = (word: string): boolean => word.length > 2;
 
-it("answers as a search of the whole list would, whichever lists were asked before", () => {
+it("answers as a search of the whole list would, whichever lists were asked before", async () => {
   const word = fc.string({ unit: fc.constantFrom("a", "b", "c", "d"), minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.uniqueArray(word)), (lists) => {
       const indexes: ListIndex<string>[] = [];
       for (const list of lists) indexes.push(new ListIndex(list, indexes.at(-1)));

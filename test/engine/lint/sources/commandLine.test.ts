@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readCommandLine, type CommandLine } from "../../../../engine/lint/sources/commandLine.ts";
 import { scriptOf } from "../../../../engine/lint/sources/shell.ts";
@@ -92,7 +92,7 @@ describe("a command line", () => {
     ]);
   });
 
-  it("never throws, whatever stands there", () => {
+  it("never throws, whatever stands there", async () => {
     const piece = fc.constantFrom(
       "consul",
       "agent",
@@ -112,7 +112,7 @@ describe("a command line", () => {
       "a",
       " ",
     );
-    fc.assert(fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => void lines(pieces.join(""))));
+    await fc.assert(fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => void lines(pieces.join(""))));
   });
 });
 

@@ -97,7 +97,7 @@ describe("a recording that is shown", () => {
     expect([player.atMs, player.playback(0).events]).toEqual([START_MS, []]);
   });
 
-  it("shows each moment as it was, in whatever order they are looked at", () => {
+  it("shows each moment as it was, in whatever order they are looked at", async () => {
     const entries = flapping(300);
     const { player, index } = opened(linesOf(entries));
     expect(index.checkpoints.length).toBeGreaterThan(1);
@@ -110,7 +110,7 @@ describe("a recording that is shown", () => {
       return states(fold.view());
     };
     let shown = player.view;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 301_000 }), (afterMs) => {
         const { deltas } = player.moveTo(START_MS + afterMs);
         shown = deltas === undefined ? player.view : deltas.reduce(applyDelta, shown);

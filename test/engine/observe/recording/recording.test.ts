@@ -249,9 +249,9 @@ describe("a redacted recording", () => {
     expect(written(sink, salt).join("\n")).not.toContain(ip);
   });
 
-  it("names nobody whatever members, datacenters and tags are called", () => {
+  it("names nobody whatever members, datacenters and tags are called", async () => {
     const word = fc.stringMatching(/^[a-zA-Z][a-zA-Z0-9 ._-]{3,12}[a-z0-9]$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(word, { minLength: 3, maxLength: 3 }), fc.ipV4(), ([name, dc, tag], ip) => {
         const [a = "", b = "", c = ""] = [name, dc, tag].map((text) => `Q${text ?? ""}`);
         const sample = samplePool(1);
@@ -305,9 +305,9 @@ describe("the reader", () => {
     ]);
   });
 
-  it("survives any bytes in any place", () => {
+  it("survives any bytes in any place", async () => {
     const runs = Number(process.env["FUZZ_CASES"] ?? runsOf(3_000));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(lines.length - 1), fc.nat(), fc.string({ maxLength: 6 }), (at, place, junk) => {
         const spoilt = lines.map((line, index) => {
           if (index !== at) return line;
@@ -321,16 +321,16 @@ describe("the reader", () => {
     );
   });
 
-  it("survives any JSON as a line", () => {
-    fc.assert(
+  it("survives any JSON as a line", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         lastView(read([lines[0] ?? "", JSON.stringify(value)]).entries);
       }),
     );
   });
 
-  it("survives any number in place of another", () => {
-    fc.assert(
+  it("survives any number in place of another", async () => {
+    await fc.assert(
       fc.property(
         fc.nat(lines.length - 1),
         fc.nat(200),

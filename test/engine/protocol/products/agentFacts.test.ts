@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { nodeOfWanName, wanName } from "../../../../engine/protocol/products/wanNames.ts";
 import { agentFacts } from "../../../../engine/protocol/products/agentFacts.ts";
@@ -64,8 +64,8 @@ it.each([
   expect(agentFacts(tags)).toMatchObject(facts);
 });
 
-it("reads any tags without throwing, and no negative numbers", () => {
-  fc.assert(
+it("reads any tags without throwing, and no negative numbers", async () => {
+  await fc.assert(
     fc.property(fc.dictionary(fc.constantFrom(...Object.keys(SERVER), "x"), fc.string()), (tags) => {
       const facts = agentFacts(tags);
       expect([facts.expect, facts.rpcPort, facts.raftVersion].every((value) => value >= 0)).toBe(true);

@@ -1,5 +1,5 @@
 /** Bodies of Consul's HTTP API; the first ones are what Consul 1.8.7 answers, shortened. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   readCoordinates,
@@ -113,8 +113,8 @@ it("leaves out coordinates that are none", () => {
   expect(read.ok && read.value.map(([name]) => name)).toEqual(["n1"]);
 });
 
-it("never throws on any JSON", () => {
-  fc.assert(
+it("never throws on any JSON", async () => {
+  await fc.assert(
     fc.property(fc.json({ maxDepth: 6 }), (text) => {
       for (const read of [readAgentMembers, readSelf, readRaft, readLeader, readCoordinates]) {
         const result = read(text);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readAgentMetrics } from "../../../../engine/protocol/products/agentMetrics.ts";
 
@@ -71,8 +71,8 @@ it.each(["", "[]", "{}", '{"Timestamp":5}', "null"])("refuses %j", (text) => {
   expect(readAgentMetrics(text, "lan").ok).toBe(false);
 });
 
-it("never throws, and takes no row that is broken", () => {
-  fc.assert(
+it("never throws, and takes no row that is broken", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.array(fc.jsonValue()), (gauge, list) => {
       const read = readAgentMetrics(JSON.stringify({ ...BODY, Gauges: gauge, Samples: list }), "lan");
       expect(read.ok && read.value.rows.every(({ value }) => Number.isFinite(value))).toBe(true);

@@ -1,5 +1,5 @@
 /** Coordinates: each step has upstream's result, and pools of known shape get the right distances. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import {
@@ -96,7 +96,7 @@ describe("many samples", () => {
 });
 
 describe("on the wire", () => {
-  it("comes back as it was", () => {
+  it("comes back as it was", async () => {
     const float = fc.double({ noNaN: true, noDefaultInfinity: true });
     const coordinate = fc.record({
       vec: fc.array(float, { minLength: 8, maxLength: 8 }),
@@ -104,7 +104,7 @@ describe("on the wire", () => {
       adjustment: float,
       height: float,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(coordinate, (original) => {
         expect(decodeCoordinate(encodeCoordinate(original))).toEqual({ ok: true, value: original });
       }),

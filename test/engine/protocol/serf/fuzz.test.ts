@@ -1,5 +1,5 @@
 /** Whatever a member receives from the network, it never throws, and it stays a working member. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { encodeSerfMessage, type SerfMessage } from "../../../../engine/protocol/serf/messages.ts";
 import { RING_SLOTS } from "../../../../engine/protocol/serf/lamport.ts";
@@ -49,8 +49,8 @@ const message: fc.Arbitrary<SerfMessage> = fc.oneof(
   }),
 );
 
-it("takes any Serf message, whole or damaged", () => {
-  fc.assert(
+it("takes any Serf message, whole or damaged", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(message, fc.option(fc.tuple(fc.nat(), fc.nat(255)))), {
         minLength: 1,
@@ -76,7 +76,7 @@ it("takes any Serf message, whole or damaged", () => {
   );
 });
 
-it("takes any user state in a push/pull", () => {
+it("takes any user state in a push/pull", async () => {
   const slot = fc.record({
     time,
     events: fc.array(fc.record({ name, payload }), { maxLength: 3 }),
@@ -92,7 +92,7 @@ it("takes any user state in a push/pull", () => {
       .map((slots) => slots.sort((x, y) => placeOf(x) - placeOf(y))),
     queryTime: time,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(state, fc.option(fc.tuple(fc.nat(), fc.nat(255))), (told, damage) => {
       const pool = new SmallPool();
       const [a, b] = pool.joined("a", "b");

@@ -1,5 +1,5 @@
 /** Serf's messages, tested with those that real agents wrote, and with random ones. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { unpack } from "msgpackr";
 import { describe, expect, it } from "vitest";
 import { concatBytes, hexFromBytes } from "../../../../engine/base/bytes.ts";
@@ -113,8 +113,8 @@ it("reads and writes the user state of captured push/pulls to the same bytes", (
 });
 
 describe("any input", () => {
-  it("never throws and never gives a message of another kind", () => {
-    fc.assert(
+  it("never throws and never gives a message of another kind", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 12 }), fc.uint8Array({ maxLength: 300 }), (type, body) => {
         const bytes = concatBytes([Uint8Array.of(type), body]);
         decodeSerfPushPull(bytes);
@@ -127,8 +127,8 @@ describe("any input", () => {
     );
   });
 
-  it("survives any single byte of a captured message being wrong", () => {
-    fc.assert(
+  it("survives any single byte of a captured message being wrong", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...captured),
         fc.nat(),
@@ -144,7 +144,7 @@ describe("any input", () => {
     );
   });
 
-  it("comes back as it was written", () => {
+  it("comes back as it was written", async () => {
     const time = fc.maxSafeNat();
     const text = fc.string({ unit: "grapheme", maxLength: 40 });
     const payload = fc.uint8Array({ maxLength: 600 });
@@ -180,7 +180,7 @@ describe("any input", () => {
         message: fc.uint8Array({ minLength: 1, maxLength: 50 }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(message, (original) => {
         expect(decodeSerfMessage(encodeSerfMessage(original))).toEqual({ ok: true, value: original });
       }),

@@ -1,6 +1,6 @@
 /** Serf's RPC without a socket: requests as they are written, replies as they arrive in any pieces. */
 import { encode } from "@msgpack/msgpack";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { bytesFromText, concatBytes, hexFromBytes } from "../../../../engine/base/bytes.ts";
 import { SeededRandom } from "../../../../engine/base/random.ts";
@@ -73,7 +73,7 @@ it("writes requests as the agent reads them", () => {
   expect(new TextDecoder().decode(encodeRpcRequest({ command: "auth", key }, 2))).toContain("AuthKey");
 });
 
-it("reads the same replies whatever pieces they come in", () => {
+it("reads the same replies whatever pieces they come in", async () => {
   const bytes = session(5);
   const whole = heard(asking(), [bytes]);
   expect(whole.map(({ kind }) => kind)).toEqual(["done", "members", "stats", "coordinate", "coordinate"]);
@@ -82,7 +82,7 @@ it("reads the same replies whatever pieces they come in", () => {
   });
   expect(whole[3]).toMatchObject({ coordinate: { vec: coord.Vec, height: 0.125 } });
   expect(whole[4]).toMatchObject({ coordinate: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: bytes.length - 1 }), { maxLength: 30 }), (cuts) => {
       const places = [0, ...[...new Set(cuts)].sort((a, b) => a - b), bytes.length];
       const chunks = places.slice(1).map((end, index) => bytes.subarray(places[index], end));

@@ -1,5 +1,5 @@
 /** Serf's snapshot file: we read what upstream writes, and write what upstream would write. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readSnapshot, SNAPSHOT, Snapshotter } from "../../../../engine/protocol/serf/snapshot.ts";
 
@@ -58,14 +58,14 @@ describe("reading", () => {
     ]);
   });
 
-  it("never throws", () => {
+  it("never throws", async () => {
     const line = fc.oneof(
       fc.string(),
       fc
         .constantFrom("alive: ", "clock: ", "leave", "not-alive: x")
         .chain((start) => fc.string({ maxLength: 20 }).map((rest) => start + rest)),
     );
-    fc.assert(fc.property(fc.array(line), (lines) => void readSnapshot(lines.join("\n"))));
+    await fc.assert(fc.property(fc.array(line), (lines) => void readSnapshot(lines.join("\n"))));
   });
 });
 

@@ -1,5 +1,5 @@
 /** Go's regular expressions, matched without ever backtracking. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { matchesPattern } from "../../../../engine/protocol/serf/tagPattern.ts";
 
@@ -64,7 +64,7 @@ it.each([
   expect(matchesPattern(expression, "a")).toEqual({ ok: false, error: "the expression is too large" });
 });
 
-it("agrees with JavaScript's engine where both know the syntax", () => {
+it("agrees with JavaScript's engine where both know the syntax", async () => {
   const atom = fc.constantFrom("a", "b", "c", ".", "[ab]", "[^a]", "^", "$", String.raw`\b`, String.raw`\w`);
   const pattern: fc.Arbitrary<string> = fc.letrec<{ node: string }>((tie) => ({
     node: fc.oneof(
@@ -75,7 +75,7 @@ it("agrees with JavaScript's engine where both know the syntax", () => {
       fc.tuple(tie("node"), fc.constantFrom("*", "+", "?", "{1,2}", "{2}")).map(([x, how]) => `(${x})${how}`),
     ),
   })).node;
-  fc.assert(
+  await fc.assert(
     fc.property(pattern, fc.stringMatching(/^[abc \n]{0,8}$/), (expression, subject) => {
       expect(matchesPattern(expression, subject)).toEqual({
         ok: true,
@@ -86,8 +86,8 @@ it("agrees with JavaScript's engine where both know the syntax", () => {
   );
 });
 
-it("never throws", () => {
-  fc.assert(
+it("never throws", async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: "binary", maxLength: 60 }),
       fc.string({ maxLength: 60 }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { TransmitLimitedQueue } from "../../../../engine/protocol/swim/broadcasts.ts";
@@ -58,9 +58,9 @@ it("drops what was sent most often when it is pruned", () => {
   expect(lengths(queue.getBroadcasts(2, 1_400))).toEqual([7, 5]);
 });
 
-it("never gives more bytes than fit and loses nothing before its limit", () => {
+it("never gives more bytes than fit and loses nothing before its limit", async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 70, max: 400 }), (all, limit) => {
       const queue = new TransmitLimitedQueue<Uint8Array>(3, { size: 5 });
       all.forEach((size, index) => queue.queue(`m${index}`, message(size, index)));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { SharedColumn } from "../../../../engine/protocol/swim/column.ts";
 
@@ -12,8 +12,8 @@ const steps = fc.array(
   { maxLength: 300, size: "max" },
 );
 
-it("returns the value that was set last, and copies never see each other's changes", () => {
-  fc.assert(
+it("returns the value that was set last, and copies never see each other's changes", async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const first = { column: new SharedColumn(), known: new Array<number>(402).fill(0) };
       const columns = [first];

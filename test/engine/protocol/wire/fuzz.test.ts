@@ -3,7 +3,7 @@
  * seed is fixed, so that a failure can be repeated. Checks are `assert`s: an `expect` takes longer than a case.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { lzwCompress, lzwDecompress } from "../../../../engine/protocol/wire/lzw.ts";
@@ -87,7 +87,7 @@ it("mutated streams, cut anywhere, end with an answer", () => {
   }
 }, 120_000);
 
-it("arbitrary bytes never throw", () => {
+it("arbitrary bytes never throw", async () => {
   const bytes = fc.uint8Array({ maxLength: 96 });
   const property = fc.property(bytes, fc.nat(255), (body, type) => {
     const withType = Uint8Array.of(type, ...body);
@@ -100,10 +100,10 @@ it("arbitrary bytes never throw", () => {
     skipper.skip();
     assert.ok(skipper.position <= body.length);
   });
-  fc.assert(property, { numRuns: share(0.1), seed: SEED });
+  await fc.assert(property, { numRuns: share(0.1), seed: SEED });
 }, 120_000);
 
-it("LZW gives back what it took, and never more than its bound", () => {
+it("LZW gives back what it took, and never more than its bound", async () => {
   const bytes = fc.uint8Array({ maxLength: 400, max: 7 });
   const property = fc.property(bytes, fc.uint8Array({ maxLength: 60 }), (input, garbage) => {
     const back = lzwDecompress(lzwCompress(input), 400);
@@ -111,7 +111,7 @@ it("LZW gives back what it took, and never more than its bound", () => {
     const made = lzwDecompress(garbage, 100);
     if (made.ok) assert.ok(made.value.length <= 100);
   });
-  fc.assert(property, { numRuns: share(0.1), seed: SEED });
+  await fc.assert(property, { numRuns: share(0.1), seed: SEED });
 }, 120_000);
 
 function innerPackets(): Uint8Array[] {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { lzwCompress, lzwDecompress } from "../../../../engine/protocol/wire/lzw.ts";
 
@@ -8,9 +8,9 @@ it("compresses no input to the same bytes as Go: clear and end", () => {
   expect(lzwCompress(new Uint8Array(0))).toEqual(Uint8Array.of(0x00, 0x03, 0x02));
 });
 
-it("gives back what it compressed, over every change of width and the clearing of a full table", () => {
+it("gives back what it compressed, over every change of width and the clearing of a full table", async () => {
   const symbols = fc.constantFrom(1, 2, 7, 256);
-  fc.assert(
+  await fc.assert(
     fc.property(symbols, fc.integer({ min: 0, max: 30_000 }), fc.integer(), (alphabet, size, seed) => {
       const input = Uint8Array.from(
         { length: size },

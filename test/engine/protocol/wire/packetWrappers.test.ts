@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Secret } from "../../../../engine/base/secret.ts";
 import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
@@ -39,9 +39,9 @@ it.each([
   expect(stripLabel(Uint8Array.from(bytes))).toMatchObject({ ok: false, error: { layer: "label" } });
 });
 
-it("gives compound parts back in order", () => {
+it("gives compound parts back in order", async () => {
   const part = fc.uint8Array({ minLength: 1, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 127 }), (parts) => {
       expect(partsOf(joinCompound(parts))).toEqual({ parts, missing: 0 });
     }),
@@ -71,9 +71,9 @@ it.each([
   { size: 16, version: 1 as const },
   { size: 24, version: 1 as const },
   { size: 32, version: 0 as const },
-])("decrypts what it encrypted with $size bytes of key, version $version", ({ size, version }) => {
+])("decrypts what it encrypted with $size bytes of key, version $version", async ({ size, version }) => {
   const ring = new Keyring(aead, [key(size, 1), key(16, 2)]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (plain) => {
       const sealed = seal(ring, plain, label, version);
       expect(sealed.length).toBe(sealedSize(plain.length, version));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatCidr } from "../../../../engine/base/address.ts";
 import { textOf } from "../../../../engine/base/message.ts";
@@ -67,8 +67,8 @@ describe("a cut between two datacenters", () => {
     );
   });
 
-  it("never drops what a side sends to itself, and always what crosses to a member's own port", () => {
-    fc.assert(
+  it("never drops what a side sends to itself, and always what crosses to a member's own port", async () => {
+    await fc.assert(
       fc.property(someRoster, (random) => {
         const policy = policyOf(random);
         const side = (datacenter: string) => (datacenter === "dc1" ? "a" : "b");
@@ -90,8 +90,8 @@ describe("a cut between two datacenters", () => {
     );
   });
 
-  it("never drops what comes from an address of nobody in the pool", () => {
-    fc.assert(
+  it("never drops what comes from an address of nobody in the pool", async () => {
+    await fc.assert(
       fc.property(someRoster, someIp, fc.constantFrom("a" as const, "b" as const), (random, from, at) => {
         fc.pre(!random.members.some(({ ip }) => ip === from));
         for (const port of [8301, 7946]) {
@@ -109,8 +109,8 @@ describe("a cut between two datacenters", () => {
     expect(before.id).toMatch(/^[a-z][a-z0-9_]{0,16}$/);
   });
 
-  it("is one version in whatever order a pool lists its members", () => {
-    fc.assert(
+  it("is one version in whatever order a pool lists its members", async () => {
+    await fc.assert(
       fc.property(someRoster, (random) => {
         const turned = { ...random, members: [...random.members].reverse() };
         expect(policyOf(turned).revision).toBe(policyOf(random).revision);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { cidrContains, formatCidr } from "../../../../engine/base/address.ts";
 import { coverAddresses, EXACT } from "../../../../engine/remediate/firewall/cidrs.ts";
@@ -24,8 +24,8 @@ describe("addresses gathered into ranges", () => {
     expect(covered(["10.0.0.4", "10.0.0.9"], ["10.0.0.5"], accepted)).toEqual(["10.0.0.4/32", "10.0.0.8/29"]);
   });
 
-  it("cover every address, and with EXACT nothing else", () => {
-    fc.assert(
+  it("cover every address, and with EXACT nothing else", async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(someIp, { maxLength: 60 }), someIp, (ips, other) => {
         const ranges = coverAddresses(ips);
         const isCovered = (ip: string): boolean => ranges.some((range) => cidrContains(range, ip));
@@ -35,12 +35,12 @@ describe("addresses gathered into ranges", () => {
     );
   });
 
-  it("never cover a foreign address, however much was accepted", () => {
+  it("never cover a foreign address, however much was accepted", async () => {
     const width = fc.record({
       prefixBitsV4: fc.integer({ min: 8, max: 32 }),
       prefixBitsV6: fc.integer({ min: 16, max: 128 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(someIp, { maxLength: 60 }),
         fc.integer({ min: 0, max: 60 }),

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as v from "valibot";
 import { afterAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -58,8 +58,11 @@ describe("what a kernel makes of the rules is what the policy says", () => {
   });
   const someChoice = fc.record({ wan: fc.boolean(), serverRpc: fc.boolean(), everything: fc.boolean() });
 
-  function agrees(judgeOf: (policy: Policy, at: "A" | "B", isV6: boolean) => Judge, isRouter = false): void {
-    fc.assert(
+  async function agrees(
+    judgeOf: (policy: Policy, at: "A" | "B", isV6: boolean) => Judge,
+    isRouter = false,
+  ): Promise<void> {
+    await fc.assert(
       fc.property(
         someRoster,
         someChoice,
@@ -84,24 +87,24 @@ describe("what a kernel makes of the rules is what the policy says", () => {
     );
   }
 
-  it("for nftables, packet by packet", () => {
-    agrees((policy, at) =>
+  it("for nftables, packet by packet", async () => {
+    await agrees((policy, at) =>
       nftablesJudge(printedBy(filesOf("nftables", policy)[0]?.text ?? "", `rules_${at}`)),
     );
   });
 
-  it("for iptables and ip6tables, packet by packet", () => {
-    agrees((policy, at, isV6) =>
+  it("for iptables and ip6tables, packet by packet", async () => {
+    await agrees((policy, at, isV6) =>
       iptablesJudge(printedBy(filesOf("iptables", policy)[0]?.text ?? "", `rules_${at}_${isV6 ? 6 : 4}`)),
     );
   });
 
-  it("for both on a router, which sees both directions", () => {
-    agrees(
+  it("for both on a router, which sees both directions", async () => {
+    await agrees(
       (policy) => nftablesJudge(printedBy(filesOf("nftables-router", policy)[0]?.text ?? "", "rules_R")),
       true,
     );
-    agrees(
+    await agrees(
       (policy, _, isV6) =>
         iptablesJudge(
           printedBy(filesOf("iptables-router", policy)[0]?.text ?? "", `rules_R_${isV6 ? 6 : 4}`),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { setWarnings, type FirewallFormat } from "../../../../engine/remediate/firewall/format.ts";
 import { calico } from "../../../../engine/remediate/firewall/formats/calico.ts";
@@ -22,9 +22,9 @@ const somePacket = fc.record({
   port: fc.constantFrom(1, 22, 7946, 8300, 8301, 8302, 8303, 8311, 65_535),
 });
 
-function forAll(checkOf: (policy: Policy) => (packet: Packet) => void): void {
+async function forAll(checkOf: (policy: Policy) => (packet: Packet) => void): Promise<void> {
   const packets = fc.array(somePacket, { minLength: 20, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(somePolicy, packets, (policy, all) => all.forEach(checkOf(policy))),
     { numRuns: runsOf(40) },
   );
@@ -47,8 +47,8 @@ describe.each([
   /** The side whose filter is asked: the one that receives the packet, or the one that sends it. */
   const filtering = ({ at }: Packet) => (way === "ingress" ? at : otherThan(at));
 
-  it("blocks the pods of the other side at any address, never its own, and changes no other port", () => {
-    forAll((policy) => {
+  it("blocks the pods of the other side at any address, never its own, and changes no other port", async () => {
+    await forAll((policy) => {
       const judge = judgeOf(textOf(format, policy));
       return (packet) => {
         const own = filtering(packet);
@@ -62,8 +62,8 @@ describe.each([
     });
   });
 
-  it("blocks members outside the cluster by their addresses", () => {
-    forAll((policy) => {
+  it("blocks members outside the cluster by their addresses", async () => {
+    await forAll((policy) => {
       const judge = judgeOf(textOf(format, policy));
       return (packet) => {
         const own = filtering(packet);
@@ -82,8 +82,8 @@ describe("a NetworkPolicy, which can only allow,", () => {
     "lanekeeper-policy": `${policy.id}-${choice}`,
   });
 
-  it("blocks the pods of the other side at any address, and never its own", () => {
-    forAll((policy) => {
+  it("blocks the pods of the other side at any address, and never its own", async () => {
+    await forAll((policy) => {
       const judge = networkPolicyJudge(textOf(networkPolicy, policy));
       return (packet) => {
         const to = chosen(policy, packet.at, "open");

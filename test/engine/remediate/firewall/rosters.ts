@@ -1,5 +1,5 @@
 /** Fleets for tests: a fixed one, and random ones for properties. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { textOf } from "../../../../engine/base/message.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
 import type { Policy, PolicyOptions } from "../../../../engine/remediate/firewall/policy.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { Roster } from "../../../../engine/remediate/firewall/roster.ts";
@@ -169,7 +169,7 @@ describe("whom to force out", () => {
     expect(pruned({ listsAreComplete: true })).toEqual([false, false]);
   });
 
-  it("never an own member, and never one that any list of the side calls heard", () => {
+  it("never an own member, and never one that any list of the side calls heard", async () => {
     const someMembers = fc.array(fc.record({ isA: fc.boolean(), state: fc.constantFrom(...MEMBER_STATES) }), {
       minLength: 2,
       maxLength: 12,
@@ -181,7 +181,7 @@ describe("whom to force out", () => {
       }),
       { maxLength: 4 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(someMembers, someLists, (members, said) => {
         const all = members.map(({ isA, state }, id) => (isA ? ofA(id, { state }) : ofB(id, { state })));
         const lists = said.map(({ side, states }) => ({ side, stateOf: (id: number) => states[id] }));

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { RecentNumbers } from "../../../../engine/simulate/world/recentNumbers.ts";
 
-it("never claims a rumour that it has not heard, whatever the order of the numbers", () => {
+it("never claims a rumour that it has not heard, whatever the order of the numbers", async () => {
   const numbers = fc.array(fc.integer({ min: 1, max: 40_000 }), { maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, numbers, (heard, asked) => {
       const before = new RecentNumbers();
       for (const number of heard) before.add(number);

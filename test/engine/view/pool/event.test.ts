@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { EVENT_KINDS, EventRing, stateAfter, type PoolEvent } from "../../../../engine/view/pool/event.ts";
 import { memberRow } from "../../../../engine/view/pool/poolView.ts";
@@ -52,12 +52,12 @@ it("keeps the newest events, counts the dropped ones, and remembers the states t
   expect(log).toMatchObject({ fromMs: 102, dropped: 2, before: [["web-1", "suspect"]] });
 });
 
-it("keeps the same in the page as in the extension, whatever happens and whenever the page opens", () => {
+it("keeps the same in the page as in the extension, whatever happens and whenever the page opens", async () => {
   const arbitrary = fc.array(
     fc.record({ kind: fc.constantFrom(...EVENT_KINDS), member: fc.constantFrom("", "a", "b", "c") }),
     { maxLength: 40 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary, fc.nat(40), (happened, cameAt) => {
       const events = happened.map(({ kind, member }, n) => event(n + 1, kind, member));
       const extension = new EventRing(undefined, 8);

@@ -1,5 +1,5 @@
 /** The same member lists go to everything that offers a force-leave, and all must give the same answer. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { membersAgainstRest, sideOfMembers } from "../../../../engine/diagnose/census/sides.ts";
@@ -91,10 +91,10 @@ it.each([
   expect(answers(view, "b-c1")).toEqual(all(reason));
 });
 
-it("all callers agree on any lists", () => {
+it("all callers agree on any lists", async () => {
   const state = fc.constantFrom("alive", "suspect", "leaving", "failed");
   const list = fc.tuple(fc.oneof(state, fc.constant("left")), fc.constantFrom(SAMPLE_MS, SAMPLE_MS - 9_000));
-  fc.assert(
+  await fc.assert(
     fc.property(state, list, list, (shown, [second, secondMs], [third, thirdMs]) => {
       const view = poolWith(
         withState(shown),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatAddress } from "../../../../../engine/base/address.ts";
 import type { Input, Outbox } from "../../../../../engine/base/machine.ts";
@@ -183,9 +183,9 @@ it.each([
   expect(written).toHaveLength(count);
 });
 
-it("reads nothing but addresses from a damaged answer", () => {
+it("reads nothing but addresses from a damaged answer", async () => {
   const damaged = fc.tuple(fc.nat(ANSWER.length), fc.uint8Array({ maxLength: 6 }));
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, ([at, bytes]) => {
       const status = decodeStatus(Buffer.concat([ANSWER.subarray(0, at), bytes, ANSWER.subarray(at + 1)]));
       const texts = typeof status === "string" ? [] : [status.leader, ...status.peers];

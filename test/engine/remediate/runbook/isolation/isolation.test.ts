@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { RosterMember } from "../../../../../engine/diagnose/evidence/member.ts";
 import type { Split } from "../../../../../engine/diagnose/census/sides.ts";
@@ -31,8 +31,8 @@ const notReached: ProbeAnswer = { kind: "notReached" };
 const silent: ProbeAnswer = { kind: "silent" };
 
 describe("the plan of a verification", () => {
-  it("has every member once as helper and once as target, however the sides differ in size", () => {
-    fc.assert(
+  it("has every member once as helper and once as target, however the sides differ in size", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 30 }), fc.integer({ min: 2, max: 30 }), (a, b) => {
         const { rounds, probeCount } = planIsolation(sides(a, b));
         const all = [...sides(a, b).a, ...sides(a, b).b].map(({ name }) => name);
@@ -65,12 +65,12 @@ describe("the plan of a verification", () => {
 describe("a pair", () => {
   const [round] = planIsolation(sides(2, 2)).rounds as [PingRound, ...PingRound[]];
 
-  it("is blocked only with three nacks and both acks in one round, whatever else is answered", () => {
+  it("is blocked only with three nacks and both acks in one round, whatever else is answered", async () => {
     const someAnswer = fc.constantFrom<ProbeAnswer>(reached, notReached, silent, {
       kind: "notAsked",
       reason: "no",
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(someAnswer, { maxLength: 5 }), (answers) => {
         const [one, own, two, back, three] = answers.map(({ kind }) => kind);
         const isBlocked =
