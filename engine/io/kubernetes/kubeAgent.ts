@@ -172,6 +172,8 @@ export class KubeAgent implements ApiAgent {
     return {
       name: podName(pod),
       traffic: kubectl.traffic,
+      // The API server passes a request on as the pod's port takes it.
+      isInClear: pod.agent?.api.isTls !== true,
       get: async (path, headers, timeoutMs) => {
         const answer = await kubectl.get(`${proxyPath(pod)}${path}`, headers, timeoutMs && SHORT_TIMEOUT_MS);
         return answer.ok ? answer : fail({ kind: "failed", message: "", problem: answer.error });

@@ -25,6 +25,11 @@ export const NO_KEYRING: KeyringAnswer = {
   reason: msg`Gossip keys are read only through Consul's HTTP API.`,
 };
 
+export const KEYRING_IN_CLEAR: KeyringAnswer = {
+  kind: "unknown",
+  reason: msg`The keys weren't listed, because they would cross the network unencrypted. Observe the agent's HTTPS address, or run \`consul keyring -list\` on its host.`,
+};
+
 export function keyringWithheld(datacenters: readonly string[]): KeyringAnswer {
   return {
     kind: "unknown",

@@ -19,6 +19,7 @@ import { request as tlsRequest } from "node:https";
 import { unescape } from "node:querystring";
 import { rootCertificates, type ConnectionOptions, type PeerCertificate } from "node:tls";
 import { gunzipSync } from "node:zlib";
+import { isLoopback } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { msg, type Message } from "../../../base/message.ts";
 import {
@@ -67,7 +68,10 @@ export const SOCKETS_MAX = 4;
 /**
  * The part of `HttpClient` that the readers of an agent need. In Kubernetes, a client based on `kubectl` implements it.
  */
-export interface AgentClient extends Pick<HttpClient, "traffic" | "explainFailure" | "withProxy" | "end"> {
+export interface AgentClient extends Pick<
+  HttpClient,
+  "traffic" | "isInClear" | "explainFailure" | "withProxy" | "end"
+> {
   /** How the agent is named in messages, if not by its URL. */
   readonly name?: string;
   get(path: string, headers: Record<string, string>, timeoutMs?: number): ReturnType<HttpClient["get"]>;
@@ -105,6 +109,16 @@ export class HttpClient {
         : ok(Promise.resolve(agentThrough(tunnel, this.isTls, kept)));
     const proxy = tunnel === undefined ? proxyFor(base) : undefined;
     this.proxy = proxy?.ok === true ? proxy.value?.host : undefined;
+  }
+
+  /**
+   * Whether requests and answers cross a network unencrypted. Behind a tunnel, loopback is that of its far end. ssh
+   * encrypts the way there, but a SOCKS proxy doesn't. Loopback never goes through HTTP_PROXY.
+   */
+  get isInClear(): boolean {
+    if (this.isTls || this.base.protocol === "unix:") return false;
+    const via = this.tunnel?.via;
+    return !isLoopback(this.base.hostname) || (via?.kind === "socks5" && !isLoopback(via.host));
   }
 
   /** What to tell the user about a request to `url` that got no answer. */

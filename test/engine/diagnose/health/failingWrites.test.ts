@@ -41,6 +41,7 @@ class Watch {
   constructor(way: "url" | "kube" = "url") {
     const client: AgentClient = {
       traffic: { requests: 0, bytesIn: 0, bytesOut: 0 },
+      isInClear: false,
       explainFailure: (url, { kind, message }) => apiFailure(url, kind, message),
       withProxy: (problem) => problem,
       end: () => undefined,

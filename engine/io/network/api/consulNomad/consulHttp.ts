@@ -52,7 +52,7 @@ import type { VivaldiCoordinate } from "../../../../protocol/serf/coordinate.ts"
 import type { ListedMember } from "../../../../protocol/serf/tags.ts";
 import type { ClusterId } from "../../../../view/pool/clusterIds.ts";
 import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
-import type { KeyringAnswer } from "../../../../view/requests/keyring.ts";
+import { KEYRING_IN_CLEAR, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { Plane, PoolProblem } from "../../../../view/pool/poolView.ts";
 import { wallMs } from "../../../clock.ts";
 import { readAgain, secretFiles } from "../../../files/secretFiles.ts";
@@ -448,6 +448,8 @@ export class ConsulHttp {
    * forwards the token to every datacenter.
    */
   async keyring(plane: Plane): Promise<KeyringAnswer> {
+    if (this.client.isInClear) return KEYRING_IN_CLEAR;
+
     const answer = await this.ask(
       `/v1/operator/keyring${plane === "wan" ? "" : "?local-only=true"}`,
       KEYRING_TIMEOUT_MS,
