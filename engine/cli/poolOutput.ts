@@ -21,7 +21,7 @@ import { isSeenWhole } from "../view/members/poolFacts.ts";
 import { publicKindOf, toPublicFields } from "../view/kinds/publicNames.ts";
 import { censusJson } from "../view/pool/census.ts";
 import type { Hints } from "../view/report/inputs.ts";
-import { verdictJson } from "../view/report/released.ts";
+import { verdictJson } from "../view/report/verdicts.ts";
 import { shareOf, type Report } from "../view/report/report.ts";
 import { isRingView } from "../view/members/ringRoles.ts";
 import { roleOf } from "../view/members/role.ts";

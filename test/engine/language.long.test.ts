@@ -15,7 +15,7 @@ import { commandsOf } from "../../engine/remediate/runbook/commands/commands.ts"
 import { openJournal, withOffer } from "../../engine/remediate/runbook/state/journal.ts";
 import { NOTHING_SEEN } from "../../engine/remediate/runbook/state/observation.ts";
 import type { Action } from "../../engine/remediate/runbook/state/step.ts";
-import { outcomeOf } from "../../engine/view/report/released.ts";
+import { outcomeOf } from "../../engine/view/report/verdicts.ts";
 import { allPatterns } from "../buildScripts/words.ts";
 import { lintFleet } from "../support/lint/lintFleet.ts";
 import { withSlashes } from "../support/system.ts";

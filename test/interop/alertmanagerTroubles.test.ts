@@ -1,6 +1,6 @@
 /** An Alertmanager's list looks whole although it has lost its peers, or advertises an address where it isn't. */
 import { afterAll, describe, expect, it } from "vitest";
-import type { Assessment } from "../../engine/view/report/released.ts";
+import type { Assessment } from "../../engine/view/report/verdicts.ts";
 import { User } from "../promises/user.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

@@ -8,7 +8,7 @@ import { allClear, outageIn } from "./madeUp.ts";
 import { outputsOf } from "./outputs.ts";
 import { pictureFailures } from "./picture.ts";
 import { placeFailures } from "./place.ts";
-import { LEGEND, releasedValues } from "./released.ts";
+import { LEGEND, verdictValues } from "./verdicts.ts";
 import type { Outputs } from "./said.ts";
 import { severityFailures } from "./severity.ts";
 import { SIMULATED } from "./simulated.ts";
@@ -69,7 +69,7 @@ it("exit codes, JSON and metrics keep their released values", async () => {
   const lines = [...LEGEND];
   for (const situation of SITUATIONS)
     for (const { name, outputs, isSettled } of await answersIn(situation))
-      if (isSettled) lines.push(`${situation.name} ${name} | ${releasedValues(outputs)}`);
+      if (isSettled) lines.push(`${situation.name} ${name} | ${verdictValues(outputs)}`);
 
-  await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot("released.txt");
+  await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot("verdicts.txt");
 });

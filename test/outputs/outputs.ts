@@ -19,7 +19,7 @@ import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../engine/observe/metrics/poolMeter.ts";
 import { poolStatus } from "../../engine/incidents/poolStatus.ts";
 import type { LiveReadings } from "../../engine/view/report/inputs.ts";
-import { toObserveCode } from "../../engine/view/report/released.ts";
+import { toObserveCode } from "../../engine/view/report/verdicts.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { memberName, stateOf, type PoolView } from "../../engine/view/pool/poolView.ts";
 import type { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";

@@ -4,7 +4,7 @@ import { marked } from "../../engine/base/document.ts";
 import { toTerminal } from "../../engine/base/terminal.ts";
 import { diagnose } from "../../engine/diagnose/answer/diagnosis.ts";
 import { diagnosisText } from "../../engine/diagnose/answer/diagnosisText.ts";
-import { toAssessment } from "../../engine/view/report/released.ts";
+import { toAssessment } from "../../engine/view/report/verdicts.ts";
 
 const TEXTS = readdirSync("test/fixtures", { recursive: true, encoding: "utf8" })
   .filter((name) => /(\.log|members[^/]*\.txt)$/.test(name))

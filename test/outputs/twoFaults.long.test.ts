@@ -6,7 +6,7 @@ import { SeededRandom } from "../../engine/base/random.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { PlainFinding } from "../../engine/view/report/inputs.ts";
 import { placesOf } from "../../engine/view/report/places.ts";
-import { outcomeOf } from "../../engine/view/report/released.ts";
+import { outcomeOf } from "../../engine/view/report/verdicts.ts";
 import { overallTone, type Problem, type Report } from "../../engine/view/report/report.ts";
 import { withoutDatacenter } from "../../engine/view/kinds/subject.ts";
 import { Playback } from "../engine/incidents/playback.ts";

@@ -16,7 +16,7 @@ import { readStartFiles } from "../../io/files/startFiles.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { censusJson } from "../../view/pool/census.ts";
-import { DIAGNOSE_CODES, toAssessment, toDiagnoseVerdict } from "../../view/report/released.ts";
+import { DIAGNOSE_CODES, toAssessment, toDiagnoseVerdict } from "../../view/report/verdicts.ts";
 import { expandLogFolders, readTexts } from "../input/textArguments.ts";
 import { formatOption } from "../options.ts";
 import { terminalOf, type StandardStreams } from "../terminal.ts";

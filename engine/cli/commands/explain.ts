@@ -19,7 +19,7 @@ import { diagnosisText, firstAnswer } from "../../diagnose/answer/diagnosisText.
 import { tooLong } from "../../diagnose/answer/gaps.ts";
 import { terminalOf, type StandardStreams } from "../terminal.ts";
 import { formatOption } from "../options.ts";
-import { toAssessment } from "../../view/report/released.ts";
+import { toAssessment } from "../../view/report/verdicts.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { statSync } from "node:fs";
 import type { Command } from "commander";

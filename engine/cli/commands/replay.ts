@@ -8,7 +8,7 @@ import { openRecording } from "../../io/files/recordings.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { parseAssertion, type Assertion } from "../../observe/recording/assertion.ts";
 import { Replay } from "../../observe/recording/replay.ts";
-import { verdictJson } from "../../view/report/released.ts";
+import { verdictJson } from "../../view/report/verdicts.ts";
 import { countStates, type PoolView } from "../../view/pool/poolView.ts";
 import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { formatOption } from "../options.ts";

@@ -7,7 +7,7 @@ import { FIRST, FORMER_STEPS, toPublicStep } from "../../diagnose/steps/steps.ts
 import { FINDING_KINDS } from "../../view/kinds/findingKinds.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { UNCHECKED_PARTS } from "../../view/report/unchecked.ts";
-import { OUTCOMES } from "../../view/report/released.ts";
+import { OUTCOMES } from "../../view/report/verdicts.ts";
 import { MARKS } from "../../base/document.ts";
 import { CHECKS } from "../../view/kinds/reportParts.ts";
 

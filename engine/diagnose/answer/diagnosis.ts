@@ -16,7 +16,7 @@ import { makeReport } from "../../judge/makeReport.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 import type { Examined, Hints } from "../../view/report/inputs.ts";
-import { toDiagnoseVerdict } from "../../view/report/released.ts";
+import { toDiagnoseVerdict } from "../../view/report/verdicts.ts";
 import type { Report } from "../../view/report/report.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";

@@ -1,6 +1,6 @@
 /** The verdict of a lint run. It is computed only here; the output formats just display it. */
 import { listed, t, textOf } from "../../base/message.ts";
-import type { Outcome } from "../../view/report/released.ts";
+import type { Outcome } from "../../view/report/verdicts.ts";
 
 const OUTCOME_OF = { problem: "trouble", doubt: "unknown", gap: "unknown" } as const;
 type ReasonKind = keyof typeof OUTCOME_OF;

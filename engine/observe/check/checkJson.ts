@@ -6,7 +6,7 @@ import type { IdReading } from "../../view/pool/clusterIds.ts";
 import type { FederatedDatacenter } from "../../view/pool/otherDatacenters.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
-import { gapsIn, toAssessment, toCheckVerdict } from "../../view/report/released.ts";
+import { gapsIn, toAssessment, toCheckVerdict } from "../../view/report/verdicts.ts";
 import { findingsIn, type Report } from "../../view/report/report.ts";
 import type { CheckRun } from "./checkRun.ts";
 

@@ -9,7 +9,7 @@ import { EVENT_KINDS } from "../../view/pool/event.ts";
 import { isAnswering, isSeenWhole } from "../../view/members/poolFacts.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { liveAmong } from "../../view/report/places.ts";
-import { outcomeOf, OUTCOMES } from "../../view/report/released.ts";
+import { outcomeOf, OUTCOMES } from "../../view/report/verdicts.ts";
 import { hasProblem, mergesIn, shareOf, type Problem, type Report } from "../../view/report/report.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/pool/poolView.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { inherit, startTracking } from "../../../engine/incidents/track.ts";
 import { incidentSentence } from "../../../engine/incidents/words.ts";
-import { outcomeOf } from "../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../engine/view/report/verdicts.ts";
 import { shareOf, type Report } from "../../../engine/view/report/report.ts";
 import type { ServerSummary } from "../../../engine/view/pool/raft.ts";
 import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts";

@@ -4,7 +4,7 @@ import { toTerminal } from "../../../engine/base/terminal.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { rangesToType } from "../../../engine/observe/client/connection/ranges.ts";
 import type { Gap, Hints, PlainFinding } from "../../../engine/view/report/inputs.ts";
-import { outcomeOf, toDiagnoseVerdict } from "../../../engine/view/report/released.ts";
+import { outcomeOf, toDiagnoseVerdict } from "../../../engine/view/report/verdicts.ts";
 import type { Report } from "../../../engine/view/report/report.ts";
 import { reportDocument } from "../../../engine/view/report/reportDocument.ts";
 import { EMPTY_SURVEY, type DownMember, type Survey } from "../../../engine/view/cluster/survey.ts";

@@ -12,7 +12,7 @@ import { Endpoint, GuestTransport } from "../../../engine/observe/client/guest/g
 import { Observer } from "../../../engine/observe/client/observer.ts";
 import { agentFacts } from "../../../engine/protocol/products/agentFacts.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
-import { toAssessment, type Assessment } from "../../../engine/view/report/released.ts";
+import { toAssessment, type Assessment } from "../../../engine/view/report/verdicts.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
 import { reportOn, wholeOf } from "./judged.ts";

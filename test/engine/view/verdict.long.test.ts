@@ -17,7 +17,7 @@ import { expositionText } from "../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../engine/observe/metrics/poolMeter.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
-import { outcomeOf, type Outcome } from "../../../engine/view/report/released.ts";
+import { outcomeOf, type Outcome } from "../../../engine/view/report/verdicts.ts";
 import { reportDocument } from "../../../engine/view/report/reportDocument.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { barSummary } from "../../../extension/status/statusSummary.ts";

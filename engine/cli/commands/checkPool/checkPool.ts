@@ -14,7 +14,7 @@ import {
   toCheckVerdict,
   verdictLine,
   type Outcome,
-} from "../../../view/report/released.ts";
+} from "../../../view/report/verdicts.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import { checkCluster, type CheckedCluster, type CheckPoolOptions } from "../../input/checkCluster.ts";

@@ -10,7 +10,7 @@ import { dependenceOf } from "../../../observe/cluster/clusterWatch.ts";
 import { isNamed } from "../../../observe/cluster/session.ts";
 import type { Condition } from "../../../view/report/background.ts";
 import { wanAddressesOf } from "../../../view/cluster/linkedPools.ts";
-import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/released.ts";
+import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/verdicts.ts";
 import { showSamePool } from "../../../view/cluster/sameCluster.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";

@@ -17,7 +17,7 @@ import { incidentSentence } from "../../../incidents/words.ts";
 import { isAnswering, leadershipIn } from "../../../view/members/poolFacts.ts";
 import { publicKindOf } from "../../../view/kinds/publicNames.ts";
 import { isCompared, liveAmong } from "../../../view/report/places.ts";
-import { outcomeOf, verdictLine } from "../../../view/report/released.ts";
+import { outcomeOf, verdictLine } from "../../../view/report/verdicts.ts";
 import { findingsIn, hasMerge, hasProblem, knownMergesIn, type Report } from "../../../view/report/report.ts";
 import { reportDocument, verboseParts } from "../../../view/report/reportDocument.ts";
 import { hasLostMembers } from "../../../view/separation/knownMerge.ts";

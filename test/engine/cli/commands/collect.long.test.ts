@@ -6,7 +6,7 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { COLLECT_SCRIPT } from "../../../../engine/cli/commands/collect.ts";
 import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
-import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
 import { SECRET_PLACES } from "../../../support/secretPlaces.ts";
 import { ShellFolder } from "../../../support/shell.ts";
 

@@ -1,6 +1,6 @@
 /** The answer to a text in one word, for tests. */
 import * as engine from "../../../../engine/diagnose/answer/diagnosis.ts";
-import { toDiagnoseVerdict, type DiagnoseVerdict } from "../../../../engine/view/report/released.ts";
+import { toDiagnoseVerdict, type DiagnoseVerdict } from "../../../../engine/view/report/verdicts.ts";
 
 type Answered = Omit<engine.Diagnosis, "verdict"> & { readonly verdict: DiagnoseVerdict };
 

@@ -8,7 +8,7 @@ import { checksText, checkText } from "../../../../engine/diagnose/model/checks.
 import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { diagnosisMarkdown, diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
 import { isMerge } from "../../../../engine/view/kinds/findingKinds.ts";
-import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
 import { runsOf } from "../../../support/longRun.ts";
 import { worded } from "../../../support/worded.ts";
 

@@ -4,7 +4,7 @@ import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
 import { diagnose, type Diagnosis } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
-import { toAssessment, toDiagnoseVerdict } from "../../../../engine/view/report/released.ts";
+import { toAssessment, toDiagnoseVerdict } from "../../../../engine/view/report/verdicts.ts";
 
 /** A file of a real cluster, up to this line. */
 function captured(file: string, lastLine = Infinity): string {

@@ -4,7 +4,7 @@ import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnose } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
-import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
 import { memberlistPage, pod, podList } from "../../../support/pods.ts";
 import { inOneWord } from "../answer/answer.ts";
 

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/answer/diagnosis.ts";
-import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
 import { runsOf, sampleOf } from "../../../support/longRun.ts";
 import { repeating } from "../answer/answer.ts";
 

@@ -13,7 +13,7 @@ import { apiFailure } from "../../../../engine/observe/client/connection/apiProb
 import { findPools } from "../../../../engine/observe/client/kubernetes/kubeTarget.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { reportDocument } from "../../../../engine/view/report/reportDocument.ts";
-import { toCheckVerdict } from "../../../../engine/view/report/released.ts";
+import { toCheckVerdict } from "../../../../engine/view/report/verdicts.ts";
 import { pod } from "../../../support/pods.ts";
 import { reportOn } from "../../view/judged.ts";
 

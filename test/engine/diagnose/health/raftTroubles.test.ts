@@ -11,7 +11,7 @@ import { examine, toExamined } from "../../../../engine/diagnose/examine/examine
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { RaftAnswers, withShared } from "../../../../engine/observe/client/raft/raftAnswers.ts";
 import { planRecovery, recoveryDocument } from "../../../../engine/remediate/runbook/lostQuorum/peersJson.ts";
-import { outcomeOf, toAssessment, toCheckVerdict } from "../../../../engine/view/report/released.ts";
+import { outcomeOf, toAssessment, toCheckVerdict } from "../../../../engine/view/report/verdicts.ts";
 import { leaderSentences, type RaftPeer } from "../../../../engine/view/pool/raft.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
 import { evidence, list, raftOf, server } from "../answer/lists.ts";

@@ -9,7 +9,7 @@ import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.
 import { chooseStep } from "../../../../engine/diagnose/steps/firstStep.ts";
 import { inFull } from "../../../../engine/diagnose/steps/stepParts.ts";
 import type { FindingKind } from "../../../../engine/view/kinds/findingKinds.ts";
-import { outcomeOf, toAssessment } from "../../../../engine/view/report/released.ts";
+import { outcomeOf, toAssessment } from "../../../../engine/view/report/verdicts.ts";
 import { memberlistPage, ringPage } from "../../../support/pods.ts";
 import { repeating } from "../answer/answer.ts";
 

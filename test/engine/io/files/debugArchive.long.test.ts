@@ -10,7 +10,7 @@ import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/answer/
 import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
 import { LogHistory } from "../../../../engine/diagnose/answer/history.ts";
 import { readDebugFolders, readGiven } from "../../../../engine/io/files/debugArchive.ts";
-import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-archive-"));
 afterAll(() => rmSync(folder, { recursive: true }));

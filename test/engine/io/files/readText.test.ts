@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { openText, readText, TEXT_BYTES_MAX } from "../../../../engine/io/files/readText.ts";
-import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-text-"));
 afterAll(() => {

@@ -6,7 +6,7 @@ import { rosterOfView } from "../../../../engine/remediate/firewall/roster.ts";
 import { likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
 import { openCase } from "../../../../engine/remediate/runbook/state/case.ts";
 import { isIncomplete, isSeenWhole } from "../../../../engine/view/members/poolFacts.ts";
-import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
 import { pod } from "../../../support/pods.ts";
 import { reportOn } from "../../view/judged.ts";
 import { ingesters, podsOf, watch as watchRing } from "./watchedRing.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
 import { isAnswering, isSeenWhole } from "../../../../engine/view/members/poolFacts.ts";
-import { outcomeOf, toCheckVerdict } from "../../../../engine/view/report/released.ts";
+import { outcomeOf, toCheckVerdict } from "../../../../engine/view/report/verdicts.ts";
 import { memberlistPage, pod, ringPage } from "../../../support/pods.ts";
 import { reportOn } from "../../view/judged.ts";
 import { ingesters, podsOf, watch } from "./watchedRing.ts";

@@ -3,7 +3,7 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { conditionText, parseCondition } from "../../../../engine/view/report/background.ts";
-import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
 import { toneOf, type Report } from "../../../../engine/view/report/report.ts";
 import { reportDocument } from "../../../../engine/view/report/reportDocument.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";

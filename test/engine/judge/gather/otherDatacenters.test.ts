@@ -3,7 +3,7 @@ import { PIPE, toTerminal } from "../../../../engine/base/terminal.ts";
 import { datacentersOf } from "../../../../engine/view/cluster/clusterDatacenters.ts";
 import { datacenterLine } from "../../../../engine/view/members/datacenters.ts";
 import type { FederatedDatacenter, FederatedServer } from "../../../../engine/view/pool/otherDatacenters.ts";
-import { toCheckVerdict } from "../../../../engine/view/report/released.ts";
+import { toCheckVerdict } from "../../../../engine/view/report/verdicts.ts";
 import { reportDocument } from "../../../../engine/view/report/reportDocument.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { pictureOf } from "../../../../webview/overview/picture/picture.ts";

@@ -3,7 +3,7 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { NO_EVENTS, type PoolEvent } from "../../../../engine/view/pool/event.ts";
 import { liveAmong } from "../../../../engine/view/report/places.ts";
-import { outcomeOf, toCheckVerdict, toObserveCode } from "../../../../engine/view/report/released.ts";
+import { outcomeOf, toCheckVerdict, toObserveCode } from "../../../../engine/view/report/verdicts.ts";
 import { findingsIn } from "../../../../engine/view/report/report.ts";
 import { uncheckedBy } from "../../../../engine/view/report/unchecked.ts";
 import { rpcAddressOf } from "../../../../engine/view/members/role.ts";

@@ -5,7 +5,7 @@ import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { PoolComparison } from "../../../../engine/observe/cluster/poolComparison.ts";
 import { twoHalves } from "../../../../engine/observe/cluster/twoHalves.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
-import { toObserveCode } from "../../../../engine/view/report/released.ts";
+import { toObserveCode } from "../../../../engine/view/report/verdicts.ts";
 import { worded } from "../../../support/worded.ts";
 import { reportOn } from "../../view/judged.ts";
 

@@ -1,6 +1,6 @@
 /** What an observer makes of all that happened while it didn't read the pool. */
 import { assert, describe, expect, it } from "vitest";
-import { outcomeOf } from "../../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../../engine/view/report/verdicts.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
 import { startPool, TROUBLES } from "../../../../simulation/sickPool.ts";
 import { Watched, type Way } from "../../../../simulation/watched.ts";

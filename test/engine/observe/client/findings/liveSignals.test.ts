@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import { encodeSerfPushPull } from "../../../../../engine/protocol/serf/pushPullMessage.ts";
 import type { ListedMember } from "../../../../../engine/protocol/serf/tags.ts";
-import { outcomeOf } from "../../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../../engine/view/report/verdicts.ts";
 import type { PoolKind, RaftPeer } from "../../../../../engine/view/pool/poolView.ts";
 import { reportOn } from "../../../view/judged.ts";
 

@@ -1,6 +1,6 @@
 /** A member's firewall may shut out the members, or only this machine. Pings through other members tell which. */
 import { assert, describe, expect, it } from "vitest";
-import { outcomeOf } from "../../../../../engine/view/report/released.ts";
+import { outcomeOf } from "../../../../../engine/view/report/verdicts.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
 import { startPool } from "../../../../simulation/sickPool.ts";
 import { seedsOf } from "../../../../support/longRun.ts";

@@ -9,7 +9,7 @@ export const LEGEND = [
   "# metrics: pool=lanekeeper_verdict/lanekeeper_mixed",
 ];
 
-export function releasedValues({ check, observe, json, metrics }: Outputs): string {
+export function verdictValues({ check, observe, json, metrics }: Outputs): string {
   const series = metrics.map(({ pool, verdict, mixed }) => `${pool}=${verdict}/${mixed}`);
   return [
     ...(check
