@@ -12,6 +12,7 @@
 import type { Message } from "../base/message.ts";
 import type { Problem } from "../view/report/report.ts";
 import type { Headcount } from "./missing.ts";
+import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import type { FactReading } from "./recovery.ts";
 import type { Symptom, Topic } from "./symptom.ts";
 
@@ -102,3 +103,19 @@ export type IncidentEvent =
       /** With `isUnlisted`: a sentence about what is left, such as "fra now has 3 servers." */
       readonly remains?: Message | undefined;
     };
+
+type StoredSymptom = Omit<Tracked, "kind"> & { readonly kind: string };
+
+/** Gives the symptoms of a stored incident the kinds of this release. */
+export function withMigratedKinds(
+  stored: Omit<Incident, "symptoms"> & { readonly symptoms: readonly StoredSymptom[] },
+): Incident {
+  return { ...stored, symptoms: stored.symptoms.map((each) => ({ ...each, kind: migratedKind(each) })) };
+}
+
+/** Up to 0.5.0, `peering` and `problem` stood for several kinds. A later release may have kinds that this one lacks. */
+function migratedKind({ kind, names }: StoredSymptom): ProblemKind {
+  if (kind === "peering") return "peeringFails";
+  if (kind === "problem") return names.length > 0 ? "peerMissing" : "noServer";
+  return isProblemKind(kind) ? kind : "unknownFinding";
+}

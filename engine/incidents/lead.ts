@@ -18,7 +18,6 @@
  * keeps no state. `shownReport.ts` applies its result to a report.
  */
 import { hasNature, isKind, isLeftovers, PROBLEMS } from "../view/kinds/problemKinds.ts";
-import { problemKindOf } from "../view/kinds/publicNames.ts";
 import { linkMark } from "../view/report/linkMarks.ts";
 import { placesOf, rowFor } from "../view/report/places.ts";
 import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
@@ -166,7 +165,8 @@ function remembered({ symptoms, label }: Incident, { survey }: Report): Problem 
 
   const { names } = symptom;
   const subject = symptom.subject.kind === "members" ? { ...symptom.subject, names } : symptom.subject;
-  const kind = problemKindOf(symptom);
+  const kind =
+    symptom.kind === "wanUnreachable" && subject.kind !== "members" ? "datacenterCut" : symptom.kind;
   const isPossible = hasNature({ kind }, "cut") && !isOutage(symptom);
   return {
     kind,

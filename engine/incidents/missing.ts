@@ -16,6 +16,7 @@ import { hasForceLeave } from "../base/products.ts";
 import { isWave } from "../view/report/background.ts";
 import { isServer, shownDatacenter } from "../view/members/datacenters.ts";
 import { countsServers } from "../view/kinds/findingKinds.ts";
+import { isPeering } from "../view/kinds/problemKinds.ts";
 import { isActive, takesPart } from "../view/members/memberStates.ts";
 import type { Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
@@ -74,7 +75,7 @@ export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fa
   const isOfMembers = symptom.topic === "servers" || symptom.topic === "members";
   // Products without force-leave, such as Loki, drop every failed member within a minute, so don't wait for a member that
   // has vanished there.
-  if (whole === undefined || !isOfMembers || !hasForceLeave(survey.kind) || symptom.kind === "peering")
+  if (whole === undefined || !isOfMembers || !hasForceLeave(survey.kind) || isPeering(symptom))
     return "accounted";
 
   const accepted = report.accepted.flatMap(({ condition }) =>

@@ -8,9 +8,13 @@
  * incident of "srv-1 of ams is down", and makes it worse, because it adds the harm `outage/ams`.
  */
 import { forbidsCut, isAboutHealth } from "../view/kinds/findingKinds.ts";
-import { hasNature, PROBLEMS } from "../view/kinds/problemKinds.ts";
-import { problemKindOf, storedKind, type StoredKind } from "../view/kinds/publicNames.ts";
-import type { Check } from "../view/kinds/reportParts.ts";
+import {
+  hasNature,
+  isPeering,
+  isProblemKind,
+  PROBLEMS,
+  type ProblemKind,
+} from "../view/kinds/problemKinds.ts";
 import { placesOf } from "../view/report/places.ts";
 import { isAboutArrival, isOrWasMerge, type Problem } from "../view/report/report.ts";
 import { areOneCut, whereIs, withoutDatacenter, type Subject } from "../view/kinds/subject.ts";
@@ -28,7 +32,7 @@ export type Topic = (typeof TOPICS)[number];
 
 export interface Symptom {
   readonly topic: Topic;
-  readonly kind: StoredKind;
+  readonly kind: ProblemKind;
   readonly subject: Subject;
   /** The members that the problem names, sorted, and without the `.datacenter` that a WAN pool adds. */
   readonly names: readonly string[];
@@ -46,7 +50,7 @@ const WAVE_NAMES_MAX = 5_000;
 
 export function symptomOf(problem: Problem): Symptom {
   const { subject } = problem;
-  const kind = storedKind(problem);
+  const kind = lastingKind(problem);
   const names = problem.names
     .slice(0, isWaveKind(kind) ? WAVE_NAMES_MAX : NAMES_MAX)
     .map((name) => withoutDatacenter(name, placesOf(subject)));
@@ -60,8 +64,24 @@ export function symptomOf(problem: Problem): Symptom {
   return { ...symptom, harms: harmsOf(problem, symptom) };
 }
 
+/** Kinds that take turns while one trouble lasts. Each counts as the kind on its right, so the symptom stays the same. */
+const COUNTS_AS: Partial<Record<ProblemKind, ProblemKind>> = {
+  manyLeftovers: "leftovers",
+  peeringConnects: "peeringFails",
+  disagreement: "split",
+  peersApart: "split",
+  awaited: "gap",
+  unreached: "gap",
+  requestFailed: "gap",
+};
+
+/** A finding's kind outlasts its problem's: a merge of `pools` goes on as a `pastMerge`. */
+function lastingKind({ kind, finding }: Problem): ProblemKind {
+  return COUNTS_AS[kind] ?? (finding !== undefined && isProblemKind(finding.kind) ? finding.kind : kind);
+}
+
 /** Whether symptoms of this kind are about many members that failed together. */
-export function isWaveKind(kind: StoredKind): boolean {
+export function isWaveKind(kind: ProblemKind): boolean {
   return kind === "clientsDown" || kind === "networkDown";
 }
 
@@ -80,16 +100,12 @@ function topicOf(problem: Problem): Topic {
   if (check === "merges") return "nearMerge";
 
   const isService = stopsWrites(problem) || costsServers(problem);
-  const isOfWan = checkOf({ kind: storedKind(problem), subject: problem.subject }) === "wan";
+  const isOfWan = PROBLEMS[problem.kind].check === "wan" && !isPeering(problem);
   return isService || hasNature(problem, "split") || isOfWan ? "servers" : "members";
 }
 
 function stopsWrites(problem: Problem): boolean {
   return problem.tone === "outage" || hasNature(problem, "outage");
-}
-
-function checkOf(symptom: Pick<Symptom, "kind" | "subject">): Check {
-  return PROBLEMS[problemKindOf(symptom)].check;
 }
 
 function costsServers({ kind }: Problem): boolean {
@@ -179,13 +195,14 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   if (known.topic !== next.topic && !(isOfMembers(known) && isOfMembers(next))) return false;
   // "Leftovers" (clients that failed long ago and are still listed) never share an incident with fresh trouble.
   if ((known.kind === "leftovers") !== (next.kind === "leftovers")) return false;
-  if (known.kind === "peering" || next.kind === "peering") return isSame(known, next);
+  if (isPeering(known) || isPeering(next)) return isSame(known, next);
   if (known.topic === "blind") return isSame(known, next) || isOneSource(known.subject, next.subject);
   if (known.topic === "merge") return isOneMerge(known, next);
 
-  const check = checkOf(known) === checkOf(next) ? checkOf(known) : undefined;
-  if (check === "rings") return arePlacedAlike(known, next);
-  if (check === "wan" && areOneCut(known.subject, next.subject)) return true;
+  const { check } = PROBLEMS[known.kind];
+  const isOneRow = check === PROBLEMS[next.kind].check;
+  if (isOneRow && check === "rings") return arePlacedAlike(known, next);
+  if (isOneRow && check === "wan" && areOneCut(known.subject, next.subject)) return true;
   // Two different links are separate troubles, and so are symptoms in different datacenters.
   if ((known.subject.kind === "link" && next.subject.kind === "link") || !arePlacedAlike(known, next))
     return false;

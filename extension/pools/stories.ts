@@ -2,7 +2,7 @@
 import type { Memento } from "vscode";
 import type { Background, Condition } from "../../engine/view/report/background.ts";
 import { withConditions } from "../../engine/incidents/acceptances.ts";
-import { type Incident, type IncidentEvent } from "../../engine/incidents/incident.ts";
+import { withMigratedKinds, type Incident, type IncidentEvent } from "../../engine/incidents/incident.ts";
 import {
   continueStory,
   incidentsIn,
@@ -28,7 +28,9 @@ export class Stories {
 
   constructor(private readonly memento: Pick<Memento, "get" | "update">) {
     const stored = Object.entries(memento.get<Record<string, Story>>(STORIES, {}));
-    this.stories = new Map(stored.map(([id, story]) => [id, withMergeField(story, "poolType", "plane")]));
+    this.stories = new Map(
+      stored.map(([id, story]) => [id, withMergeField(withKinds(story), "poolType", "plane")]),
+    );
   }
 
   entriesOf(mainId: string): readonly StoryEntry[] {
@@ -102,6 +104,10 @@ export class Stories {
       Object.fromEntries(kept.map(([id, story]) => [id, withMergeField(story, "plane", "poolType")])),
     );
   }
+}
+
+function withKinds({ tracking, ...story }: Story): Story {
+  return { ...story, tracking: { ...tracking, open: tracking.open.map(withMigratedKinds) } };
 }
 
 /** In the stored format, a merge's `plane` is called `poolType`. */

@@ -41,7 +41,7 @@ const MERGE = ["merge", "pools", "raft", "P", "R"];
 const NO_WRITES = ["quorumLost", "noLeader"];
 const NO_PATH = ["leaderUnreachable", "forwardingFails"];
 const CUT = ["wanUnreachable", "linkCut"];
-const DOWN = ["failed", "vanished", "cutOff", "networkDown", "noAnswer", "nothingListens"];
+const DOWN = ["failed", "leftovers", "vanished", "cutOff", "networkDown", "noAnswer", "nothingListens"];
 
 export const TROUBLES = {
   merged: { shownBy: WITH_TAGS, names: MERGE, excuses: ["members", "raft"] },
@@ -191,7 +191,11 @@ function isAlarm({ outcome }: Assessment): boolean {
 
 /** 0 means well. As released, `diagnose` also exits with 0 if members have merely failed. */
 function fitsExitCode({ code }: Answer, { outcome, reasons }: Assessment): boolean {
-  return code === undefined || reasons.join() === "failed" || (code === 0) === (outcome === "well");
+  return (
+    code === undefined ||
+    (reasons.length > 0 && reasons.every((kind) => kind === "failed" || kind === "leftovers")) ||
+    (code === 0) === (outcome === "well")
+  );
 }
 
 export function overlap(some: readonly string[], others: readonly string[]): boolean {

@@ -392,7 +392,6 @@ export const KINDS = {
     check: "members",
     status: "unchecked",
     rank: 0,
-    released: "silent",
     step: "checkAgents",
   },
 

@@ -12,7 +12,7 @@
 import type { Mark } from "../../base/document.ts";
 import type { Sentence } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
-import type { Check, ReleasedKind } from "./reportParts.ts";
+import type { Check } from "./reportParts.ts";
 
 /** The most certain first. */
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;
@@ -50,15 +50,6 @@ export interface ProblemRow {
   readonly rank?: number;
   /** The rank to use instead of `rank` if the finding is only "possible" or a hint. */
   readonly rankInDoubt?: number;
-  /** The problem's `kind` in JSON. If absent, `releasedKind` in `publicNames.ts` derives it from nature and certainty. */
-  readonly released?: ReleasedKind;
-  /**
-   * The problem's kind in incidents that are saved to disk, if that differs from the name in JSON. "Leftovers" are
-   * clients that failed long ago and are still listed.
-   */
-  readonly stored?: "leftovers" | "peering";
-  /** Every alarm names a kind of finding. This is the one to name if the problem has no finding. */
-  readonly alarm?: "noLeader" | "wanUnreachable" | "clientsDown" | "raft";
 }
 
 /** Which of our settings a member has refused: the memberlist label or the gossip key. */

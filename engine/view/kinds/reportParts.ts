@@ -11,34 +11,6 @@ import type { ClosedPath } from "./closedPath.ts";
 export const CHECKS = ["members", "servers", "leader", "wan", "rings", "merges", "network"] as const;
 export type Check = (typeof CHECKS)[number];
 
-/**
- * The values that a problem's `kind` can have in JSON output. The code has finer kinds: `problemKinds.ts` explains them,
- * and gives each its value here (`released`). Three values cover many kinds: `merge` (two pools have become one),
- * `doubt` (something may be wrong), and `problem` (anything else that is wrong).
- */
-export const RELEASED_KINDS = [
-  "merge",
-  "silent",
-  "split",
-  "problem",
-  "pastMerge",
-  "offWan",
-  "serverCrashed",
-  "failed",
-  "suspect",
-  "unheard",
-  "doubt",
-  "question",
-  "incomplete",
-  "gap",
-  "election",
-  "serverLeft",
-  "returned",
-  "unsteady",
-  "waiting",
-] as const;
-export type ReleasedKind = (typeof RELEASED_KINDS)[number];
-
 /** The status that a problem gives to one row of the report, such as a warning in the row "wan". */
 export interface Effect {
   readonly check: Check;

@@ -8,9 +8,8 @@
  */
 import { joinMessages, t, type Message } from "../../base/message.ts";
 import { isOnlyInformation } from "../kinds/findingKinds.ts";
-import { isListedDown } from "../kinds/problemKinds.ts";
-import { releasedKind, releasedName } from "../kinds/publicNames.ts";
-import { RELEASED_KINDS, type ReleasedKind } from "../kinds/reportParts.ts";
+import { hasNature, isKind, isListedDown } from "../kinds/problemKinds.ts";
+import { toPublicKind } from "../kinds/publicNames.ts";
 import {
   hasMerge,
   hasProblem,
@@ -51,7 +50,7 @@ export function verdictLine(outcome: Outcome): string {
 /** The report as the JSON of every command has it. */
 export interface Assessment {
   readonly outcome: Outcome;
-  /** The public names of the kinds of all problems and notes, each once. */
+  /** The kinds of all problems and notes, each once. A problem that has a finding goes by that finding's kind. */
   readonly reasons: readonly string[];
   /** What wasn't checked, such as `raft` or `logs`. `unchecked.ts` has all values. */
   readonly unchecked: readonly string[];
@@ -85,25 +84,38 @@ export function toAssessment(report: Report): Assessment {
 
 /** The fields `verdict` and `assessment` in the JSON of `observe` and `replay`. */
 export function verdictJson(report: Report): object {
-  const reasons = reasonsOf(report).map((each) => ({ kind: releasedKind(each), sentence: each.sentence }));
+  const reasons = reasonsOf(report).map((each) => ({
+    kind: toPublicKind(each.kind),
+    sentence: each.sentence,
+  }));
   return { verdict: { outcome: outcomeOf(report), reasons }, assessment: toAssessment(report) };
 }
 
 function reasonsOf({ problems, notes }: Report): Problem[] {
-  return [...problems, ...notes].sort(
-    (a, b) => RELEASED_KINDS.indexOf(releasedKind(a)) - RELEASED_KINDS.indexOf(releasedKind(b)),
-  );
+  return [...problems, ...notes];
 }
 
 function kindsOf(problems: readonly Problem[]): string[] {
-  return [...new Set(problems.map(releasedName))];
+  return [...new Set(problems.map((problem) => toPublicKind((problem.finding ?? problem).kind)))];
 }
 
-/** The field `gaps` in the JSON of `check-pool`: the problems and notes that are neither a finding nor a member's state. */
+/** What was seen, but may be harmless or about to pass. */
+const UNSETTLED = [
+  "pastMerge",
+  "election",
+  "serverLeft",
+  "peerReplaced",
+  "oneApart",
+  "returned",
+  "unsteady",
+] as const;
+
+/** The field `gaps` in the JSON of `check-pool`: what wasn't read, or leaves a doubt that no finding explains. */
 export function gapsIn(report: Report): Problem[] {
-  const known: readonly ReleasedKind[] = ["split", "problem", "offWan", "serverCrashed", "failed", "suspect"];
   return reasonsOf(report).filter(
-    (each) => each.finding === undefined && !known.includes(releasedKind(each)),
+    (each) =>
+      each.finding === undefined &&
+      (hasNature(each, "gap", "hint", "question") || isKind(each, ...UNSETTLED)),
   );
 }
 

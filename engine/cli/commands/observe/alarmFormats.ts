@@ -4,7 +4,8 @@ import { msg } from "../../../base/message.ts";
 import { isMerge } from "../../../view/kinds/findingKinds.ts";
 import { type Incident, type Tracked } from "../../../incidents/incident.ts";
 import { sentenceOf, stepOf } from "../../../incidents/words.ts";
-import { alarmKind, fromPublicKind } from "../../../view/kinds/publicNames.ts";
+import type { ProblemKind } from "../../../view/kinds/problemKinds.ts";
+import { fromPublicKind, toPublicKind } from "../../../view/kinds/publicNames.ts";
 import { placesOf } from "../../../view/report/places.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
@@ -114,12 +115,32 @@ export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFindi
   return { alertname, severity: "critical", cluster, pool, finding: id };
 }
 
+/**
+ * What an alert calls a problem that has no finding, where that isn't the problem's kind. It is part of the label
+ * `finding`, which users' routes and silences match, so it never changes.
+ */
+const ALERT_KINDS: Partial<Record<ProblemKind, string>> = {
+  disagreement: "split",
+  peersApart: "split",
+  peerMissing: "problem",
+  noServer: "problem",
+  peeringFails: "wanUnreachable",
+  offWan: "wanUnreachable",
+  election: "noLeader",
+  failed: "clientsDown",
+  question: "raft",
+};
+
+function alertKind({ kind, status, finding }: Problem): string {
+  return status === "unchecked" ? "silent" : toPublicKind(ALERT_KINDS[kind] ?? finding?.kind ?? kind);
+}
+
 /** Receivers and scripts expect a finding with every alarm. */
 export function alarmFinding(problem: Problem, report: Report, sinceMs: number): NamedFinding {
   const { live, subject, names } = problem;
   if (live !== undefined) return namedFinding(live.view, live.finding);
 
-  const kind = alarmKind(problem);
+  const kind = alertKind(problem);
   return {
     id: kind === "silent" ? kind : [kind, ...placesOf(subject)].join("/"),
     kind,

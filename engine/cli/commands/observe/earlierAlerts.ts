@@ -2,10 +2,9 @@
 import * as v from "valibot";
 import { asList } from "../../../base/foreignJson.ts";
 import { subject } from "../../../observe/recording/lineSchemas.ts";
-import type { Incident } from "../../../incidents/incident.ts";
+import { withMigratedKinds, type Incident } from "../../../incidents/incident.ts";
 import { FACTS } from "../../../incidents/recovery.ts";
 import { TOPICS } from "../../../incidents/symptom.ts";
-import { fromStoredKind } from "../../../view/kinds/publicNames.ts";
 import { ALERT_NAMES, type Alarm } from "./alarmFormats.ts";
 import type { AlertOwner } from "./clusterIdentity.ts";
 
@@ -18,7 +17,7 @@ const texts = v.array(v.string());
 
 const symptom = v.object({
   topic: v.picklist(TOPICS),
-  kind: v.pipe(v.string(), v.transform(fromStoredKind)),
+  kind: v.string(),
   subject,
   names: texts,
   sampleOf: v.optional(v.number()),
@@ -78,7 +77,7 @@ export function parseEarlierAlerts(answer: unknown): EarlierAlert[] {
       pool: labels.pool,
       text: annotations.summary,
       finding: undefined,
-      incident,
+      incident: withMigratedKinds(incident),
       startsAtMs: startsAt,
       endsAtMs: 0,
     };

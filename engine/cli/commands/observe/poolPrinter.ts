@@ -224,7 +224,7 @@ export function printIncident(
 
   print(
     eventText(
-      { ...line, kind: releasedKindOf(event) },
+      { ...line, kind: eventKindOf(event) },
       output,
       pool.title,
       problem?.live && namedFinding(problem.live.view, problem.live.finding),
@@ -232,7 +232,7 @@ export function printIncident(
   );
 }
 
-function releasedKindOf({ kind, incident: { topic } }: IncidentEvent): PoolEvent["kind"] {
+function eventKindOf({ kind, incident: { topic } }: IncidentEvent): PoolEvent["kind"] {
   if (topic === "blind" || kind === "unread" || kind === "eased") return "note";
   if (kind === "ended") return "healthEnded";
   return topic === "merge" ? "mixFound" : "healthFound";
