@@ -100,7 +100,7 @@ export function summaryOf(servers: Servers): ServerSummary {
 
 function proofOf({
   attempts,
-}: Servers): Pick<ServerSummary, "proof" | "isProofOwn" | "isAutopilotRead" | "failure"> {
+}: Servers): Pick<ServerSummary, "proof" | "isProofOwn" | "isForwarded" | "isAutopilotRead" | "failure"> {
   const [worst] = PROOF_OUTCOMES.flatMap((outcome) =>
     attempts.flatMap(({ proof }) => (proof?.outcome === outcome ? proof : [])),
   );
@@ -114,6 +114,7 @@ function proofOf({
     // Only the leader answers for Autopilot.
     proof: isAutopilotRead && !hasFailed ? "reached" : worst.outcome,
     ...(attempts.every(({ proof }) => proof?.isOwn) && { isProofOwn: true }),
+    ...(attempts.every(({ forwardedTo }) => forwardedTo !== undefined) && { isForwarded: true }),
     isAutopilotRead,
     ...(failure !== undefined && { failure: textOf(failure) }),
   };

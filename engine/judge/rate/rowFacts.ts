@@ -17,6 +17,7 @@ import { groupBy } from "../../base/collections.ts";
 import { worstMark, type Mark } from "../../base/document.ts";
 import { distinct, joinMessages, listed, msg, series, textOf, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import type { Omission, RowLine } from "../../view/report/report.ts";
@@ -60,7 +61,10 @@ interface Given extends Hints {
 export const FACTS: Readonly<Record<Check, (survey: Survey, given: Given) => RowFacts>> = {
   members,
   servers: (survey) => inOneLine(ofEach(ownServers(survey), (each) => servers(each, survey))),
-  leader: (survey, given) => ofEach(ownServers(survey), (each) => leader(each, survey, given)),
+  leader: (survey, given) => {
+    const all = ofEach(ownServers(survey), (each) => leader(each, survey, given));
+    return { ...all, omissions: [...unreadRegions(survey), ...(all.omissions ?? [])] };
+  },
   wan,
   rings,
   merges,
@@ -269,13 +273,31 @@ function leader(each: Leadership, survey: Survey, how: Hints): RowFacts {
   return row(
     { status: "ok", facts: withoutDatacenter(leader, [each.cluster]) },
     proof === undefined && hasUntriedLeader(survey) && REQUESTS,
-    proof === "reached" && !isAutopilotRead && { what: msg`the leader's commits`, why: WITHOUT_AUTOPILOT },
+    proof === "reached" &&
+      !isAutopilotRead &&
+      !isUnreadRegion(each, survey) && { what: msg`the leader's commits`, why: WITHOUT_AUTOPILOT },
     each.isProofOwn === true &&
       isLeaderOwnWitness(survey) && {
         what: msg`others' requests to the leader`,
         how: msg`ask another agent`,
       },
   );
+}
+
+/** Another region of Nomad gets no token, so with ACLs it names only its leader and peers. */
+function isUnreadRegion(
+  { proof, isForwarded, isAutopilotRead, failure }: Leadership,
+  { kind }: Survey,
+): boolean {
+  return kind === "nomad" && isForwarded === true && proof === "reached" && !isAutopilotRead && !failure;
+}
+
+function unreadRegions(survey: Survey): Omission[] {
+  const regions = ownServers(survey).flatMap((each) => (isUnreadRegion(each, survey) ? each.cluster : []));
+  const [first] = regions;
+  if (first === undefined) return [];
+  const how = msg`if ${first} is yours, check again with \`NOMAD_REGION=${quoteIfNeeded(first)}\``;
+  return [{ what: msg`Autopilot in ${listed(regions)}`, how }];
 }
 
 /** Whether we know the leader only by name, because our test request to it (`proof`) failed or was refused. */
@@ -379,6 +401,11 @@ function remoteServers(each: Leadership, survey: Survey): RowFacts {
     beside: series([leader === "" && running === size ? "" : count, leadership]),
   });
 
+  const isUnproved = survey.federated?.datacenters.some(
+    ({ name, unread }) => name === each.cluster && unread === "unproved",
+  );
+  if (leader === undefined && isUnproved === true && isCounted)
+    return row(line("unchecked", msg`judged only by the WAN list`), { what: msg`remote leaders` });
   if (leader === undefined)
     return row(line("unchecked", ""), each.failure === undefined && { what: msg`remote leaders` });
 

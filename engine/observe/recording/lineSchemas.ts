@@ -145,6 +145,7 @@ const serverSummary = v.object({
   rebuilt: v.exactOptional(v.array(v.object({ name: text, successor: text }))),
   proof: v.exactOptional(v.picklist(PROOF_OUTCOMES)),
   isProofOwn: v.exactOptional(v.boolean()),
+  isForwarded: v.exactOptional(v.boolean()),
   isAutopilotRead: v.exactOptional(v.boolean()),
   failure: v.exactOptional(text),
   peerings: v.exactOptional(v.array(v.object({ name: text, state: v.picklist(PEERING_STATES) }))),

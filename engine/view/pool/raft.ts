@@ -172,6 +172,8 @@ export interface ServerSummary {
   readonly proof?: LeaderProof["outcome"];
   /** True if all those requests went to the leader's own API. */
   readonly isProofOwn?: boolean;
+  /** True if all those requests were forwarded by an agent of another datacenter or region. */
+  readonly isForwarded?: boolean;
   readonly isAutopilotRead?: boolean;
   /** Why the request to the leader failed, or else why the request to Autopilot did. */
   readonly failure?: string;

@@ -328,6 +328,13 @@ export function leaderUnknown(cluster: string, { message, advice, cause }: PoolP
   };
 }
 
+/** A proxy in front of the agent lets only requests with the token through, and the agent would forward that token. */
+export function notForwarded(url: string, cluster: string): PoolProblem {
+  const message = msg`A proxy at ${url} demands the token, and nothing shows that ${cluster} may have it.`;
+  const advice = msg`Check a URL in ${cluster}, or read the whole federation through a server's URL.`;
+  return { ...problem("forbidden", message, advice), cause: "withheld" };
+}
+
 export function serversUnreached(url: string): PoolProblem {
   return problem(
     "stalled",

@@ -367,6 +367,7 @@ describe("the servers and the subjects of findings", () => {
     rebuilt: [{ name: "planted-old", successor: "planted-new" }],
     proof: "failed",
     isProofOwn: true,
+    isForwarded: true,
     isAutopilotRead: true,
     failure: "planted-agent could not answer",
     peerings: [{ name: "planted-peer", state: "failing" }],

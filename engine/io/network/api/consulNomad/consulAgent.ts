@@ -111,13 +111,24 @@ export class ConsulAgent implements ApiAgent {
     const hasNoId = self.ok && self.value.disabled.connect;
     const federated = (more: readonly string[]) => this.otherDatacenters(now, self, members, more);
     const lost = () => this.lostDatacenters(now);
+    const areOthersListed = this.otherClients !== undefined && self.ok && self.value.wan !== undefined;
     const leftGracefully = this.plane === "lan" ? await this.leftGracefully(now, members) : undefined;
     this.mesh.learn(self.ok ? self.value : undefined, members);
     const raft: RaftFacts =
       this.scope === "listOnly"
         ? { problems: [] }
         : await this.withMesh(
-            await this.raft.read({ now, status, members, self: name, ownPeers, hasNoId, federated, lost }),
+            await this.raft.read({
+              now,
+              status,
+              members,
+              self: name,
+              ownPeers,
+              hasNoId,
+              federated,
+              lost,
+              areOthersListed,
+            }),
             now,
           );
     const catalog = await this.catalog?.read(now, raft);
@@ -174,7 +185,8 @@ export class ConsulAgent implements ApiAgent {
   /** The request for the WAN pool takes the token to every datacenter, so it is sent only if all are proved ours. */
   async keyring(now: Instant): Promise<KeyringAnswer> {
     const { http, plane } = this;
-    if (plane === "lan" || !http.hasToken) return http.keyring(plane);
+    // Without a token of ours, the agent adds its default token.
+    if (plane === "lan" || !(http.hasToken || this.mesh.hasAcls())) return http.keyring(plane);
 
     const [all, self] = await Promise.all([
       http.datacenters(),

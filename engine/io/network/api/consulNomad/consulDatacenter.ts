@@ -6,7 +6,7 @@
  *
  * Invariant: the agent would forward the ACL token too, and anybody can join a WAN pool. So the servers and clients are
  * requested with the token only if ams has just shown, without the token, the same service mesh ID as fra. Any other
- * datacenter is read without the token. One with another ID is a "stranger".
+ * datacenter is read anonymously. One with another ID is a "stranger".
  */
 import type { Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
@@ -51,13 +51,7 @@ export class ConsulDatacenter {
   constructor(
     private readonly http: Pick<
       ConsulHttp,
-      | "statusIn"
-      | "askLeaderIn"
-      | "clusterIdIn"
-      | "autopilotIn"
-      | "failedNodesIn"
-      | "showsAllNodesIn"
-      | "hasToken"
+      "statusIn" | "askLeaderIn" | "clusterIdIn" | "autopilotIn" | "failedNodesIn" | "showsAllNodesIn"
     >,
     private readonly failed: FailedRequests,
     private readonly name: string,
@@ -77,7 +71,8 @@ export class ConsulDatacenter {
 
   private async askWhoLeads(now: Instant) {
     const status = await this.ask("leader", now, () => this.http.statusIn("consul", this.name));
-    if (!status.ok || status.value.leader === "") this.unread = "failed";
+    if (!status.ok) this.unread = status.error.cause === "withheld" ? "unproved" : "failed";
+    else if (status.value.leader === "") this.unread = "failed";
     return status;
   }
 
@@ -102,8 +97,7 @@ export class ConsulDatacenter {
     );
     if (!autopilot.ok && isFailure(autopilot.error)) return "failed";
     // Refused. "unproved" and "stranger" say that we held the token back, because the datacenter may not be ours.
-    if (!autopilot.ok)
-      return owner === "ours" || (owner === "unproved" && !http.hasToken) ? "refused" : owner;
+    if (!autopilot.ok) return owner === "ours" ? "refused" : owner;
 
     // Just after an election, Autopilot lists no servers yet.
     if (autopilot.value.servers.length === 0) return "failed";

@@ -8,7 +8,7 @@
  * `{ leader: "10.1.0.4:8300", peers: [...] }`. A body with the same bytes as last time isn't parsed again.
  *
  * Methods such as `statusIn` ask about another datacenter or region. The agent forwards such a request along with its
- * token, and the receiver may be somebody else's cluster, so these methods leave the token out where they can.
+ * token, and the receiver may be somebody else's cluster, so these methods are anonymous unless the caller says otherwise.
  */
 import { hideSecrets, hideValues } from "../../../../base/hideSecrets.ts";
 import { asRecord, field, parseJson } from "../../../../base/foreignJson.ts";
@@ -38,7 +38,12 @@ import {
 } from "../../../../protocol/products/agentJson.ts";
 import { readAgentMetrics } from "../../../../protocol/products/agentMetrics.ts";
 import { buildOf, isAtLeast } from "../../../../protocol/products/mergeGuards.ts";
-import { httpRefusal, isFailure, notConsul } from "../../../../observe/client/connection/apiProblems.ts";
+import {
+  httpRefusal,
+  isFailure,
+  notConsul,
+  notForwarded,
+} from "../../../../observe/client/connection/apiProblems.ts";
 import { readKeyrings } from "../../../../observe/client/connection/keyringJson.ts";
 import {
   readFederationStates,
@@ -77,6 +82,9 @@ const FILTERED_HEADER_SINCE = [1, 11, 0] as const;
  * headers.
  */
 const POLICY_HEADER = "x-consul-default-acl-policy";
+
+/** The secret of Consul's built-in anonymous token. */
+const ANONYMOUS = "anonymous";
 
 export interface ConsulMemberList {
   /**
@@ -160,8 +168,6 @@ export class ConsulHttp {
   private readonly kept = new Map<string, Kept>();
   /** Whether a request has failed with the present token and certificates. */
   private wasRefused = false;
-  /** Set once a proxy in front of the agent has turned out to demand the token even for the status routes. */
-  private statusNeedsToken = false;
   /** Set once `askLeader` was refused without the token, and worked with it. */
   private leaderNeedsToken = false;
   /** The same for `clusterId`. */
@@ -329,19 +335,13 @@ export class ConsulHttp {
     return this.readStatus(this.inRegion("?stale&"), timeoutMs);
   }
 
-  /**
-   * The leader and peers of another datacenter or region. The token is left out, since the agent would forward it to
-   * what may be somebody else's cluster, unless a proxy in front of our own agent demands it.
-   */
+  /** The leader and peers of another datacenter or region. They need no token. */
   async statusIn(product: RaftKind, cluster: string): Promise<Result<RaftStatus, PoolProblem>> {
     const query = `?stale&${clusterQuery(product, cluster)}`;
-    if (!this.statusNeedsToken) {
-      const status = await this.readStatus(query, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
-      if (!isTurnedAway(status) || !(await this.ownStatusNeedsToken())) return status;
-      this.statusNeedsToken = true;
-    }
-
-    return this.readStatus(query, FORWARDED_TIMEOUT_MS);
+    const status = await this.readStatus(query, FORWARDED_TIMEOUT_MS, this.anonymousHeaders(product));
+    return isTurnedAway(status) && (await this.proxyDemandsToken(product))
+      ? fail(notForwarded(this.url, cluster))
+      : status;
   }
 
   /**
@@ -360,11 +360,10 @@ export class ConsulHttp {
     return answer;
   }
 
-  /** Like `askLeader`, for another datacenter or region. It sends the token only if `statusIn` needed it. */
+  /** Like `askLeader`, for another datacenter or region, and never with a token. */
   askLeaderIn(product: RaftKind, cluster: string): Promise<Result<unknown, PoolProblem>> {
     const path = LEADER_PATHS[product] + clusterQuery(product, cluster);
-    const login = this.statusNeedsToken ? this.loginHeaders() : this.proxyHeaders();
-    return this.read(path, parseJson, FORWARDED_TIMEOUT_MS, login);
+    return this.read(path, parseJson, FORWARDED_TIMEOUT_MS, this.anonymousHeaders(product));
   }
 
   /** What the leader knows of each server. */
@@ -379,7 +378,7 @@ export class ConsulHttp {
     withToken: boolean,
   ): Promise<Result<ClusterHealth, PoolProblem>> {
     const path = `${HEALTH_PATH}?${clusterQuery(product, cluster)}`;
-    const login = withToken ? this.loginHeaders() : this.proxyHeaders();
+    const login = withToken ? this.loginHeaders() : this.anonymousHeaders(product);
     return this.read(path, readClusterHealth, FORWARDED_TIMEOUT_MS, login);
   }
 
@@ -409,7 +408,7 @@ export class ConsulHttp {
   /** The mesh ID of another datacenter. It is requested without the token. */
   clusterIdIn(datacenter: string): Promise<Result<ClusterId, PoolProblem>> {
     const path = `${ROOTS_PATH}&${clusterQuery("consul", datacenter)}`;
-    return this.read(path, readTrustDomain, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
+    return this.read(path, readTrustDomain, FORWARDED_TIMEOUT_MS, this.anonymousHeaders("consul"));
   }
 
   failedNodes(): Promise<Result<FailedNodes, PoolProblem>> {
@@ -417,7 +416,7 @@ export class ConsulHttp {
   }
 
   failedNodesIn(datacenter: string, withToken: boolean): Promise<Result<FailedNodes, PoolProblem>> {
-    const login = withToken ? this.loginHeaders() : this.proxyHeaders();
+    const login = withToken ? this.loginHeaders() : this.anonymousHeaders("consul");
     return this.readFailedNodes(
       FAILED_NODES_PATH + clusterQuery("consul", datacenter),
       FORWARDED_TIMEOUT_MS,
@@ -514,7 +513,9 @@ export class ConsulHttp {
     // A missing filter header proves a complete answer only if it would have arrived: the request had a token, the agents
     // are new enough, and no proxy drops their headers.
     const wouldTell =
-      "x-consul-token" in login && this.tellsOfFilters && headers[POLICY_HEADER] !== undefined;
+      (login["x-consul-token"] ?? ANONYMOUS) !== ANONYMOUS &&
+      this.tellsOfFilters &&
+      headers[POLICY_HEADER] !== undefined;
     return wouldTell && headers[FILTERED_HEADER] !== "true";
   }
 
@@ -531,14 +532,11 @@ export class ConsulHttp {
     return this.tellsOfFilters ? false : undefined;
   }
 
-  /**
-   * Whether a proxy in front of the agent demands the token for the status routes. This asks about the agent's own
-   * cluster, because a foreign datacenter could refuse forwarded requests just to make us send the token.
-   */
-  private async ownStatusNeedsToken(): Promise<boolean> {
+  /** Whether a proxy in front of the agent turns away even the status of its own cluster, unless the token comes along. */
+  private async proxyDemandsToken(product: RaftKind): Promise<boolean> {
     if (this.token === undefined) return false;
 
-    const without = await this.readStatus("?stale", ASIDE_TIMEOUT_MS, this.proxyHeaders());
+    const without = await this.readStatus("?stale", ASIDE_TIMEOUT_MS, this.anonymousHeaders(product));
     return isTurnedAway(without) && (await this.readStatus("?stale", ASIDE_TIMEOUT_MS)).ok;
   }
 
@@ -638,9 +636,14 @@ export class ConsulHttp {
   }
 
   /**
-   * The headers for a request without the token: only the basic authentication for a proxy in front of the agent. The
-   * agent doesn't forward that to other datacenters.
+   * The headers for a request that the agent may forward to somebody else's cluster. To a request that names no token,
+   * Consul adds the agent's default token. Source: consul agent/http.go, parseTokenWithDefault.
    */
+  private anonymousHeaders(product: RaftKind): Record<string, string> {
+    return { ...(product === "consul" && { "x-consul-token": ANONYMOUS }), ...this.proxyHeaders() };
+  }
+
+  /** The basic authentication for a proxy in front of the agent. The agent doesn't forward that. */
   private proxyHeaders(): Record<string, string> {
     const login = this.more.basicAuth?.reveal();
     return login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };

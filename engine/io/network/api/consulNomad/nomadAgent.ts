@@ -45,7 +45,7 @@ export class NomadAgent implements ApiAgent {
     const federated = () => Promise.resolve(ok(runningRegions(members).filter((name) => name !== region)));
     const [stats, raft] = await Promise.all([
       this.failed.ask("self", now, () => this.http.nomadStats()),
-      this.raft.read({ now, status, members, self, federated }),
+      this.raft.read({ now, status, members, self, federated, areOthersListed: true }),
     ]);
 
     // Take a server that is listed as left to have shut down gracefully if it answered its leader just before. Gossip

@@ -5,6 +5,8 @@
  *
  * For example, an agent in eu forwards each request with `?region=us` to a random server of us. If that server is dead
  * or has lost its leader, the region may still be fine. So a request is repeated until a server gives a good answer.
+ *
+ * No request has the token: each region has its own ID, so nothing can prove that it is ours. With ACLs, Autopilot refuses.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Result } from "../../../../base/result.ts";
@@ -38,8 +40,6 @@ export class NomadRegion {
     private readonly http: Pick<ConsulHttp, "statusIn" | "askLeaderIn" | "autopilotIn">,
     private readonly failed: FailedRequests,
     private readonly name: string,
-    /** False for a region that has appeared since observing began, because it may be somebody else's. */
-    private readonly mayGetToken: boolean,
   ) {}
 
   /** Whether more polls are needed to tell if a Raft follower has failed, or is only late. */
@@ -79,9 +79,7 @@ export class NomadRegion {
     const { http, failed, name } = this;
     const [proof, autopilot] = await Promise.all([
       failed.ask(`proof/${name}`, now, () => fromAnyServer(() => http.askLeaderIn("nomad", name))),
-      failed.ask(`health/${name}`, now, () =>
-        fromAnyServer(() => http.autopilotIn("nomad", name, this.mayGetToken)),
-      ),
+      failed.ask(`health/${name}`, now, () => fromAnyServer(() => http.autopilotIn("nomad", name, false))),
     ]);
 
     this.autopilot = autopilot;

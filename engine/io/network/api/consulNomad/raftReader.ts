@@ -34,7 +34,7 @@ import type { RaftReport } from "../../../../observe/client/raft/raftAnswers.ts"
 import { agentFacts } from "../../../../protocol/products/agentFacts.ts";
 import type { ClusterHealth } from "../../../../protocol/products/agentJson.ts";
 import type { RaftStatus } from "../../../../protocol/products/statusCalls.ts";
-import { tagValue, type ListedMember } from "../../../../protocol/serf/tags.ts";
+import type { ListedMember } from "../../../../protocol/serf/tags.ts";
 import type { FederatedDatacenter } from "../../../../view/pool/otherDatacenters.ts";
 import type { LeaderProof, PeerHealth } from "../../../../view/pool/raft.ts";
 import type { PoolProblem, RaftPeer } from "../../../../view/pool/poolView.ts";
@@ -64,6 +64,8 @@ export interface PollRound extends IdRound {
   readonly federated: (ofServers: readonly string[]) => Promise<Answer<readonly string[]>>;
   /** Lists the datacenters that have no alive server in the WAN list. */
   readonly lost?: () => Promise<readonly string[]>;
+  /** Whether a list of the other datacenters' or regions' servers is read too, by which they can be judged. */
+  readonly areOthersListed: boolean;
 }
 
 export class RaftReader {
@@ -80,8 +82,6 @@ export class RaftReader {
    * notice if it comes back with a server missing.
    */
   private readonly datacenters = new Map<string, ConsulDatacenter>();
-  /** The Nomad regions in the first member list, even those that were down. Only these are trusted with the token. */
-  private firstRegions: ReadonlySet<string | undefined> | undefined;
   /** The servers that were unhealthy in Autopilot's last answer. They are reported until Autopilot can be read again. */
   private unhealthy: readonly PeerHealth[] | undefined;
   /** The probing of the other datacenters, while it is under way. With many datacenters, it may outlast a round. */
@@ -364,8 +364,7 @@ export class RaftReader {
    * Probes the leader of each other datacenter or region. The agent forwards the requests, through one of its own
    * servers. The round waits until each probe has had a first result; after that, a slow probe's last result is used.
    */
-  private async readFederated({ now, status: own, members, federated, lost }: PollRound) {
-    this.firstRegions ??= new Set(members.map(({ tags }) => tagValue(tags, "region")));
+  private async readFederated({ now, status: own, federated, lost, areOthersListed }: PollRound) {
     const names = own.ok || !isFailure(own.error) ? await federated(this.ids?.datacenters ?? []) : undefined;
     if (names?.ok) this.otherLeaders = new Map(names.value.map((name) => [name, this.probeOf(name)]));
     for (const name of this.regions.keys()) if (!this.otherLeaders.has(name)) this.regions.delete(name);
@@ -388,7 +387,8 @@ export class RaftReader {
     for (const [cluster, probe] of this.otherLeaders) {
       const { status } = probe;
       if (status === undefined && !probe.hasDecided) continue;
-      if (status?.ok === false && !isFailure(status.error))
+      const isLeftToList = status?.ok === false && status.error.cause === "withheld" && areOthersListed;
+      if (status?.ok === false && !isFailure(status.error) && !isLeftToList)
         problems.push(leaderUnknown(cluster, status.error));
       reports.push({
         reporter: `${this.http.url}, ${cluster}`,
@@ -413,7 +413,7 @@ export class RaftReader {
     if (known !== undefined) return known;
 
     if (kind === "nomad") {
-      const region = new NomadRegion(http, failed, cluster, this.firstRegions?.has(cluster) === true);
+      const region = new NomadRegion(http, failed, cluster);
       this.regions.set(cluster, region);
       return region.probe;
     }

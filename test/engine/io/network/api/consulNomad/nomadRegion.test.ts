@@ -25,7 +25,7 @@ async function readWest(every: number): Promise<NomadRegion> {
     autopilotIn: sometimes(ok({ servers: SERVERS, mayFail: 0, term: 2 }), NO_LEADER),
   };
 
-  const region = new NomadRegion(http, new FailedRequests(), "west", true);
+  const region = new NomadRegion(http, new FailedRequests(), "west");
   for (const now of [0, 30_000]) await region.probe.send(now);
   return region;
 }
