@@ -96,7 +96,7 @@ export default defineConfig({
         // Loading the engine again for each file would take longer than most files run.
         isolate: false,
         // In another folder than its default, every start after a change of the lock file would delete it under other runs.
-        experimental: { fsModuleCache: true },
+        fsModuleCache: true,
         // Generous, because tests share the machine with agents and browsers.
         testTimeout: isFull ? 600_000 : 240_000,
         hookTimeout: 240_000,
