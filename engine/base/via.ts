@@ -4,6 +4,9 @@ import { t } from "./message.ts";
 import { quoteIfNeeded } from "./shell.ts";
 import { fail, ok, type Result } from "./result.ts";
 
+/** The value of `--via` that means no tunnel. It overrides a tunnel that an earlier run has saved. */
+export const NO_VIA = "none";
+
 export type Via =
   /** What is undefined is left to the user's ssh config. */
   | { readonly kind: "ssh"; readonly host: string; readonly port?: number; readonly user?: string }

@@ -3,6 +3,7 @@ import { Command } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { HELP } from "./help.ts";
 import { exitWith, warn } from "./terminal.ts";
+import { noteTypedCommand } from "./typedCommand.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
 import { startProgress } from "./progress.ts";
 import { refuseLostValues } from "./options.ts";
@@ -94,6 +95,7 @@ async function parseAndRun(words: readonly string[]): Promise<number> {
   // `help lint` is about `lint`.
   const called = words.find((word) => word !== "help" && word !== "--") ?? "";
   const program = await programFor(called);
+  noteTypedCommand(words);
   program.hook("preAction", () => startProgress(called));
   if (process.platform === "win32")
     program.hook("preAction", (_program, command) => expandWildcards(command));

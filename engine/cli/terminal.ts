@@ -7,6 +7,7 @@ import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { adviceWithFlags } from "../view/text/commandWords.ts";
 import type { PoolProblem } from "../view/pool/poolView.ts";
+import { withTypedCommand } from "./typedCommand.ts";
 
 export interface StandardStreams {
   readonly stdin: Readable;
@@ -106,7 +107,7 @@ export function describeProblem(
   ownHints: typeof HINTS = {},
 ): Pick<PoolProblem, "message" | "advice"> {
   const { kind, message, cause } = problem;
-  const advice = adviceWithFlags(problem);
+  const advice = adviceWithFlags(withTypedCommand(problem));
   if (cause === "withheld") return { message, advice };
   return { message, advice: joinMessages([advice, ownHints[kind] ?? HINTS[kind] ?? ""]) };
 }

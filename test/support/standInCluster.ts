@@ -23,7 +23,13 @@ const STATUS_CODES = { alive: 1, leaving: 2, left: 3, failed: 4 };
 export class StandInCluster {
   /** Each token that it was sent, also as a proxy's login. */
   readonly tokens = new Set<string>();
+  /** Each token that its agents would pass on to another datacenter. They add `default` to a request without one. */
+  readonly forwarded = new Set<string>();
   readonly paths: string[] = [];
+  /** The trust domain of its service mesh, if it has one. */
+  meshId: string | undefined;
+  /** A proxy in front of its agents turns away every request without its token. */
+  hasProxy = false;
   /** The paths that it refuses even with its token. */
   refused: RegExp | undefined;
   /** Its Raft has the servers of other datacenters too, as after a merge. */
@@ -67,11 +73,12 @@ export class StandInCluster {
   private answer(self: StandInAgent, { url = "", headers }: IncomingMessage, response: ServerResponse): void {
     const token = headers["x-consul-token"] ?? headers["x-nomad-token"];
     for (const secret of [token, headers.authorization])
-      if (secret !== undefined) this.tokens.add(String(secret));
+      if (secret !== undefined && secret !== "anonymous") this.tokens.add(String(secret));
     this.paths.push(url);
 
     const { pathname, searchParams } = new URL(url, "http://agent");
-    const needsToken = /agent|operator/.test(pathname);
+    const needsToken = this.hasProxy || /agent|operator/.test(pathname);
+    if (searchParams.has("dc") && token !== "anonymous") this.forwarded.add(String(token ?? "default"));
     if ((needsToken && token !== this.token) || this.refused?.test(pathname))
       return void response.writeHead(403).end("Permission denied");
 
@@ -99,6 +106,8 @@ export class StandInCluster {
         return leader === undefined ? "" : `${leader.ip}:8300`;
       case "/v1/status/peers":
         return peers.map(({ ip }) => `${ip}:8300`);
+      case "/v1/connect/ca/roots":
+        return this.meshId && { TrustDomain: this.meshId };
       case "/v1/catalog/node/none":
         return null;
       case "/v1/catalog/datacenters":

@@ -6,11 +6,11 @@ import { Option, type Command } from "commander";
 import { formatAddress, parseHostPort } from "../../base/address.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { jsonText } from "../../base/json.ts";
-import { textOf } from "../../base/message.ts";
+import { joinMessages, textOf } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { NOMAD, SERF } from "../../base/products.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/examine/joinCheck.ts";
-import { withoutCredentials } from "../../io/network/access/apiAccess.ts";
+import { withoutCredentials } from "../../io/network/access/logins.ts";
 import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { readJoinSide, type JoinAccess } from "../input/joinSide.ts";
 import { keyFileOption, labelOption, planeOption, ringOption, viaOption } from "../options.ts";
@@ -59,9 +59,13 @@ export function addCommand(program: Command): void {
 }
 
 export async function runCheckJoin(from: string, to: string, options: CheckJoinOptions): Promise<number> {
-  const { keyFile, toKeyFile = keyFile, label, toLabel = label, tokenFile, toTokenFile } = options;
+  const { keyFile, toKeyFile = keyFile, label, toLabel = label, tokenFile, toTokenFile, mcpPools } = options;
   const [own, other] = await Promise.all([
-    readJoinSide(from, joinAccess(options, { keyFile, label, tokenFile }), process.env),
+    readJoinSide(
+      from,
+      { ...joinAccess(options, { keyFile, label, tokenFile }), ...(mcpPools && { mcpPools }) },
+      process.env,
+    ),
     readJoinSide(
       withPort(to, from),
       joinAccess(options, { keyFile: toKeyFile, label: toLabel, tokenFile: toTokenFile }),
@@ -69,7 +73,7 @@ export async function runCheckJoin(from: string, to: string, options: CheckJoinO
     ),
   ]);
   const misuse = [own, other].find((side) => !side.ok && side.error.isMisuse);
-  if (misuse?.ok === false) return exitWith(2, misuse.error.message);
+  if (misuse?.ok === false) return exitWith(2, joinMessages([misuse.error.message, misuse.error.advice]));
 
   let answer;
   if (!own.ok) answer = unreadSide(from, own.error);

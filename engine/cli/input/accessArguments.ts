@@ -16,11 +16,10 @@ import { rosterOfView } from "../../remediate/firewall/roster.ts";
 import { isAlertmanager, isRingView } from "../../view/members/ringRoles.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 
-interface Access extends ApiFlags {
+interface Access extends Omit<ApiFlags, "commandApis"> {
   readonly keyFile?: string;
   readonly label?: string;
   readonly onePool?: boolean;
-  readonly via?: string | undefined;
 }
 
 const GOSSIP = { via: "--via", keyFile: "--key-file", label: "--label" } as const;

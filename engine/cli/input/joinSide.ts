@@ -9,7 +9,7 @@ import type { JoinSide } from "../../diagnose/examine/joinCheck.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
-import type { Environment } from "../../io/network/access/apiAccess.ts";
+import type { Environment } from "../../io/network/access/logins.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { describeProblem } from "../terminal.ts";
@@ -34,7 +34,10 @@ export async function readJoinSide(
   const request = await attachRequest(place, access, environment);
   if (!request.ok) return fail({ isMisuse: true, message: request.error, advice: "" });
   const attached = await attachWithFallback(request.value);
-  if (!attached.ok) return fail({ isMisuse: false, ...describeProblem(attached.error, { tls: TLS_HINT }) });
+  if (!attached.ok) {
+    const isMisuse = attached.error.unprovedApi !== undefined;
+    return fail({ isMisuse, ...describeProblem(attached.error, { tls: TLS_HINT }) });
+  }
   const { pool, label } = attached.value;
   try {
     return ok(await describeSide(place, pool, label));

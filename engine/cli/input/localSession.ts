@@ -8,6 +8,7 @@ import { PoolMirror } from "../../view/pool/poolMirror.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
+import { withTypedCommand } from "../typedCommand.ts";
 
 export type Attacher = (request: AttachRequest) => Promise<Result<PoolSource, PoolProblem>>;
 
@@ -80,7 +81,7 @@ export class LocalSession implements Session {
     const attached = await this.attach(this.request);
     if (this.hasEnded) return attached.ok ? attached.value.detach() : undefined;
 
-    this.problem = attached.ok ? undefined : attached.error;
+    this.problem = attached.ok ? undefined : withTypedCommand(attached.error);
     if (attached.ok) this.follow(attached.value);
     // Beside a source that answers, even a wrong key or an expired certificate may be mended while we run.
     if (this.keepsTrying && !attached.ok)

@@ -1,7 +1,8 @@
 /** Turns `--kube` and its companions into what is needed to attach. */
 import { ok, fail, type Result } from "../../base/result.ts";
 import { parseKubeTarget } from "../../observe/client/kubernetes/kubeTarget.ts";
-import { login, type ApiFlags, type ApiTarget } from "../network/access/apiAccess.ts";
+import type { ApiFlags, ApiTarget } from "../network/access/apiAccess.ts";
+import { login } from "../network/access/logins.ts";
 import { readTokenFile } from "../files/secretFiles.ts";
 
 /** `CONSUL_HTTP_TOKEN` is meant for one address, so only a token file counts. */

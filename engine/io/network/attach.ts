@@ -205,7 +205,11 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
       const { SerfAgent } = await import("./api/serfAgent.ts");
       const { port } = request.seed;
       return firstThatAnswers(request, async (ip) => {
-        const choice = await chooseSecret(api, { port, ips: () => Promise.resolve([ip]), tunnel });
+        const choice = await chooseSecret(api, {
+          seed: request.seed,
+          ips: () => Promise.resolve([ip]),
+          tunnel,
+        });
         if (!choice.ok) return choice;
         const agent = new SerfAgent({ ip, port }, secretOf(choice.value.login.token), tunnel);
         return withReasonOf(choice.value, await startPolling(request, agent));
@@ -236,7 +240,7 @@ async function attachHttp(
     const resolved = isResolvedHere(request) ? await resolveHost(host) : undefined;
     return resolved?.ok ? resolved.value : [];
   };
-  const choice = await chooseSecret(api, { port, ips, tunnel });
+  const choice = await chooseSecret(api, { seed: request.seed, ips, tunnel });
   const agent = choice.ok
     ? withReasonOf(choice.value, await attachAgent(request, api, choice.value.login, tunnel))
     : choice;

@@ -2,39 +2,26 @@
  * Decides which secret (ACL token, HTTP login or Serf auth key) is sent to an API address, so that one product's or
  * cluster's secret doesn't leak to another. `attach.ts` calls it before it polls an agent. No other code decides this.
  *
- * - The address came with its secret, as CONSUL_HTTP_ADDR does with CONSUL_HTTP_TOKEN: it gets that secret.
- * - The user typed the address, and the tokens are in variables (`api.logins`): the address is asked without a token
- *   whether it is Consul or Nomad, and gets that product's token.
- * - The user typed the address and gave a token file, or the address is a default (`api.askFirst`): it gets the token,
- *   unless it answers like some other program.
+ * - The address is the secret's home, as CONSUL_HTTP_ADDR is for CONSUL_HTTP_TOKEN (see `access/logins.ts`): it gets
+ *   that secret. If the user typed it, or it is a default (`api.askFirst`), it must not answer like some other program.
+ * - The secret may have another home (`api.logins`): the address gets it only after `clusterProof.ts` has shown, without
+ *   sending it there, that both are of one cluster.
  * - The address may belong to one of several clusters, its possible "owners" (`api.askFirst.owners`): it gets fra's
  *   secret if its IP address and Raft peers show that it belongs to fra, and none if they leave that open.
  */
 import { formatAddress, type Address } from "../../base/address.ts";
-import { ok, type Result } from "../../base/result.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { isRefusal } from "../../observe/client/connection/apiProblems.ts";
-import {
-  hasSecret,
-  loginOfOwner,
-  type SecretDestination,
-} from "../../observe/client/connection/secretOwners.ts";
-import type { ApiAccess, HttpLogin } from "../../view/requests/poolProtocol.ts";
+import { loginOfOwner, type SecretDestination } from "../../observe/client/connection/secretOwners.ts";
+import type { ApiAccess, HomedLogin, HttpLogin } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
-import type { Tunnel } from "./transport/tunnel.ts";
+import { isRing, proveHttp, proveRpc, type Route } from "./clusterProof.ts";
 
 export type HttpAccess = Extract<ApiAccess, { kind: "consulHttp" }>;
 type RpcAccess = Extract<ApiAccess, { kind: "serfRpc" }>;
 type Answer<Value> = Result<Value, PoolProblem>;
-
-/** How an address is reached. */
-export interface Route {
-  readonly port: number;
-  /** The IP addresses of the host. Empty if only a tunnel or a proxy can resolve the name. */
-  readonly ips: () => Promise<readonly string[]>;
-  readonly tunnel: Tunnel | undefined;
-}
 
 export interface SecretChoice {
   /** The credentials to send. For Serf's RPC, `login.token` is the auth key. */
@@ -45,7 +32,8 @@ export interface SecretChoice {
 
 /** Fails if the address turns out to be some other program, or if it has to be identified and doesn't answer. */
 export async function chooseSecret(api: HttpAccess | RpcAccess, route: Route): Promise<Answer<SecretChoice>> {
-  if (api.kind === "consulHttp" && api.logins !== undefined) return chooseByProduct(api, route);
+  if (api.logins !== undefined)
+    return api.kind === "consulHttp" ? chooseToken(api, api.logins, route) : chooseAuthKey(api.logins, route);
 
   const own: HttpLogin = api.kind === "consulHttp" ? api : { ...(api.authKey && { token: api.authKey }) };
   if (api.askFirst === undefined) return ok({ login: own });
@@ -61,14 +49,52 @@ export async function chooseSecret(api: HttpAccess | RpcAccess, route: Route): P
   return ok({ login: own, ...(own.token === undefined && { withheld: login.error }) });
 }
 
-/** Detects the product without a token, so that Consul never gets Nomad's credentials, nor the reverse. */
-async function chooseByProduct(api: HttpAccess, route: Route): Promise<Answer<SecretChoice>> {
-  const { logins, likelyProduct = "consul", basicAuth } = api;
-  const hasAny = hasSecret({ ...logins?.consul, ...logins?.nomad });
-  const product = hasAny ? await withoutToken(api, route, (http) => http.product()) : ok(undefined);
-  if (!product.ok) return product;
+/** Detects the product first, so that Consul never gets Nomad's credentials, nor the reverse. */
+function chooseToken(
+  api: HttpAccess,
+  logins: readonly HomedLogin[],
+  route: Route,
+): Promise<Answer<SecretChoice>> {
+  return withoutToken(api, route, async (http) => {
+    const detected = await http.product();
+    if (!detected.ok) return detected;
+    const product = detected.value ?? api.likelyProduct ?? "consul";
 
-  return ok({ login: { ...logins?.[product.value ?? likelyProduct], ...(basicAuth && { basicAuth }) } });
+    let login: HttpLogin = api;
+    let withheld: PoolProblem | undefined;
+    for (const each of logins.filter((homed) => (homed.product ?? product) === product)) {
+      const unproved = await proveHttp({ http, url: api.url, product, ...route }, each);
+      if (unproved === undefined) login = withMissing(login, each.login);
+      else withheld ??= unproved;
+    }
+    if (withheld === undefined) return ok({ login });
+    // If even the product is hidden, a proxy may want the login that was held back.
+    if (login.token !== undefined) return ok({ login, ...(detected.value === undefined && { withheld }) });
+
+    // Without a token, ACLs may still show a part of the cluster. That must not pass for all of it.
+    const self = await http.isServer();
+    return !self.ok && isRefusal(self.error) ? fail(withheld) : ok({ login, withheld });
+  });
+}
+
+/** `login`, with the token or the proxy's login of `more` if it has none. */
+function withMissing(login: HttpLogin, more: HttpLogin): HttpLogin {
+  const basicAuth = login.basicAuth ?? more.basicAuth;
+  return { ...(login.token === undefined ? more : login), ...(basicAuth && { basicAuth }) };
+}
+
+async function chooseAuthKey(logins: readonly HomedLogin[], route: Route): Promise<Answer<SecretChoice>> {
+  const shown = await askRpc(route);
+  if (!shown.ok) return shown;
+  if (shown.value === "needsNoKey") return ok({ login: {} });
+
+  let withheld: PoolProblem | undefined;
+  for (const each of logins) {
+    const unproved = await proveRpc(route, each);
+    if (unproved === undefined) return ok({ login: each.login });
+    withheld ??= unproved;
+  }
+  return ok({ login: {}, ...(withheld && { withheld }) });
 }
 
 /**
@@ -88,7 +114,7 @@ function askHttp(api: HttpAccess, route: Route): Promise<Answer<Omit<SecretDesti
     if (status.error.kind === "notAgent") {
       const product = await http.product();
       if (product.ok) return shown();
-      const isHidden = mayBeGateway && product.error.cause === "absent" && !(await isRing(api, route));
+      const isHidden = mayBeGateway && product.error.cause === "absent" && !(await isRing(api, route.tunnel));
       return isHidden ? shown() : product;
     }
 
@@ -104,7 +130,7 @@ function askHttp(api: HttpAccess, route: Route): Promise<Answer<Omit<SecretDesti
 /** Asks a Serf agent without an auth key. All that this can show is whether the agent needs one. */
 async function askRpc({
   ips,
-  port,
+  seed: { port },
   tunnel,
 }: Route): Promise<Answer<Omit<SecretDestination, "ips"> | "needsNoKey">> {
   const { SerfAgent } = await import("./api/serfAgent.ts");
@@ -115,14 +141,6 @@ async function askRpc({
 
   if (reading.ok) return ok("needsNoKey");
   return isRefusal(reading.error) ? ok({ address: formatAddress(address), peers: [] }) : reading;
-}
-
-async function isRing(api: HttpAccess, { tunnel }: Route): Promise<boolean> {
-  const { RingAgent } = await import("./api/ringAgent.ts");
-  const agent = RingAgent.at({ ...api, kind: "ringPage" }, tunnel);
-  const reading = await agent.read();
-  agent.end();
-  return reading.ok;
 }
 
 /**

@@ -256,6 +256,8 @@ export interface PoolProblem {
    * - `withheld`: we chose not to send a secret to this address.
    */
   readonly cause?: "absent" | "rpc" | "ownKey" | "disabled" | "noServers" | "noLeader" | "withheld";
+  /** The API that got no secret because it didn't prove to be of the secret's cluster. A terminal adds the command. */
+  readonly unprovedApi?: string;
   /** Set with the cause `rpc`. */
   readonly fault?: PathFault;
   /** What a TLS connection lacked, so that the editor can ask for just that. */

@@ -52,6 +52,28 @@ export interface HttpLogin {
   readonly basicAuth?: Uint8Array;
 }
 
+/** An API that a secret may belong to. */
+export interface HomeApi extends Pick<HttpLogin, "basicAuth"> {
+  /** As in `ApiAccess`, or `rpc://host:port` for Serf. */
+  readonly url: string;
+  readonly seed: AttachRequest["seed"];
+  readonly tls: TlsIdentity;
+  /** It is the address in the product's variable, so it needn't show first which program it is. */
+  readonly isNamed?: boolean;
+  /** It is on this machine, although the command's addresses are behind a tunnel. */
+  readonly isOutsideTunnel?: boolean;
+}
+
+/** A secret that an address gets only if it is the secret's home, or proves to be of the same cluster. */
+export interface HomedLogin {
+  /** The product whose variables hold it. Absent for a file, which may be for either. */
+  readonly product?: RaftKind;
+  /** For Serf's RPC, its token is the auth key. */
+  readonly login: HttpLogin;
+  /** Its home is the first of these that doesn't turn out to be another program. */
+  readonly homes: readonly HomeApi[];
+}
+
 /** A cluster, or one side of two merged clusters, with the secret that only its own agents may be sent. */
 export interface SecretOwner {
   readonly name: string;
@@ -103,8 +125,8 @@ export type ApiAccess =
        */
       readonly url: string;
       readonly tls: TlsIdentity;
-      /** Credentials per product. The product is detected first, by a request without credentials. */
-      readonly logins?: { readonly consul: HttpLogin; readonly nomad: HttpLogin };
+      /** Secrets that may be for another product or cluster. Requests without them decide that. */
+      readonly logins?: readonly HomedLogin[];
       /** Whose login to use if a proxy refuses every request without one. */
       readonly likelyProduct?: HttpLogin["product"];
       readonly askFirst?: AskFirst;
@@ -117,7 +139,12 @@ export type ApiAccess =
       /** The files that `tls` came from. They are read again after a refusal. */
       readonly tlsFiles?: TlsFiles;
     })
-  | { readonly kind: "serfRpc"; readonly authKey?: Uint8Array; readonly askFirst?: AskFirst }
+  | {
+      readonly kind: "serfRpc";
+      readonly authKey?: Uint8Array;
+      readonly logins?: readonly HomedLogin[];
+      readonly askFirst?: AskFirst;
+    }
   /** The page /memberlist, or Alertmanager's /api/v2/status, below `url`. */
   | (Pick<HttpLogin, "basicAuth"> & {
       readonly kind: "ringPage";

@@ -35,12 +35,26 @@ interface Row {
   readonly says?: string | RegExp;
   /** Each cluster has the server of the other among its Raft peers. */
   readonly isOneRaft?: boolean;
+  /** The IDs of fra's and ams' service mesh. By default, they have none. */
+  readonly ids?: readonly [fra: string, ams: string];
+  /** A proxy in front of fra demands its token for every request. */
+  readonly hasProxy?: boolean;
+  readonly code?: number;
   /** It runs until it has printed this. */
   readonly until?: RegExp;
 }
 
 const SHELL_OF_AMS = "CONSUL_HTTP_ADDR=$AMS";
-const MCP_CALL = `'{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"check_join","arguments":{"from":"'$FRA'","to":"'$AMS'"}}}'`;
+const SHELL_OF_FRA = `CONSUL_HTTP_ADDR=$FRA CONSUL_HTTP_TOKEN=${OF_FRA}`;
+const meshId = (digit: string): string => `${digit.repeat(8)}-2222-3333-4444-555555555555.consul`;
+const TWO_IDS = [meshId("a"), meshId("b")] as const;
+
+/** Writes one request to an MCP server, and keeps its input open. The values are names of variables. */
+function mcpCall(name: string, pools: Readonly<Record<string, string>>): string {
+  const values = Object.entries(pools).map(([key, variable]) => `"${key}":"'$${variable}'"`);
+  const params = `{"name":"${name}","arguments":{${values.join(",")}}}`;
+  return `{ echo '{"jsonrpc":"2.0","id":1,"method":"tools/call","params":${params}}'; sleep 60; }`;
+}
 
 const ROWS: Readonly<Record<string, Row>> = {
   "a variable's address of another cluster": {
@@ -79,9 +93,125 @@ const ROWS: Readonly<Record<string, Row>> = {
     fra: OF_FRA,
   },
   "the target of an assistant's join": {
-    line: `{ echo ${MCP_CALL}; sleep 60; } | lanekeeper mcp $FRA $AMS --token-file fra.token`,
+    line: `${mcpCall("check_join", { from: "FRA", to: "AMS" })} | lanekeeper mcp $FRA $AMS --token-file fra.token`,
     fra: OF_FRA,
     until: /"result"/,
+  },
+
+  "a variable's token, and the URL of another cluster": {
+    line: `${SHELL_OF_FRA} lanekeeper check-pool $AMS --ok-to-stop`,
+    ids: TWO_IDS,
+    fra: OF_FRA,
+    says: /That is another cluster.*`lanekeeper check-pool http:\S+ --ok-to-stop --token-file FILE`/,
+    code: 2,
+  },
+  "a variable's token, and a tunnel to the same ID": {
+    line: `${SHELL_OF_FRA} lanekeeper observe --once $FRA_TUNNEL`,
+    ids: TWO_IDS,
+    fra: OF_FRA,
+    code: 0,
+  },
+  "a variable's token, and another datacenter with the same ID": {
+    line: `${SHELL_OF_FRA} lanekeeper check-pool $AMS`,
+    ids: [meshId("a"), meshId("a")],
+    fra: OF_FRA,
+    ams: OF_FRA,
+  },
+  "two IDs, although the clusters share their peers": {
+    line: `${SHELL_OF_FRA} lanekeeper check-pool $AMS`,
+    ids: TWO_IDS,
+    isOneRaft: true,
+    fra: OF_FRA,
+    code: 2,
+  },
+  "no IDs, the same peers, and a member's address": {
+    line: `${SHELL_OF_FRA} lanekeeper observe --once $FRA_CLIENT`,
+    fra: OF_FRA,
+    code: 0,
+  },
+  "no IDs, the same peers, and no member's address": {
+    line: `${SHELL_OF_FRA} lanekeeper observe --once $FRA_TUNNEL`,
+    fra: OF_FRA,
+    says: "Nothing shows that both are of one cluster",
+    code: 2,
+  },
+  "no IDs, a member's address, and other peers": {
+    line: `${SHELL_OF_FRA} lanekeeper check-pool $AMS_ON_FRA`,
+    fra: OF_FRA,
+    code: 2,
+  },
+  "a token whose own address has TLS, and the same cluster in clear": {
+    line: `CONSUL_HTTP_ADDR=https://$DOWN CONSUL_HTTP_TOKEN=${OF_FRA} lanekeeper check-pool $FRA`,
+    says: "never sent without TLS",
+    code: 2,
+  },
+  "a token whose own address is down": {
+    line: `CONSUL_HTTP_ADDR=http://$DOWN CONSUL_HTTP_TOKEN=${OF_FRA} lanekeeper check-pool $FRA`,
+    says: /`lanekeeper check-pool http:\S+ --token-file FILE`/,
+    code: 2,
+  },
+  "a first URL that is down": {
+    line: "lanekeeper check-pool http://$DOWN $AMS --token-file fra.token",
+    says: /`lanekeeper check-pool http:\S+ --token-file FILE`/,
+    code: 2,
+  },
+  "a first URL whose gateway may hide an agent": {
+    line: "lanekeeper observe --once $NOT_FOUND $AMS --token-file fra.token",
+    code: 2,
+  },
+  "a first URL of another program": {
+    line: "lanekeeper observe --once $WEB_SITE $FRA --token-file fra.token",
+    fra: OF_FRA,
+  },
+  "a file's token, and the URLs of two clusters": {
+    line: "lanekeeper observe --once $FRA $AMS --token-file fra.token",
+    fra: OF_FRA,
+    says: /`lanekeeper observe --once http:\S+ --token-file FILE`/,
+    code: 2,
+  },
+  "a file's token, and a check of two clusters": {
+    line: "lanekeeper check-pool $FRA $AMS --token-file fra.token",
+    fra: OF_FRA,
+    says: "--token-file FILE",
+    code: 2,
+  },
+  "a refused URL beside a gossip address": {
+    line: `CONSUL_HTTP_ADDR=$AMS CONSUL_HTTP_TOKEN=${OF_AMS} lanekeeper check-pool $FRA $FRA_GOSSIP`,
+    ams: OF_AMS,
+    says: "--token-file FILE",
+    code: 2,
+  },
+  "a variable's token without an address, and the URLs of two clusters": {
+    line: `CONSUL_HTTP_TOKEN=${OF_FRA} lanekeeper observe --once $FRA $AMS`,
+    fra: OF_FRA,
+    code: 2,
+  },
+  "a file for one cluster, and the variables for the other": {
+    line: `${SHELL_OF_FRA} lanekeeper observe --once $AMS $FRA --token-file ams.token`,
+    fra: OF_FRA,
+    ams: OF_AMS,
+  },
+  "a proxy's login in a variable, and the URL of another cluster": {
+    line: `CONSUL_HTTP_ADDR=$FRA CONSUL_HTTP_AUTH=a:b lanekeeper check-pool $AMS --token-file ams.token`,
+    fra: "Basic YTpi",
+    ams: OF_AMS,
+  },
+  "an assistant's question about the second cluster": {
+    line: `${mcpCall("list_members", { pool: "AMS" })} | lanekeeper mcp $FRA $AMS --token-file fra.token`,
+    fra: OF_FRA,
+    until: /lanekeeper mcp http:\S+ --token-file FILE/,
+  },
+  "an assistant's join from the second cluster": {
+    line: `${mcpCall("check_join", { from: "AMS", to: "FRA" })} | lanekeeper mcp $FRA $AMS --token-file fra.token`,
+    fra: OF_FRA,
+    until: /"result"/,
+  },
+  "another datacenter behind a proxy that demands the token": {
+    line: `${SHELL_OF_FRA} lanekeeper check-pool`,
+    hasProxy: true,
+    fra: OF_FRA,
+    says: "judged only by the WAN list",
+    code: 0,
   },
 
   "sides by address": { line: `${PASTED} ${NEXT} --http $FRA --http $AMS ${BOTH}`, fra: OF_FRA, ams: OF_AMS },
@@ -177,23 +307,70 @@ it.for(Object.entries(ROWS))("a token goes only to its owner: %s", async ([, row
   const user = newUser();
   const { fra, ams, others, variables } = await twoClusters(user);
   if (row.isOneRaft === true) for (const cluster of [fra, ams]) cluster.hasForeignPeers = true;
+  [fra.meshId, ams.meshId] = row.ids ?? [];
+  fra.hasProxy = row.hasProxy === true;
 
-  const said =
-    row.until === undefined
-      ? (await user.run(row.line, variables)).err
-      : await printed(user.start(row.line, variables), row.until);
+  const ended = row.until ? undefined : await user.run(row.line, variables);
+  const said = row.until
+    ? await printed(user.start(row.line, variables), row.until)
+    : `${ended?.err}${row.code === undefined ? "" : ended?.out}`;
 
   const got = [fra.tokens, ams.tokens, others].map((tokens) => [...tokens].sort().reverse().join(" "));
   expect(got, said).toEqual([row.fra ?? "", row.ams ?? "", ""]);
+  expect([...fra.forwarded, ...ams.forwarded], said).toEqual([]);
+  if (row.code !== undefined) expect(ended?.code, said).toBe(row.code);
   if (row.says !== undefined) expect(said).toMatch(row.says);
   // A row that asks neither cluster would prove nothing.
   if (!/WEB_SITE --token|THIRD/.test(row.line))
     expect(fra.paths.length + ams.paths.length, said).toBeGreaterThan(0);
 });
 
+it("another region of Nomad gets no token, and the report says how to read its Autopilot", async () => {
+  const peers = { prod: "127.0.0.1:4647", lab: "127.0.0.2:4647" };
+  const members = Object.entries(peers).map(([region, peer]) => ({
+    Name: `${region}-1.${region}`,
+    Addr: peer.split(":")[0],
+    Port: 4648,
+    Status: "alive",
+    Tags: { role: "nomad", region, dc: "dc1", port: "4647", expect: "1", id: `id-of-${region}` },
+  }));
+  const regionsWithToken = new Set<string>();
+  const url = await serveApi((request, response) => {
+    const { pathname, searchParams } = new URL(request.url ?? "", "http://agent");
+    const region = searchParams.get("region") === "lab" ? "lab" : "prod";
+    if (request.headers["x-nomad-token"] !== undefined) regionsWithToken.add(region);
+
+    const page = {
+      "/v1/agent/members": { ServerName: "prod-1", ServerRegion: "prod", Members: members },
+      "/v1/status/leader": peers[region],
+      "/v1/status/peers": [peers[region]],
+    }[pathname];
+    response.writeHead(page === undefined ? 403 : 200).end(JSON.stringify(page));
+  });
+
+  const variables = { NOMAD_ADDR: url, NOMAD_TOKEN: "token-of-prod" };
+  const { out } = await newUser().run("lanekeeper check-pool", variables);
+  expect([...regionsWithToken], out).toEqual(["prod"]);
+  expect(out).toMatch(/Not checked: .*Autopilot in lab.*`NOMAD_REGION=lab`/);
+});
+
 describe.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not installed"))(
   "Serf's auth key",
   () => {
+    it("goes from its variable only to that variable's address, and to a member's", async () => {
+      const user = newUser();
+      const fra = await serfBehindTaps(user, "fra", `${LOOPBACK}.6.1`);
+      const ams = await serfBehindTaps(user, "ams", `${LOOPBACK}.7.1`);
+      const variables = { SERF_RPC_ADDR: fra.tunnel, SERF_RPC_AUTH: "key-of-fra" };
+
+      const own = await user.run(`lanekeeper observe --once rpc://${fra.direct}`, variables);
+      expect(own.code, own.err).toBe(0);
+
+      const other = await user.run(`lanekeeper observe --once rpc://${ams.direct}`, variables);
+      expect(ams.sent.join("")).not.toContain("key-of");
+      expect([other.code, other.err]).toEqual([2, expect.stringContaining(`${ams.direct} --auth-file FILE`)]);
+    });
+
     it("goes to the address of its side, and through a tunnel only once the user has said whose that is", async () => {
       const user = newUser();
       const sides = await Promise.all(
@@ -257,11 +434,14 @@ async function twoClusters(user: User) {
     "fra.token": OF_FRA,
     "ams.token": OF_AMS,
   };
+  fra.agents.push({ name: "web-1", ip: `${LOOPBACK}.1.9`, datacenter: "fra", status: "alive" });
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(user.folder, name), text);
 
   const variables = {
     FRA: await fra.serve("fra-1"),
     AMS: await ams.serve("ams-1"),
+    FRA_CLIENT: await fra.serve("web-1"),
+    DOWN: `127.0.0.1:${await freePort("127.0.0.1")}`,
     FRA_TUNNEL: await fra.serve("fra-1", "127.0.0.1"),
     AMS_NAME: (await ams.serve("ams-1", "127.0.0.1")).replace("127.0.0.1", "localhost"),
     AMS_ON_FRA: await ams.serve("ams-1", fra.agent("fra-1").ip),

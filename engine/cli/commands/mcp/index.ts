@@ -20,7 +20,7 @@ export function addCommand(program: Command): void {
     .option("--label <label>", "memberlist label of the pools")
     .option(
       "--token-file <file>",
-      "file with the ACL token for all these HTTP APIs, except as the target of a join (default: as `consul` and `nomad` read it)",
+      "file with the ACL token for the first URL, and for others of its cluster (default: as `consul` and `nomad` read it)",
     )
     .option("--ca-file <file>", "CA certificate for https addresses, PEM")
     .addOption(planeOption("which gossip pool uses these addresses"))

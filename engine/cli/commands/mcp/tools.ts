@@ -8,7 +8,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
 import { escapeLines } from "../../../base/controlChars.ts";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
-import { apiOf } from "../../../io/network/access/apiAccess.ts";
 import type { PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { exitWith, redirectedStreams, streams } from "../../terminal.ts";
@@ -143,8 +142,8 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
     values[key] = address;
   }
 
-  const spareUrls = pools.addresses.flatMap((address) => apiOf(address)?.http ?? []);
-  return printedBy(() => tool.run(values, { ...pools.access, spareUrls }), String(values["text"] ?? ""));
+  const access = { ...pools.access, mcpPools: pools.addresses };
+  return printedBy(() => tool.run(values, access), String(values["text"] ?? ""));
 }
 
 async function printedBy(command: () => Promise<number> | number, input: string): Promise<ToolAnswer> {

@@ -126,6 +126,7 @@ export class ObserveRun {
     if (this.isWanUnreached) this.codes.push(OBSERVE_CODES.unread);
     if (this.cluster.named.some(({ view }) => view === undefined))
       this.codes.push(attach === "member" && yesJoin === undefined ? 2 : 1);
+    if (this.cluster.named.some(({ problem }) => problem?.unprovedApi !== undefined)) this.codes.push(2);
     if (this.recording?.hasFailed() === true) this.codes.push(2);
     return WORST_FIRST.find((code) => this.codes.includes(code)) ?? 0;
   }

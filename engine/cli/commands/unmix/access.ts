@@ -10,13 +10,10 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { confirmAccess, isAccessConfirmed } from "../../../io/files/confirmedAccess.ts";
 import { Kubectl } from "../../../io/kubernetes/kubectl.ts";
 import { ownAddresses } from "../../../io/network/transport/addresses.ts";
-import {
-  resolveApiTarget,
-  withoutCredentials,
-  type ApiFlags,
-  type RepeatedApis,
-} from "../../../io/network/access/apiAccess.ts";
-import { attachRequest, NO_VIA } from "../../../io/network/access/clusterAccess.ts";
+import { resolveApiTarget, type ApiFlags, type RepeatedApis } from "../../../io/network/access/apiAccess.ts";
+import { withoutCredentials } from "../../../io/network/access/logins.ts";
+import { NO_VIA } from "../../../base/via.ts";
+import { attachRequest } from "../../../io/network/access/clusterAccess.ts";
 import { hasAddress, tunnelsOf, withoutLoopback } from "../../../remediate/runbook/readings/access.ts";
 import type { Access, Journal } from "../../../remediate/runbook/state/journal.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";

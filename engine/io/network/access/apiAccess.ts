@@ -16,17 +16,28 @@ import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { formatAddress, parseHostPort } from "../../../base/address.ts";
-import { CONSUL, NOMAD, RAFT_KINDS, raftProductOf, SERF, type RaftKind } from "../../../base/products.ts";
+import { NOMAD, RAFT_KINDS, raftProductOf, SERF, type RaftKind } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { NO_VIA } from "../../../base/via.ts";
+import { hasSecret, isSameApi, rpcApiAt } from "../../../observe/client/connection/secretOwners.ts";
 import { parseApiUrl, splitLogin } from "../../../protocol/products/apiUrl.ts";
 import type {
   ApiAccess,
   AttachRequest,
-  HttpLogin,
+  HomeApi,
   TlsFiles,
   TlsIdentity,
 } from "../../../view/requests/poolProtocol.ts";
-import { readTokenFile } from "../../files/secretFiles.ts";
+import {
+  assignLogins,
+  bytesOf,
+  isFirst,
+  loginInFile,
+  loginInVariables,
+  type AskedApi,
+  type Environment,
+  type VariableLogin,
+} from "./logins.ts";
 
 export interface ApiFlags {
   /** The address of an HTTP API, or `true` for a bare `--http`, which takes it from the environment. `rpc` is alike. */
@@ -49,6 +60,10 @@ export interface ApiFlags {
    * one. With this flag, it isn't.
    */
   readonly isUnpaired?: boolean;
+  /** All APIs of the command, in their order, if there are several. The first one owns `tokenFile` and `authFile`. */
+  readonly commandApis?: readonly HomeApi[];
+  /** The SSH host or SOCKS proxy through which the API is reached. */
+  readonly via?: string | undefined;
 }
 
 /** For commands that take several `--http` or `--rpc`. */
@@ -81,8 +96,6 @@ export function hasApi({ http, rpc, kube }: Partial<Record<"http" | "rpc" | "kub
   return (http ?? rpc ?? kube) !== undefined;
 }
 
-export type Environment = Readonly<Record<string, string | undefined>>;
-
 /** The part of an attach request that is about the API. */
 export interface ApiTarget {
   readonly address: string;
@@ -93,6 +106,8 @@ export interface ApiTarget {
 
 const WHICH_ADDRESS =
   'both CONSUL_HTTP_ADDR and NOMAD_ADDR are set; write --http "$CONSUL_HTTP_ADDR" or --http "$NOMAD_ADDR"';
+/** Where the products' own commands ask if their variable is empty. */
+const LOCAL_APIS = { consul: "127.0.0.1:8500", nomad: `http://127.0.0.1:${NOMAD.api.ports.http}` };
 const RING_PAGE = /(?<!\/)\/(?:memberlist|(?:ingester\/)?ring|api\/v2\/status)\/?$/;
 /** The ports that Consul and Nomad use if the address in their variable has none. */
 const WEB_PORTS = { http: 80, https: 443 };
@@ -120,6 +135,60 @@ async function consulTarget(
   given: string | true,
   environment: Environment,
 ): Promise<Result<ApiTarget, string>> {
+  const located = await locate(flags, given, environment);
+  if (!located.ok) return located;
+  const { api, product, owner, exactOwner } = located.value;
+  const asked = askedApi(api, flags);
+
+  const inFile = flags.tokenFile === undefined ? ok(undefined) : await loginInFile(flags.tokenFile);
+  if (!inFile.ok) return inFile;
+
+  const known = given === true ? (owner ?? "consul") : exactOwner;
+  const withToken = inFile.value === undefined || !isFirst(asked);
+  const variables: VariableLogin[] = [];
+  for (const each of known === undefined ? RAFT_KINDS : [known]) {
+    const login = await loginInVariables(each, environment, { withToken });
+    if (!login.ok) return login;
+    const usual = hasSecret(login.value) ? await usualApi(each, flags, environment) : undefined;
+    if (usual !== undefined)
+      variables.push({ product: each, login: login.value, usual, isAsked: each === known });
+  }
+
+  const { own, others } = await assignLogins(asked, inFile.value, variables, environment);
+  const askFirst = { mayBeGateway: given !== true && flags.isUnpaired !== true };
+  const { url, seed, tls, basicAuth } = api;
+  const { CONSUL_PARTITION: partition = "", NOMAD_REGION: region = "" } = environment;
+  return ok({
+    address: url,
+    kind: "consul",
+    seed,
+    api: {
+      kind: "consulHttp",
+      url,
+      tls,
+      ...(url.startsWith("https:") && { tlsFiles: tlsFilesOf(flags, environment, product) }),
+      ...own,
+      ...(others.length > 0 && { logins: others, likelyProduct: product }),
+      ...(own.token && exactOwner === undefined && { askFirst }),
+      ...(basicAuth && { basicAuth }),
+      ...(partition === "" || owner === "nomad" ? {} : { partition }),
+      ...(region === "" ? {} : { region }),
+    },
+  });
+}
+
+interface LocatedApi extends Pick<HttpTarget, "owner" | "exactOwner"> {
+  readonly api: HomeApi;
+  /** The product that it likely is, and whose TLS variables apply. */
+  readonly product: RaftKind;
+}
+
+/** Where an HTTP API is, and the certificates for it. */
+async function locate(
+  flags: ApiFlags,
+  given: string | true,
+  environment: Environment,
+): Promise<Result<LocatedApi, string>> {
   const consul = splitLogin(environment["CONSUL_HTTP_ADDR"] ?? "");
   if (!consul.ok) return fail(`CONSUL_HTTP_ADDR: ${consul.error}`);
   const nomad = splitLogin(environment["NOMAD_ADDR"] ?? "");
@@ -127,7 +196,7 @@ async function consulTarget(
 
   const named = [consul.value, nomad.value].filter(({ text }) => text !== "");
   if (given === true && named.length > 1) return fail(WHICH_ADDRESS);
-  const asked = given === true ? ok(named[0] ?? { text: "127.0.0.1:8500", login: "" }) : splitLogin(given);
+  const asked = given === true ? ok(named[0] ?? { text: LOCAL_APIS.consul, login: "" }) : splitLogin(given);
   if (!asked.ok) return asked;
 
   const target = httpTarget(asked.value.text, {
@@ -141,32 +210,41 @@ async function consulTarget(
   const product = owner ?? (seed.port === NOMAD.api.ports.http ? "nomad" : "consul");
   const tls = await tlsIdentity(flags, environment, product);
   if (!tls.ok) return tls;
-  const login = await readLogin(flags, environment, given === true ? (owner ?? "consul") : exactOwner);
-  if (!login.ok) return login;
 
   // A `name:password@` in a URL is for that address only, and overrides CONSUL_HTTP_AUTH or NOMAD_HTTP_AUTH. Source:
   // nomad api.go, toHTTP.
   const ofOwner = owner === undefined ? "" : (owner === "consul" ? consul : nomad).value.login;
-  const ownLogin = asked.value.login || ofOwner;
-  const askFirst = { mayBeGateway: given !== true && flags.isUnpaired !== true };
-  const { CONSUL_PARTITION: partition = "", NOMAD_REGION: region = "" } = environment;
-  return ok({
-    address: url,
-    kind: "consul",
-    seed,
-    api: {
-      kind: "consulHttp",
-      url,
-      tls: tls.value,
-      ...(url.startsWith("https:") && { tlsFiles: tlsFilesOf(flags, environment, product) }),
-      ...login.value,
-      ...(login.value.logins && { likelyProduct: product }),
-      ...(login.value.token && exactOwner === undefined && { askFirst }),
-      ...(ownLogin === "" ? {} : { basicAuth: bytesOf(ownLogin) }),
-      ...(partition === "" || owner === "nomad" ? {} : { partition }),
-      ...(region === "" ? {} : { region }),
-    },
-  });
+  const login = asked.value.login || ofOwner;
+  const api = { url, seed, tls: tls.value, ...(login !== "" && { basicAuth: bytesOf(login) }) };
+  return ok({ api, product, owner, exactOwner });
+}
+
+/** The API that the product's own command line would ask. Undefined if its variables are unusable. */
+async function usualApi(
+  product: RaftKind,
+  flags: ApiFlags,
+  environment: Environment,
+): Promise<HomeApi | undefined> {
+  const named = environment[raftProductOf(product).api.addressVariable] ?? "";
+  const address = named || LOCAL_APIS[product];
+  const [withFlags, withoutFlags] = await Promise.all([
+    locate(flags, address, environment),
+    locate({}, address, environment),
+  ]);
+  if (!withFlags.ok) return undefined;
+
+  // The flags may be for another cluster's certificates, so they only fill in what the variables lack.
+  const { api } = withFlags.value;
+  return {
+    ...api,
+    tls: { ...api.tls, ...(withoutFlags.ok && withoutFlags.value.api.tls) },
+    isNamed: named !== "",
+  };
+}
+
+function askedApi(api: HomeApi, { commandApis, via = NO_VIA }: ApiFlags): AskedApi {
+  const alike = commandApis?.filter(({ url }) => url.startsWith("rpc:") === api.url.startsWith("rpc:"));
+  return { api, commandApis: alike?.length ? alike : undefined, isTunnelled: via !== NO_VIA };
 }
 
 /**
@@ -259,91 +337,6 @@ function ownerOf(isConsul: boolean, isNomad: boolean): RaftKind | undefined {
   return isConsul ? "consul" : "nomad";
 }
 
-/**
- * Reads the token and the basic-auth login. `--token-file` is for either product, but each variable is for one. If it
- * isn't known yet whether the address is Consul's or Nomad's (no `owner`), the result may have both sets, in `logins`.
- * `chooseSecret.ts` picks one after detecting the product.
- */
-async function readLogin(
-  { tokenFile }: ApiFlags,
-  environment: Environment,
-  owner: RaftKind | undefined,
-): Promise<Result<HttpLogin & Pick<Extract<ApiAccess, { kind: "consulHttp" }>, "logins">, string>> {
-  const fileToken = tokenFile === undefined ? undefined : await readTokenFile(tokenFile);
-  const basicAuthOf = (product: RaftKind): string =>
-    environment[raftProductOf(product).api.loginVariable] ?? "";
-  const hasBasicAuth = RAFT_KINDS.some((product) => basicAuthOf(product) !== "");
-  if (fileToken?.ok === false) return fileToken;
-
-  const differsByProduct = owner === undefined && hasBasicAuth;
-  if (fileToken !== undefined && !differsByProduct)
-    return login(fileToken.value, owner && basicAuthOf(owner), tokenFile);
-
-  const consulToken = async (): Promise<Result<string, string>> => {
-    const file = environment["CONSUL_HTTP_TOKEN_FILE"] ?? "";
-    const text = file === "" ? ok("") : await readTokenFile(file);
-    return text.ok && text.value === "" ? ok(environment[CONSUL.api.tokenVariable] ?? "") : text;
-  };
-  const loginFor = async (product: RaftKind): Promise<Result<HttpLogin, string>> => {
-    const readToken =
-      product === "consul" ? consulToken : () => ok(environment[NOMAD.api.tokenVariable] ?? "");
-    const token = fileToken ?? (await readToken());
-    const file = tokenFile ?? (product === "consul" ? environment["CONSUL_HTTP_TOKEN_FILE"] : "");
-    const credentials = token.ok ? login(token.value, basicAuthOf(product), file) : token;
-    const isFromEnvironment =
-      fileToken === undefined && credentials.ok && credentials.value.token !== undefined;
-    return isFromEnvironment ? ok({ ...credentials.value, product }) : credentials;
-  };
-
-  if (owner !== undefined) return loginFor(owner);
-  const consul = await loginFor("consul");
-  if (!consul.ok) return consul;
-  const nomad = await loginFor("nomad");
-  return nomad.ok ? ok({ logins: { consul: consul.value, nomad: nomad.value } }) : nomad;
-}
-
-/**
- * The environment without its tokens and logins, for asking a cluster that must not get them. The TLS variables stay,
- * because presenting a client certificate gives away no secret.
- */
-export function withoutCredentials(environment: Environment): Environment {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$/.test(name)));
-}
-
-/** The token or auth key in a file; empty without a file. */
-export async function loginInFile(
-  file: string | undefined,
-  what?: "auth",
-): Promise<Result<HttpLogin, string>> {
-  if (file === undefined) return ok({});
-  const text = await readTokenFile(file, what);
-  if (!text.ok) return text;
-  // A Serf auth key may be any text, so skip the check of a token's characters.
-  return what === "auth" && text.value !== ""
-    ? ok({ token: bytesOf(text.value) })
-    : login(text.value, "", file);
-}
-
-/**
- * Builds credentials from text, leaving out the empty parts. Fails if the token has anything but visible ASCII
- * characters.
- */
-export function login(token: string, basicAuth = "", tokenFile = ""): Result<HttpLogin, string> {
-  const text = token.trim();
-  if (/[^\x21-\x7e]/.test(text)) return fail("the token has characters that no token has");
-  return ok({
-    ...(text === "" ? {} : { token: bytesOf(text) }),
-    ...(text === "" || tokenFile === "" ? {} : { tokenFile }),
-    ...(basicAuth === ""
-      ? {}
-      : { basicAuth: bytesOf(basicAuth.includes(":") ? basicAuth : `${basicAuth}:`) }),
-  });
-}
-
-function bytesOf(secret: string): Uint8Array {
-  return new TextEncoder().encode(secret);
-}
-
 function tlsFilesOf(flags: ApiFlags, environment: Environment, owner: RaftKind): TlsFiles {
   const prefix = raftProductOf(owner).api.variablePrefix;
   return {
@@ -396,26 +389,36 @@ async function certificatesIn(folder: string): Promise<Result<string, string>> {
  * The target for a Serf agent's RPC port. Source of the variables: serf cmd/serf/command, RPCAddrFlag and RPCAuthFlag.
  */
 async function serfTarget(
-  { authFile }: ApiFlags,
+  flags: ApiFlags,
   given: string | true,
   environment: Environment,
 ): Promise<Result<ApiTarget, string>> {
-  const text = given === true ? environment["SERF_RPC_ADDR"] || "127.0.0.1" : given;
-  const seed = parseHostPort(text, SERF.rpcPort);
+  const { SERF_RPC_ADDR: named = "", SERF_RPC_AUTH: key = "" } = environment;
+  const usualSeed = parseHostPort(named || "127.0.0.1", SERF.rpcPort);
+  const seed = given === true ? usualSeed : parseHostPort(given, SERF.rpcPort);
   if (!seed.ok) return seed;
+  const asked = askedApi(rpcApiAt(seed.value), flags);
 
-  const file =
-    authFile === undefined ? ok(environment["SERF_RPC_AUTH"] ?? "") : await readTokenFile(authFile, "auth");
-  if (!file.ok) return file;
+  const inFile = flags.authFile === undefined ? ok(undefined) : await loginInFile(flags.authFile, "auth");
+  if (!inFile.ok) return inFile;
 
-  const key = file.value.trim();
-  const secret = key === "" ? {} : { authKey: bytesOf(key) };
+  const variables: VariableLogin[] = [];
+  if (usualSeed.ok && key.trim() !== "" && (inFile.value === undefined || !isFirst(asked))) {
+    const usual = { ...rpcApiAt(usualSeed.value), isNamed: named !== "" };
+    variables.push({ login: { token: bytesOf(key.trim()) }, usual, isAsked: isSameApi(usual, asked.api) });
+  }
+
+  const { own, others } = await assignLogins(asked, inFile.value, variables, environment);
   const { host, port } = seed.value;
   return ok({
     address: formatAddress({ ip: host, port }),
     kind: "serf",
     seed: seed.value,
-    api: { kind: "serfRpc", ...secret },
+    api: {
+      kind: "serfRpc",
+      ...(own.token && { authKey: own.token }),
+      ...(others.length > 0 && { logins: others }),
+    },
   });
 }
 

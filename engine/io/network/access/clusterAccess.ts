@@ -13,27 +13,18 @@ import { msg } from "../../../base/message.ts";
 import { gossipPortOf, RAFT_KINDS, raftProductOf, type RaftKind } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { ViewReader } from "../../../diagnose/evidence/fromView.ts";
-import { addressesOfOwner, onlyFor } from "../../../observe/client/connection/secretOwners.ts";
+import { addressesOfOwner, onlyFor, rpcApiAt } from "../../../observe/client/connection/secretOwners.ts";
 import { READ_INTERVAL_MS_DEFAULT } from "../../../observe/client/guest/budget.ts";
 import { splitMember } from "../../../observe/client/connection/tunnels.ts";
-import { parseVia, type Via } from "../../../base/via.ts";
+import { NO_VIA, parseVia, type Via } from "../../../base/via.ts";
 import { kubeTarget } from "../../kubernetes/kubeFlags.ts";
 import { readKeyFile } from "../../files/secretFiles.ts";
 import type { Plane, PoolInfo, PoolView } from "../../../view/pool/poolView.ts";
-import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
-import {
-  apiOf,
-  hasApi,
-  resolveApiTarget,
-  type ApiFlags,
-  type ApiTarget,
-  type Environment,
-} from "./apiAccess.ts";
+import type { AttachRequest, HomeApi } from "../../../view/requests/poolProtocol.ts";
+import { apiOf, hasApi, resolveApiTarget, type ApiFlags, type ApiTarget } from "./apiAccess.ts";
+import { withoutCredentials, type Environment } from "./logins.ts";
 import { testClusterAt } from "../../clusterControl.ts";
 import { accessTo } from "../../../view/pool/testClusterInfo.ts";
-
-/** The value of `--via` that means no tunnel. It overrides a tunnel that an earlier run has saved. */
-export const NO_VIA = "none";
 
 export const NAME_A_POOL =
   "give the gossip address of one member (HOST:8301), the URL of an API (http://127.0.0.1:8500), or rpc://HOST:PORT; or set CONSUL_HTTP_ADDR or NOMAD_ADDR";
@@ -43,7 +34,6 @@ export const NAME_THE_API = msg`If you are sure that it is of this cluster, give
 
 /** The parsed flags that say how to reach a pool. */
 export interface PoolAccess extends ApiFlags {
-  readonly via?: string | undefined;
   readonly keyFile?: string;
   readonly label?: string;
   readonly plane: Plane;
@@ -52,8 +42,8 @@ export interface PoolAccess extends ApiFlags {
   readonly cidr: readonly string[];
   readonly askServers?: boolean;
   readonly environment?: PoolInfo["environment"];
-  /** The URLs of the spare APIs, in place of those in the variables. The MCP server sets this. */
-  readonly spareUrls?: readonly string[];
+  /** All addresses in the command of an MCP server. Its URLs are the spare APIs, in place of those in the variables. */
+  readonly mcpPools?: readonly string[];
 }
 
 export interface ClusterAccess {
@@ -81,7 +71,7 @@ interface GossipAddress extends Pick<
 }
 
 interface SpareApi {
-  /** The product whose variable names this API. Undefined for one of `spareUrls`, which may be Consul or Nomad. */
+  /** The product whose variable names this API. Undefined for one of `mcpPools`, which may be Consul or Nomad. */
   readonly product: RaftKind | undefined;
   /**
    * Whether the API gets the token only after showing that it belongs to this cluster. That is so if the address is
@@ -104,8 +94,9 @@ export async function parseClusterAccess(
   options: PoolAccess,
   variables: Environment = process.env,
 ): Promise<Result<ClusterAccess, string>> {
-  const { http: _http, rpc: _rpc, kube: _kube, ...shared } = options;
+  const { http: _http, rpc: _rpc, kube: _kube, ...rest } = options;
   const all = hasApi(options) ? [...places, options] : places;
+  const shared = { ...rest, commandApis: await apisAmong(options.mcpPools ?? all, rest, variables) };
   const urls = all.filter((place) => (typeof place === "string" ? apiOf(place) : place)?.http !== undefined);
 
   const ways: Way[] = [];
@@ -133,6 +124,30 @@ export async function parseClusterAccess(
     plane: options.plane,
     asksServers: options.askServers,
     environment: options.environment ?? "unknown",
+  });
+}
+
+/** The APIs of Consul, Nomad and Serf among several addresses. A test cluster's is left out, since it owns no secret. */
+async function apisAmong(
+  places: readonly AgentLocation[],
+  options: PoolAccess,
+  variables: Environment,
+): Promise<HomeApi[]> {
+  const flags = places.flatMap((place) => (typeof place === "string" ? apiOf(place) : place) ?? []);
+  if (flags.length < 2) return [];
+
+  const ways = await Promise.all(
+    flags.map((place) => {
+      const { tokenFile: _token, authFile: _key, ...bare } = { ...options, ...place };
+      return parseWay(bare, bare, withoutCredentials(variables));
+    }),
+  );
+  return ways.flatMap((way) => {
+    if (!way.ok || way.value.testCluster !== undefined) return [];
+    const { api, seed } = way.value;
+    if (api?.kind === "serfRpc") return rpcApiAt(seed);
+    if (api?.kind !== "consulHttp") return [];
+    return { url: api.url, seed, tls: api.tls, ...(api.basicAuth && { basicAuth: api.basicAuth }) };
   });
 }
 
@@ -239,10 +254,11 @@ async function parseGossipAddress(
 function spareApisOf(options: PoolAccess, variables: Environment): SpareApi[] {
   const spareAt = (http: string, product?: RaftKind): SpareApi => ({
     product,
-    needsProof: options.spareUrls === undefined && options.tokenFile !== undefined,
+    needsProof: options.mcpPools === undefined && options.tokenFile !== undefined,
     resolve: () => parseWay({ http, isUnpaired: true }, options, variables),
   });
-  if (options.spareUrls !== undefined) return options.spareUrls.map((url) => spareAt(url));
+  if (options.mcpPools !== undefined)
+    return options.mcpPools.flatMap((pool) => apiOf(pool)?.http ?? []).map((url) => spareAt(url));
 
   return RAFT_KINDS.flatMap((product) => {
     const url = variables[raftProductOf(product).api.addressVariable];

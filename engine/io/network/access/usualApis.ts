@@ -3,11 +3,11 @@
  * in variables such as CONSUL_HTTP_ADDR, and at the default ports of this machine (127.0.0.1:8500 and 127.0.0.1:4646).
  * Both the command line and the extension use it.
  */
-import { once } from "node:events";
-import { connect } from "node:net";
 import { CONSUL, NOMAD } from "../../../base/products.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
-import type { ApiFlags, Environment } from "./apiAccess.ts";
+import { hasLocalAgent } from "../transport/listen.ts";
+import type { ApiFlags } from "./apiAccess.ts";
+import type { Environment } from "./logins.ts";
 
 interface FoundApi {
   /** Where it was found: a variable such as "NOMAD_ADDR", or for a local agent, the product's name. */
@@ -40,26 +40,11 @@ export function namedApis(variables: Environment = process.env): FoundApi[] {
 
 /** The agents on this machine. It opens a connection to each default port to see who listens, and sends nothing. */
 export async function localApis(variables: Environment = process.env): Promise<FoundApi[]> {
-  // Our tests set this variable, so that they never ask a contributor's own agent.
-  if (variables["LANEKEEPER_NO_LOCAL_AGENT"]) return [];
-
   const local: FoundApi[] = [];
   for (const { product, http } of LOCAL_AGENTS) {
     const port = product.api.ports.http;
-    if (await isListening(port))
+    if (await hasLocalAgent({ host: "127.0.0.1", port }, variables))
       local.push({ origin: product.name, address: `127.0.0.1:${port}`, flags: { http, isUnpaired: true } });
   }
   return local;
-}
-
-async function isListening(port: number): Promise<boolean> {
-  const socket = connect({ host: "127.0.0.1", port, signal: AbortSignal.timeout(1_000) });
-  try {
-    await once(socket, "connect");
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
 }

@@ -12,7 +12,7 @@ import { cidrContains, isLoopback, networkBase, parseHostPort, parseIp } from ".
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { SOCKS_PORT } from "../../../base/via.ts";
-import type { Environment } from "../access/apiAccess.ts";
+import type { Environment } from "../access/logins.ts";
 import { machineTrust } from "./machineCas.ts";
 import { agentThrough, SocksTunnel } from "../transport/tunnel.ts";
 

@@ -11,7 +11,7 @@ import { unescape } from "node:querystring";
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { readStream } from "../../files/decodeText.ts";
-import type { Environment } from "../access/apiAccess.ts";
+import type { Environment } from "../access/logins.ts";
 import { KIND_OF_CODE } from "./agentClient.ts";
 import { machineTrust } from "./machineCas.ts";
 import { agentFor, VERIFIED } from "./proxy.ts";

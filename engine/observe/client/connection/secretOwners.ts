@@ -1,4 +1,5 @@
-/** Tells whose an address is, from where it is and from the Raft peers that it names without a secret. */
+/** Tells whose an address is, from where it is, and from the ID and the Raft peers that it names without a secret. */
+import { formatAddress } from "../../../base/address.ts";
 import { msg, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { rpcAddressOf } from "../../../diagnose/evidence/raft.ts";
@@ -6,6 +7,7 @@ import { isClient, type Member } from "../../../diagnose/evidence/member.ts";
 import type {
   ApiAccess,
   AskFirst,
+  HomeApi,
   HttpLogin,
   SecretOwner,
   SecretOwners,
@@ -43,15 +45,17 @@ export function onlyFor(
   const askFirst = (login: HttpLogin): AskFirst => ({
     owners: { all: [{ ...cluster, login, ifMissing: "" }], ifUnknown },
   });
-  if (api.kind === "serfRpc")
-    return api.authKey === undefined ? api : { kind: api.kind, askFirst: askFirst({ token: api.authKey }) };
+  if (api.kind === "serfRpc") {
+    const token = api.authKey ?? api.logins?.[0]?.login.token;
+    return token === undefined ? api : { kind: api.kind, askFirst: askFirst({ token }) };
+  }
   if (api.kind !== "consulHttp") return api;
 
   const { token, tokenFile, logins, ...rest } = api;
   const login =
-    logins === undefined
-      ? { ...(token && { token }), ...(tokenFile && { tokenFile }) }
-      : logins[cluster.kind === "nomad" ? "nomad" : "consul"];
+    token === undefined
+      ? (logins?.find(({ product }) => (product ?? cluster.kind) === cluster.kind)?.login ?? {})
+      : { token, ...(tokenFile && { tokenFile }) };
   return hasSecret(login) ? { ...rest, askFirst: askFirst(login) } : rest;
 }
 
@@ -111,4 +115,34 @@ function possibleOwners(all: readonly SecretOwner[], ip: string, peers: readonly
 
 function isSameToken({ token: a }: HttpLogin, { token: b }: HttpLogin): boolean {
   return String(a) === String(b);
+}
+
+/** A Serf agent's RPC port, as the home of an auth key. */
+export function rpcApiAt(seed: HomeApi["seed"]): HomeApi {
+  return { url: `rpc://${formatAddress({ ip: seed.host, port: seed.port })}`, seed, tls: {} };
+}
+
+/** Names aren't resolved for this, because one gateway may serve several clusters under different names. */
+export function isSameApi(a: Pick<HomeApi, "url" | "isOutsideTunnel">, b: Pick<HomeApi, "url">): boolean {
+  const spelled = (url: string): string => url.replace(/^(\w+:\/\/)localhost(?=:)/, "$1127.0.0.1");
+  return a.isOutsideTunnel !== true && spelled(a.url) === spelled(b.url);
+}
+
+/** Why an address doesn't get the secret of `home`. A problem means that `home` couldn't be read. */
+export type WhyUnproved = "otherCluster" | "noProof" | "noTls" | PoolProblem;
+
+export function unprovedProblem(url: string, home: HomeApi, login: HttpLogin, why: WhyUnproved): PoolProblem {
+  const reasons = {
+    otherCluster: msg`That is another cluster.`,
+    noProof: msg`Nothing shows that both are of one cluster.`,
+    noTls: msg`It is never sent without TLS.`,
+  };
+  const reason = typeof why === "string" ? reasons[why] : why.message;
+  const secret = url.startsWith("rpc:") ? msg`auth key` : msg`token`;
+  const what = login.token === undefined ? msg`login` : secret;
+  const message = msg`${url} was sent no ${what}, because yours belongs to ${home.url}. ${reason}`;
+
+  return login.token === undefined
+    ? { ...problem("forbidden", message, msg`Put \`name:password@\` into its URL.`), cause: "withheld" }
+    : { ...problem("forbidden", message, msg`Give it its own.`), cause: "withheld", unprovedApi: url };
 }

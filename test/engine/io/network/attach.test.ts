@@ -76,7 +76,12 @@ it("advises a login, not a token, if a proxy hides Raft's peers", async () => {
 });
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const logins = { consul: { token: bytes("for-consul") }, nomad: { token: bytes("for-nomad") } };
+/** Without a home, a token is for the address that is asked. */
+const logins = (["consul", "nomad"] as const).map((product) => ({
+  product,
+  login: { token: bytes(`for-${product}`) },
+  homes: [],
+}));
 const tokensAt = async (
   answer: (url: string, token: string | undefined) => unknown,
 ): Promise<{ heard: Set<string>; isAttached: boolean }> => {

@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from "node:http";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import type { Environment } from "../../../../engine/io/network/access/apiAccess.ts";
+import type { Environment } from "../../../../engine/io/network/access/logins.ts";
 import { attachPool } from "../../../../engine/io/network/attach.ts";
 import { attachRequest } from "../../../../engine/io/network/access/clusterAccess.ts";
 import { ShellFolder } from "../../../support/shell.ts";

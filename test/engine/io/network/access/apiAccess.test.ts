@@ -63,10 +63,10 @@ it("keeps each product's token for itself where no variable says whose address i
     CONSUL_HTTP_AUTH: "ops",
     NOMAD_TOKEN: "for-nomad",
   };
-  const logins = {
-    consul: { token: bytes("for-consul"), basicAuth: bytes("ops:") },
-    nomad: { token: bytes("for-nomad") },
-  };
+  const logins = [
+    { product: "consul", login: { token: bytes("for-consul"), basicAuth: bytes("ops:") } },
+    { product: "nomad", login: { token: bytes("for-nomad") }, homes: [{ url: "https://10.0.0.9:4646" }] },
+  ];
   for (const http of ["10.0.0.1:4646", "10.0.0.1:8500", "http://10.0.0.9:8500"]) {
     const place = await resolveApiTarget({ http }, environment);
     expect(place, http).toMatchObject({ value: { api: { logins } } });

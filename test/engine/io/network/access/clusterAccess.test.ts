@@ -32,7 +32,7 @@ it("keeps the variable's API in reserve for a gossip address", async () => {
 it.each<[string, Partial<PoolAccess>]>([
   ["behind a tunnel", { via: "ssh://bastion" }],
   ["if the servers aren't to be asked", { askServers: false }],
-  ["for an assistant, which may ask only what was named", { spareUrls: [] }],
+  ["for an assistant, which may ask only what was named", { mcpPools: [] }],
   ["beside a URL", { http: URL }],
 ])("doesn't use the variable's API %s", async (_, options) => {
   expect((await accessOf([GOSSIP], options)).spareApis).toEqual([]);
