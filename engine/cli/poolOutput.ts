@@ -18,7 +18,7 @@ import { datacenterLine } from "../view/members/datacenters.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
 import { hasTwoSides, isMerge } from "../view/kinds/findingKinds.ts";
 import { isSeenWhole } from "../view/members/poolFacts.ts";
-import { publicKindOf, toPublicFields } from "../view/kinds/publicNames.ts";
+import { toPublicKind, toPublicFields } from "../view/kinds/publicNames.ts";
 import { censusJson } from "../view/pool/census.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { verdictJson } from "../view/report/verdicts.ts";
@@ -98,7 +98,7 @@ export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding 
   const members = namesOf(view, finding.members);
   const named = {
     id,
-    kind: publicKindOf(finding),
+    kind: toPublicKind(finding.kind),
     certainty,
     sentence,
     evidence,

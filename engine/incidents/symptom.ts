@@ -7,7 +7,7 @@
  * incident (`isOneTrouble`), or makes that incident worse (`isWorse`). For example, "ams has no leader" belongs to the
  * incident of "srv-1 of ams is down", and makes it worse, because it adds the harm `outage/ams`.
  */
-import { forbidsCut, isAboutHealth } from "../view/kinds/findingKinds.ts";
+import { countedKind, forbidsCut, isAboutHealth } from "../view/kinds/findingKinds.ts";
 import {
   hasNature,
   isPeering,
@@ -77,7 +77,8 @@ const COUNTS_AS: Partial<Record<ProblemKind, ProblemKind>> = {
 
 /** A finding's kind outlasts its problem's: a merge of `pools` goes on as a `pastMerge`. */
 function lastingKind({ kind, finding }: Problem): ProblemKind {
-  return COUNTS_AS[kind] ?? (finding !== undefined && isProblemKind(finding.kind) ? finding.kind : kind);
+  const found = countedKind(finding ?? { kind });
+  return COUNTS_AS[kind] ?? (isProblemKind(found) ? found : kind);
 }
 
 /** Whether symptoms of this kind are about many members that failed together. */

@@ -11,7 +11,7 @@
  * A "merge" is two gossip pools, its "sides", that have become one by accident. A "cut" is a lost connection between
  * datacenters.
  */
-import { isMerge } from "../view/kinds/findingKinds.ts";
+import { countedKind, isMerge } from "../view/kinds/findingKinds.ts";
 import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import type { Gap, PlainFinding } from "../view/report/inputs.ts";
 import type { Problem } from "../view/report/report.ts";
@@ -80,7 +80,9 @@ export function ofFinding(finding: PlainFinding, isPast = false): Reason {
 }
 
 /** A reason has the kind of its finding, except where the report tells apart cases that the detectors don't. */
-function kindFor({ kind, certainty, subject }: PlainFinding, isPast: boolean): ProblemKind {
+function kindFor(finding: PlainFinding, isPast: boolean): ProblemKind {
+  const { certainty, subject } = finding;
+  const kind = countedKind(finding);
   if (!isProblemKind(kind)) return "unknownFinding";
   if (kind === "wanUnreachable" && subject?.kind !== "members") return "datacenterCut";
   if (kind === "federation" && certainty === "possible") return "newFederation";

@@ -4,6 +4,7 @@
  */
 import type * as vscode from "vscode";
 import { hasRaft } from "../../engine/base/products.ts";
+import { countedKind } from "../../engine/view/kinds/findingKinds.ts";
 import type { MergeKind } from "../../engine/view/kinds/findingKinds.ts";
 import {
   assign,
@@ -175,7 +176,8 @@ function isKindInDoubt(draft: Draft): boolean {
   const { view } = draft;
   const isPlain = opened.value.kind === "pools" && opened.value.certainty === "likely";
   return (
-    !isPlain || !view.findings.every((finding) => finding.kind !== "pools" || isIsolationNext(view, finding))
+    !isPlain ||
+    !view.findings.every((finding) => countedKind(finding) !== "pools" || isIsolationNext(view, finding))
   );
 }
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { KINDS } from "../../engine/view/kinds/findingKinds.ts";
+import { countedKind, KINDS } from "../../engine/view/kinds/findingKinds.ts";
 import { toPublicKind } from "../../engine/view/kinds/publicNames.ts";
 import { CHECKS } from "../../engine/view/kinds/reportParts.ts";
 import { ask, isMissing } from "./programs.ts";
@@ -20,7 +20,11 @@ function series(name: string, labels: string, values = "1x30"): object {
 }
 
 function found(kind: string, { pool = "lan", certainty = "likely", values = "1x30" } = {}): object {
-  return series("findings", `pool="${pool}",kind="${toPublicKind(kind)}",certainty="${certainty}"`, values);
+  return series(
+    "findings",
+    `pool="${pool}",kind="${toPublicKind(countedKind({ kind }))}",certainty="${certainty}"`,
+    values,
+  );
 }
 
 function failing(check: string, { pool = "lan", dc = "fra", values = "1x30" } = {}): object[] {

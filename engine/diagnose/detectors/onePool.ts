@@ -7,7 +7,6 @@ import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";
 import { aboutSides } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
-import { merge } from "../model/finding.ts";
 import { toPool, type Pool, type Pools } from "../model/pools.ts";
 import { raftGroups } from "../model/raftGroups.ts";
 
@@ -30,7 +29,8 @@ export const onePool: Detector = {
     const isCertain = inA.isCertain && inB.isCertain;
     const pool = toPool(new ViewReader().list(a.view));
     yield {
-      ...merge("pools", a.name, b.name),
+      id: `onePool/${a.name}`,
+      kind: "onePool",
       subject: aboutSides(pool.present, toPool(new ViewReader().list(b.view)).present),
       certainty: isCertain ? "certain" : "likely",
       sentence: isCertain
@@ -40,7 +40,6 @@ export const onePool: Detector = {
       checks: [msg`ask again in a minute, when the lists have caught up`],
       program: pool.program,
       raft: isRaftAtRisk(pool, [a.view, b.view], all) ? "unread" : "apart",
-      otherExplanation: "namedTwice",
       source: a.source ?? `--from ${a.name}`,
     };
   },

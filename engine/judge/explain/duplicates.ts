@@ -11,7 +11,7 @@
  * `pool` is the gossip pool in which a reason was seen, and `live` is its finding together with that pool's member table. A
  * "merge" is two pools that have become one by accident; the former pools are its "sides".
  */
-import { CERTAINTIES, forbidsCut, hasTwoSides, isMerge } from "../../view/kinds/findingKinds.ts";
+import { countedKind, CERTAINTIES, forbidsCut, hasTwoSides, isMerge } from "../../view/kinds/findingKinds.ts";
 import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
 import { isCompared } from "../../view/report/places.ts";
 import { areOneCut, whereIs } from "../../view/kinds/subject.ts";
@@ -103,7 +103,12 @@ function isSameMerge(reason: Reason, known: Reason, cluster: WholeCluster | unde
   // one in the WAN pool, and a current merge never to one that has ended.
   const isKnownOnlyInWan = view.info.plane === "lan" && pool?.info.plane === "wan";
   const isKnownAsPast = known.kind === "pastMerge" && hasNature(reason, "merge");
-  return finding.kind === knownFinding.kind && !isSurer(reason, known) && !isKnownOnlyInWan && !isKnownAsPast;
+  return (
+    countedKind(finding) === countedKind(knownFinding) &&
+    !isSurer(reason, known) &&
+    !isKnownOnlyInWan &&
+    !isKnownAsPast
+  );
 }
 
 function isSurer(one: Reason, other: Reason): boolean {

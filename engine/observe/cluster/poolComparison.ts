@@ -4,7 +4,6 @@ import { NO_EVIDENCE, type NamedPool } from "../../diagnose/evidence/evidence.ts
 import { detect } from "../../diagnose/examine/detect.ts";
 import { toPlain, type Finding } from "../../diagnose/model/finding.ts";
 import { poolsOf } from "../../diagnose/model/pools.ts";
-import { ONE_POOL } from "../../view/kinds/publicNames.ts";
 import { countStates, type FindingRow } from "../../view/pool/poolView.ts";
 
 /** A pair is compared again after this time, or as soon as members come or go. */
@@ -52,7 +51,7 @@ export class PoolComparison {
     const found = merge ?? this.findMore?.(a, b);
     if (found === undefined) return { atMs: nowMs, sizes, finding: undefined };
 
-    const id = `${merge ? ONE_POOL : found.kind}/${a.name}`;
+    const id = `${found.kind}/${a.name}`;
     const sinceMs = known?.finding?.id === id ? known.finding.sinceMs : nowMs;
     return { atMs: nowMs, sizes, finding: { ...toPlain(found), id, members: [], sinceMs } };
   }

@@ -7,6 +7,7 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { MARKS } from "../../base/document.ts";
 import { EVENT_KINDS } from "../../view/pool/event.ts";
 import { isAnswering, isSeenWhole } from "../../view/members/poolFacts.ts";
+import { countedKind } from "../../view/kinds/findingKinds.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { liveAmong } from "../../view/report/places.ts";
 import { outcomeOf, OUTCOMES } from "../../view/report/verdicts.ts";
@@ -354,9 +355,10 @@ function findingCounts({ labels, view, report }: ShownReading): Sample[] {
   const found = liveAmong(report.problems)
     .filter(
       ({ live }) =>
-        live.view.info.id === view.info.id || view.findings.some(({ kind }) => kind === live.finding.kind),
+        live.view.info.id === view.info.id ||
+        view.findings.some(({ kind }) => kind === countedKind(live.finding)),
     )
-    .map(({ live }) => live.finding);
+    .map(({ live: { finding } }) => ({ ...finding, kind: countedKind(finding) }));
 
   const counts = new Map<string, Sample>();
   for (const { kind, certainty } of found) {

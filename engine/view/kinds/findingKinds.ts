@@ -68,7 +68,6 @@ export const KINDS = {
       detail: msg`Two pools have become one. Each side still has its own Raft cluster.`,
     },
     when: [
-      { otherExplanation: "namedTwice", step: "ifTwoPools" },
       { otherExplanation: "intended", step: "askOwners" },
       { otherExplanation: "misnamed", step: "readRings" },
       { program: "ring", certainty: "possible", step: "readRings" },
@@ -140,6 +139,8 @@ export const KINDS = {
     when: [{ otherExplanation: "moved", step: "returnStrays" }],
     step: "stopBridge",
   },
+  /** Two pools that the user observes separately list each other. `countedKind` says what follows from it. */
+  onePool: { title: msg`Merged pools`, check: "merges", nature: "merge", step: "ifTwoPools" },
 
   nameConflict: {
     title: msg`One name, two agents`,
@@ -494,7 +495,8 @@ type StepsOf<Row> = Row extends KindRow<infer Step> ? Step : never;
 type KindsWith<Fields> = { [Kind in FindingKind]: (typeof KINDS)[Kind] extends Fields ? Kind : never };
 /** The name of a first step, such as `openUdp`. These names are public: JSON output has them, mapped by `toPublicStep`. */
 export type FirstStep = StepsOf<(typeof KINDS)[FindingKind]>;
-export type MergeKind = KindsWith<{ nature: "merge" }>[FindingKind];
+/** The kinds of merge that have a runbook and a letter. */
+export type MergeKind = KindsWith<{ runbook: object }>[FindingKind];
 export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
 
 /** `KINDS` for lookup by any string, since a recording made by a later release may have kinds that this table lacks. */
@@ -502,14 +504,19 @@ const ROWS: ReadonlyMap<string, KindRow> = new Map(Object.entries(KINDS));
 
 export const FINDING_KINDS = [...ROWS.keys()];
 const EACH_KIND = FINDING_KINDS.map((kind) => ({ kind }));
-export const MERGE_KINDS = EACH_KIND.filter(isMerge).map(({ kind }) => kind);
+export const MERGE_KINDS = FINDING_KINDS.filter(
+  (kind): kind is MergeKind => ROWS.get(kind)?.runbook !== undefined,
+);
 
 export const HEALTH_KINDS = EACH_KIND.filter(isAboutHealth).map(({ kind }) => kind);
 
-export function isMerge<Found extends { readonly kind: string }>(
-  finding: Found,
-): finding is Found & { readonly kind: MergeKind } {
-  return ROWS.get(finding.kind)?.nature === "merge";
+export function isMerge({ kind }: { readonly kind: string }): boolean {
+  return ROWS.get(kind)?.nature === "merge";
+}
+
+/** The kind by which reports, metrics and guards go: `onePool` is a merge of `pools`, only found another way. */
+export function countedKind({ kind }: { readonly kind: string }): string {
+  return kind === "onePool" ? "pools" : kind;
 }
 
 export function isAboutHealth<Found extends { readonly kind: string }>(
@@ -541,8 +548,8 @@ export function titleOf(kind: string): Message {
 }
 
 /** Whether two pools, each with members of its own, became one. Other kinds of merge are about single members. */
-export function hasTwoSides({ kind }: { readonly kind: string }): boolean {
-  return kind === "pools" || kind === "raft";
+export function hasTwoSides(finding: { readonly kind: string }): boolean {
+  return ["pools", "raft"].includes(countedKind(finding));
 }
 
 /** For a merge: whether it must be dealt with before other problems are repaired. */

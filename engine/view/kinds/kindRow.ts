@@ -127,7 +127,6 @@ export interface StepFacts {
    * - `intended`: the members are meant to share one pool.
    * - `misnamed`: only their names suggest that the members belong to another product.
    * - `moved`: the members were moved here from another cluster on purpose.
-   * - `namedTwice`: the user gave two addresses of the same pool.
    * - `oneAgent`: a single agent is in the wrong pool, and the pools as a whole haven't merged.
    * - `otherKey`: the refused agent belongs here, but has another gossip key.
    * - `ownLeader`: servers that don't follow the leader belong to another cluster.
@@ -139,7 +138,6 @@ export interface StepFacts {
     | "intended"
     | "misnamed"
     | "moved"
-    | "namedTwice"
     | "oneAgent"
     | "otherKey"
     | "ownLeader"

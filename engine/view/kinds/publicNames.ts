@@ -54,19 +54,8 @@ export function toPublicKind(kind: string): string {
   return Object.hasOwn(KIND_LETTERS, kind) ? KIND_LETTERS[kind as MergeKind] : kind;
 }
 
-/**
- * The public kind, and the id's prefix, of the finding that two pools which the user named separately are really one
- * pool. In the code, that finding has the kind `pools`.
- */
-export const ONE_POOL = "onePool";
-
-export function publicKindOf({ id, kind }: { readonly id: string; readonly kind: string }): string {
-  return id.startsWith(`${ONE_POOL}/`) ? ONE_POOL : toPublicKind(kind);
-}
-
 export function fromPublicKind(kind: KindLetter): MergeKind;
 export function fromPublicKind(kind: string): string;
 export function fromPublicKind(kind: string): string {
-  if (kind === ONE_POOL) return "pools";
   return MERGE_KINDS.find((name) => KIND_LETTERS[name] === kind) ?? kind;
 }

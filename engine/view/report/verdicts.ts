@@ -7,7 +7,7 @@
  * `diagnose`, a merge that only the members' names or networks suggest.
  */
 import { joinMessages, t, type Message } from "../../base/message.ts";
-import { isOnlyInformation } from "../kinds/findingKinds.ts";
+import { countedKind, isOnlyInformation } from "../kinds/findingKinds.ts";
 import { hasNature, isKind, isListedDown } from "../kinds/problemKinds.ts";
 import { toPublicKind } from "../kinds/publicNames.ts";
 import {
@@ -96,7 +96,7 @@ function reasonsOf({ problems, notes }: Report): Problem[] {
 }
 
 function kindsOf(problems: readonly Problem[]): string[] {
-  return [...new Set(problems.map((problem) => toPublicKind((problem.finding ?? problem).kind)))];
+  return [...new Set(problems.map((problem) => toPublicKind(countedKind(problem.finding ?? problem))))];
 }
 
 /** What was seen, but may be harmless or about to pass. */

@@ -2,7 +2,7 @@
  * Decides whether firewall rules are safe to offer for a pool right now. They aren't if the servers of two merged pools
  * may share one Raft cluster (`forbidsCut`). The dashboard's buttons and `engine/remediate` both ask here.
  */
-import { forbidsCut } from "../kinds/findingKinds.ts";
+import { countedKind, forbidsCut } from "../kinds/findingKinds.ts";
 import { t } from "../../base/message.ts";
 import { isRingView } from "../members/ringRoles.ts";
 import { isReadFromMemory, type FindingRow, type PoolView } from "../pool/poolView.ts";
@@ -24,7 +24,12 @@ export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
 export function offersRules(view: PoolView, finding: FindingRow | undefined): boolean {
   // The finding may be a remembered one, which the view no longer has.
   if (isRingView(view) || [...view.findings, ...(finding ? [finding] : [])].some(forbidsCut)) return false;
-  return finding?.kind !== "pools" || finding.mayCut === true || isReadFromMemory(view);
+  return (
+    finding === undefined ||
+    countedKind(finding) !== "pools" ||
+    finding.mayCut === true ||
+    isReadFromMemory(view)
+  );
 }
 
 /**

@@ -15,7 +15,7 @@ import type { IncidentEvent } from "../../../incidents/incident.ts";
 import { opensIncident } from "../../../incidents/track.ts";
 import { incidentSentence } from "../../../incidents/words.ts";
 import { isAnswering, leadershipIn } from "../../../view/members/poolFacts.ts";
-import { publicKindOf } from "../../../view/kinds/publicNames.ts";
+import { toPublicKind } from "../../../view/kinds/publicNames.ts";
 import { isCompared, liveAmong } from "../../../view/report/places.ts";
 import { outcomeOf, verdictLine } from "../../../view/report/verdicts.ts";
 import { findingsIn, hasMerge, hasProblem, knownMergesIn, type Report } from "../../../view/report/report.ts";
@@ -264,7 +264,14 @@ export class ComparisonPrinter {
       if (this.printed.has(key)) continue;
       this.printed.add(key);
 
-      const finding = { kind: publicKindOf(found), certainty, sentence, evidence, toBeCertain, firstStep };
+      const finding = {
+        kind: toPublicKind(found.kind),
+        certainty,
+        sentence,
+        evidence,
+        toBeCertain,
+        firstStep,
+      };
       if (this.options.output === "json") print(jsonText({ version: 1, finding }));
       else printBelow(findingParts([found]));
     }

@@ -31,7 +31,13 @@ import { mayShareRaft, sharedCluster } from "../../../diagnose/evidence/raft.ts"
 import { examine } from "../../../diagnose/examine/examine.ts";
 import { wanName } from "../../../protocol/products/wanNames.ts";
 import { CLI, withValues } from "../../../view/text/commandWords.ts";
-import { forbidsCut, isMerge, type Certainty, type MergeKind } from "../../../view/kinds/findingKinds.ts";
+import {
+  countedKind,
+  forbidsCut,
+  isMerge,
+  type Certainty,
+  type MergeKind,
+} from "../../../view/kinds/findingKinds.ts";
 import { isGone } from "../../../view/members/memberStates.ts";
 import type { PoolKind, Plane, PoolView } from "../../../view/pool/poolView.ts";
 import type { FirewallFormatId, RuleFile } from "../../firewall/format.ts";
@@ -384,12 +390,12 @@ function chooseKind(
   // Rings merge in one way only.
   if (roster.kind === "ring") return { kind: "pools", certainty: "certain" };
   if (kind !== undefined) {
-    const found = findings.find((finding) => finding.kind === kind);
+    const found = findings.find((finding) => countedKind(finding) === kind);
     return { kind, certainty: found?.certainty ?? "possible" };
   }
   for (const certainty of ["certain", "likely", "possible"] as const) {
     const found = KINDS.find((each) =>
-      findings.some((finding) => finding.kind === each && finding.certainty === certainty),
+      findings.some((finding) => countedKind(finding) === each && finding.certainty === certainty),
     );
     if (found !== undefined) return { kind: found, certainty };
   }

@@ -5,7 +5,9 @@ import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { PoolComparison } from "../../../../engine/observe/cluster/poolComparison.ts";
 import { twoHalves } from "../../../../engine/observe/cluster/twoHalves.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
-import { toObserveCode } from "../../../../engine/view/report/verdicts.ts";
+import { toAssessment, toObserveCode } from "../../../../engine/view/report/verdicts.ts";
+import { offersRules } from "../../../../engine/view/separation/safeRemedies.ts";
+import { alarmFinding, labelsOf } from "../../../../engine/cli/commands/observe/alarmFormats.ts";
 import { worded } from "../../../support/worded.ts";
 import { reportOn } from "../../view/judged.ts";
 
@@ -90,13 +92,28 @@ it.each([
 });
 
 it.each([
-  ["pools", 3, 3],
+  ["onePool", 3, 3],
   ["split", 0, 4],
   ["notJoined", 0, 4],
 ])("for %s, observe --once exits with %i, or with %i on any trouble", (kind, code, onTrouble) => {
   const found = onePool(listOf("a", A, B), listOf("b", B, A)) ?? expect.fail("no finding");
   const report = reportOn({ ...listOf("a", A), compared: [{ ...found, kind }] });
   expect([toObserveCode(report), toObserveCode(report, "trouble")]).toEqual([code, onTrouble]);
+});
+
+it("is a merge of pools for scripts and guards, and has the alert's labels of 0.5.0", () => {
+  const a = listOf("a", A, B);
+  const found = onePool(a, listOf("b", B, A)) ?? expect.fail("no finding");
+  const report = reportOn({ ...a, compared: [found] });
+  const alarm = alarmFinding(report.problems[0] ?? expect.fail("no problem"), report, 0);
+
+  expect([alarm.kind, toAssessment(report).reasons[0]]).toEqual(["onePool", "P"]);
+  expect(labelsOf("prod", "a", alarm)).toMatchObject({
+    alertname: "GossipPoolsMixed",
+    finding: "onePool/10.1.0.4:8301",
+  });
+  const { mayCut: _mayCut, ...risky } = found;
+  expect(offersRules(a.view, risky)).toBe(false);
 });
 
 it("keeps a merge while a member that was named is down, and ends it once the lists have parted", () => {
