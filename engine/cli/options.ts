@@ -9,7 +9,9 @@ import { parseCondition, type Condition } from "../view/report/background.ts";
  * (see `help.ts`), but the value is stored under that name.
  */
 export function formatOption(formats: readonly string[] = ["text", "json"]): Option {
-  return new Option("--format, --output <format>", "output format").choices(formats).default(formats[0]);
+  return new RenamedOption("format", "--format, --output <format>", "output format")
+    .choices(formats)
+    .default(formats[0]);
 }
 
 /** An option whose value is stored as `field`, not under the name of its flag. */

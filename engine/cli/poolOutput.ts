@@ -198,7 +198,7 @@ function shownMembers(view: PoolView): MemberRow[] {
  */
 export function eventText(
   event: PoolEvent,
-  output: "json" | "text",
+  format: "json" | "text",
   pool = "",
   finding?: NamedFinding,
 ): string {
@@ -209,7 +209,7 @@ export function eventText(
   const detail = escapeControlChars(textOf(event.detail));
   const byRole = byRoleOf(event);
 
-  if (output === "json")
+  if (format === "json")
     return jsonText({
       version: 1,
       ...(pool === "" ? {} : { pool: escapeControlChars(pool) }),

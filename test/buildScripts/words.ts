@@ -20,7 +20,7 @@ const ENGLISH_ONLY = [
   // Protocols and parsers: the words of agents, and of the wire.
   /^engine\/(protocol\/(wire|swim|serf)|simulate\/(world|experiments)|diagnose\/(evidence|input))\/|\/products\/mergeGuards\.ts/,
   // What is written into files that others run or read.
-  /\/firewall\/(formats\/|ports\.ts)|\/runbook\/(leaveStyles|forceLeaveScript)\.ts/,
+  /\/firewall\/(formats\/|ports\.ts)|\/runbook\/(leaveFormats|forceLeaveScript)\.ts/,
   /\/recording\/(writer|redact)\.ts|\/testCluster\/export\.ts/,
   // The catalog of log lines, whose texts `allPatterns` takes as data.
   /\/diagnose\/catalog\//,
@@ -84,7 +84,7 @@ interface Node {
 
 /** Looks like text for users: two words in a row, a word beside a value (`{}`), or one word that begins like a label. */
 const READS = /\p{L}{2}\p{P}* [\p{L}{]|\} \p{L}{2}|^\p{Lu}\p{Ll}+$/u;
-/** Looks like text but is code: style, selectors, YAML, metrics, files, keys. */
+/** Looks like text but is code: format, selectors, YAML, metrics, files, keys. */
 const CODE =
   /px\b|^color-mix|-src |\brole=|textarea|^\(prefers|^\{ |^(memberlist|serf)\.|^(\w+file|Canvas|Esc|Escape|Enter|Home|End|Page\w+|Arrow\w+)$/;
 /** A line of shell. */

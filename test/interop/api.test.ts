@@ -169,7 +169,7 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
       plane: "lan",
       once: true,
     } as const;
-    const code = await runObserve([], { ...options, cidr: [], output: "json" }, new Promise(() => undefined));
+    const code = await runObserve([], { ...options, cidr: [], format: "json" }, new Promise(() => undefined));
     out?.mockRestore();
     err?.mockRestore();
     rmSync(folder, { recursive: true });

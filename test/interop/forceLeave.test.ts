@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { forceLeaveScript } from "../../engine/remediate/forceLeave/forceLeaveScript.ts";
 import type { LeavePlan, LeaveSet } from "../../engine/remediate/forceLeave/leavePlan.ts";
-import type { LeaveStyle } from "../../engine/remediate/forceLeave/leaveStyles.ts";
+import type { LeaveFormat } from "../../engine/remediate/forceLeave/leaveFormats.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
@@ -47,7 +47,7 @@ describe.skipIf(isSkipped)("a member that failed in a Consul LAN pool", () => {
   });
   afterAll(() => Promise.all(agents.map((agent) => agent.stop())));
 
-  const leave = async (name: string, style: LeaveStyle): Promise<string> => {
+  const leave = async (name: string, format: LeaveFormat): Promise<string> => {
     const set: LeaveSet = {
       on: "a",
       kind: "consul",
@@ -73,7 +73,7 @@ describe.skipIf(isSkipped)("a member that failed in a Consul LAN pool", () => {
       CONSUL_HTTP_TOKEN: "a-token-that-is-ignored",
       LANEKEEPER_SETTLE: "0",
     };
-    return (await run("sh", ["-c", forceLeaveScript(plan, set, style)], { env })).stderr;
+    return (await run("sh", ["-c", forceLeaveScript(plan, set, format)], { env })).stderr;
   };
   const statusOf = async (name: string): Promise<string | undefined> =>
     (await agents[0]?.members())?.find((member) => member.name === name)?.status;

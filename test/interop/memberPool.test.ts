@@ -137,7 +137,7 @@ describe("when another pool comes in", () => {
 
 describe("from the command line", () => {
   const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
-  const options = { plane: "lan", cidr: [], once: true, output: "json", attach: "member" } as const;
+  const options = { plane: "lan", cidr: [], once: true, format: "json", attach: "member" } as const;
 
   it.skipIf(isSkipped)(
     "nobody joins without a word of consent; with it the pool is shown, and left",

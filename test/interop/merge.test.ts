@@ -19,7 +19,7 @@ afterAll(() => lab.stop());
 async function observeBoth(...agents: RunningAgent[]): Promise<[code: number, printed: string]> {
   const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   const places = agents.map(({ ip }) => `${ip}:7946`);
-  const once = { plane: "lan", cidr: [], once: true, output: "text" } as const;
+  const once = { plane: "lan", cidr: [], once: true, format: "text" } as const;
   const code = await runObserve(places, once, new Promise(() => undefined));
   const shown = printed.mock.calls.join("");
   printed.mockRestore();

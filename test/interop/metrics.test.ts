@@ -42,7 +42,7 @@ describe.skipIf(isSkipped)("metrics of two pools of serf agents", () => {
     const stopped = new Promise<void>((resolve) => (stop = resolve));
     const places = [...POOLS.map((net) => `${net}.1:7946`), SILENT];
     const cidr = POOLS.map((net) => `${net}.0/24`);
-    const code = runObserve(places, { plane: "lan", cidr, output: "json", metrics: METRICS }, stopped);
+    const code = runObserve(places, { plane: "lan", cidr, format: "json", metrics: METRICS }, stopped);
     try {
       await eventually("both pools up", async () => (await scrape("lanekeeper_up")) === 2);
       expect(await scrape("lanekeeper_members", { dc: "dc2", state: "alive" })).toBe(3);

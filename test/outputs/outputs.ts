@@ -40,7 +40,7 @@ import type { CheckOutput, Outputs, VerdictJson } from "./said.ts";
 import * as checking from "../../engine/cli/input/checkCluster.ts";
 import { readAll } from "./watch.ts";
 
-const OPTIONS = { plane: "lan", cidr: [], output: "text" } as const;
+const OPTIONS = { plane: "lan", cidr: [], format: "text" } as const;
 
 export async function outputsOf(readings: Readings): Promise<Outputs> {
   const { own, others, second } = readings;
@@ -83,7 +83,7 @@ async function checkPool(whole: WholeCluster, readings: LiveReadings): Promise<C
   const reading = vi.spyOn(checking, "checkCluster").mockResolvedValue(ok(checked));
   try {
     const plain = await runCheck(OPTIONS);
-    const failOnError = await runCheck({ ...OPTIONS, failOn: "error", output: "json" });
+    const failOnError = await runCheck({ ...OPTIONS, failOn: "error", format: "json" });
     return {
       ...plain,
       verdictLine: /^Verdict: .*/m.exec(plain.text)?.[0] ?? "",

@@ -157,7 +157,7 @@ export async function replay(folder: string): Promise<Answer[]> {
     const stdout = new PassThrough();
     const streams = { stdin: new PassThrough(), stdout, stderr: process.stderr };
     const paths = files.map((file) => path.join(folder, file));
-    const code = await runDiagnose(paths, { lane: [], output: "json" }, streams);
+    const code = await runDiagnose(paths, { lane: [], format: "json" }, streams);
     answers.push({ sources, code, json: await text(stdout.end()) });
   }
   return answers;

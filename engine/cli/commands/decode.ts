@@ -21,7 +21,7 @@ export interface DecodeArguments {
   readonly stream: boolean;
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
-  readonly output: "json" | "text";
+  readonly format: "json" | "text";
 }
 
 /** More than any payload that our readers accept. */
@@ -55,7 +55,7 @@ export async function runDecode(
     bytes.value,
     keyring.value === undefined ? options : { ...options, keyring: keyring.value },
   );
-  stdout.write(`${args.output === "json" ? jsonText(description) : asText(description)}\n`);
+  stdout.write(`${args.format === "json" ? jsonText(description) : asText(description)}\n`);
   return "error" in description ? 1 : 0;
 }
 

@@ -25,7 +25,7 @@ import type { Command } from "commander";
 export interface DiagnoseOptions {
   /** What should be one pool, such as `10.1.0.0/16` or `dc1`; may be given several times. */
   readonly lane: readonly string[];
-  readonly output: "json" | "text";
+  readonly format: "json" | "text";
   readonly verbose?: boolean;
 }
 
@@ -57,7 +57,7 @@ export function addCommand(program: Command): void {
 /** Runs the command and returns its exit code; `-` reads standard input. */
 export async function runDiagnose(
   files: readonly string[],
-  { lane, output, verbose = false }: DiagnoseOptions,
+  { lane, format, verbose = false }: DiagnoseOptions,
   streams: StandardStreams = process,
 ): Promise<number> {
   const lanes = lanesOf(lane);
@@ -71,7 +71,7 @@ export async function runDiagnose(
   const diagnosis = diagnoseRead(texts, lanes.value, startFiles, linter?.lintPasted);
 
   const { stdout } = streams;
-  if (output === "json") stdout.write(`${jsonText(diagnosisJson(diagnosis, startFiles))}\n`);
+  if (format === "json") stdout.write(`${jsonText(diagnosisJson(diagnosis, startFiles))}\n`);
   else {
     const isOnlyStart = texts.length === 0 && startFiles.length > 0;
     const text = isOnlyStart ? "" : diagnosisText(diagnosis, textFiles, terminalOf(stdout), verbose);

@@ -25,7 +25,7 @@ import { statSync } from "node:fs";
 import type { Command } from "commander";
 
 export interface ExplainOptions {
-  readonly output: "json" | "text";
+  readonly format: "json" | "text";
   readonly all?: boolean;
 }
 
@@ -51,7 +51,7 @@ export function addCommand(program: Command): void {
 /** Returns the exit code. `words` are a text or the names of files; none or `-`: standard input. */
 export async function runExplain(
   words: readonly string[],
-  { output, all = false }: ExplainOptions,
+  { format, all = false }: ExplainOptions,
   streams: StandardStreams = process,
 ): Promise<number> {
   const { stdout, stderr } = streams;
@@ -79,18 +79,18 @@ export async function runExplain(
     explained.unknown === explained.messages &&
     together.read.lists + together.read.raftConfigurations + stores.length > 0;
   const terminal = terminalOf(stdout);
-  if (isList && output === "text") {
+  if (isList && format === "text") {
     stdout.write(diagnosisText(together, [], terminal, all));
     return 0;
   }
 
-  if (explained.messages === 0 && hasConfig && output === "text") {
+  if (explained.messages === 0 && hasConfig && format === "text") {
     stdout.write(diagnosisText(together, [], terminal, all));
     return 1;
   }
 
   stdout.write(
-    output === "json"
+    format === "json"
       ? `${jsonText(explainJson(explained, together))}\n`
       : explainText(explained, { all, answer: firstAnswer(together), terminal }),
   );

@@ -18,7 +18,7 @@ import { RUN } from "../../diagnose/model/checks.ts";
 import { RING_WAY } from "../../diagnose/steps/steps.ts";
 import { forceLeaveFiles } from "../../remediate/forceLeave/forceLeaveScript.ts";
 import { notForTestCluster, requestForceLeave } from "../../remediate/forceLeave/leaveRequest.ts";
-import { LEAVE_STYLES, type LeaveStyle } from "../../remediate/forceLeave/leaveStyles.ts";
+import { LEAVE_FORMATS, type LeaveFormat } from "../../remediate/forceLeave/leaveFormats.ts";
 import { generatedFilesIn } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
 import { parseFilter } from "../../view/members/filter.ts";
@@ -39,6 +39,7 @@ import {
   bothSidesOptions,
   cidrOption,
   onePoolOption,
+  RenamedOption,
   SAME_AS_FROM,
 } from "../options.ts";
 import { verbatim } from "../secretGuard.ts";
@@ -52,7 +53,7 @@ export interface ForceLeaveOptions extends Omit<RosterOptions, "from"> {
   readonly assign: readonly string[];
   readonly failed?: boolean;
   readonly filter?: string;
-  readonly style?: string;
+  readonly format?: string;
   readonly output?: string;
   readonly batchSize: string;
   readonly pause: string;
@@ -70,7 +71,7 @@ export function addCommand(program: Command): void {
         "a",
         "b",
         "filter",
-        "style",
+        "format",
         "output",
       ]),
     )
@@ -84,9 +85,11 @@ export function addCommand(program: Command): void {
       "instead of naming sides: force-leave the members that match, such as 'state:failed dc:dc2'",
     )
     .addOption(
-      new Option("--format, --style <format>", "format of the commands (default: fits the product)").choices([
-        ...LEAVE_STYLES,
-      ]),
+      new RenamedOption(
+        "format",
+        "--format, --style <format>",
+        "format of the commands (default: fits the product)",
+      ).choices([...LEAVE_FORMATS]),
     )
     .option("-o, --output <folder>", "folder for one script per side (default: print them)")
     .option("--batch-size <number>", "members to force-leave before each pause", "5")
@@ -109,7 +112,7 @@ async function runForceLeave(words: readonly string[], given: ForceLeaveOptions)
       2,
       `name one member, and then a URL, HOST:PORT or an existing file: ${FOR_ONE}. For more members, use --failed, or --a and --b`,
     );
-  if ((given.output ?? given.style) !== undefined)
+  if ((given.output ?? given.format) !== undefined)
     return exitWith(
       2,
       `--output and --format are for scripts. Leave them out, or use --filter ${quoteIfNeeded(name)}`,
@@ -133,9 +136,9 @@ function isSource(word: string): boolean {
 const FOR_ONE = "`lanekeeper force-leave NAME [SOURCE]`";
 
 export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
-  const style = options.style as LeaveStyle | undefined;
-  if (style !== undefined && !LEAVE_STYLES.includes(style))
-    return exitWith(2, `"${style}" isn't a style; choose one of ${LEAVE_STYLES.join(", ")}`);
+  const format = options.format as LeaveFormat | undefined;
+  if (format !== undefined && !LEAVE_FORMATS.includes(format))
+    return exitWith(2, `"${format}" isn't a format; choose one of ${LEAVE_FORMATS.join(", ")}`);
   const batchSize = Number(options.batchSize);
   const pauseSeconds = Number(options.pause);
   if (!Number.isInteger(batchSize) || batchSize < 1)
@@ -182,7 +185,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   for (const note of new Set([...forTestCluster, ...plan.notes])) warn(note);
   if (isOneSided && split.b.length === 1) warn(`note: for one member, ${FOR_ONE} prints just the command`);
 
-  const files = sets.map((set) => forceLeaveFiles(plan, set, style));
+  const files = sets.map((set) => forceLeaveFiles(plan, set, format));
   if (options.output === undefined) {
     for (const [{ name, text }] of files)
       process.stdout.write(verbatim(`${files.length > 1 ? `# ---- ${name}\n` : ""}${text}`));

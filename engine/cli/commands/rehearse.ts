@@ -13,7 +13,7 @@ import { formatOption } from "../options.ts";
 
 export interface RehearseOptions {
   readonly config?: string;
-  readonly output: "json" | "text";
+  readonly format: "json" | "text";
 }
 
 export function addCommand(program: Command): void {
@@ -31,7 +31,7 @@ export function addCommand(program: Command): void {
 /** Runs the command and gives its exit code. */
 export async function runRehearse(
   places: readonly string[],
-  { config, output }: RehearseOptions,
+  { config, format }: RehearseOptions,
   { stdout, stderr }: { readonly stdout: Writable; readonly stderr: Writable } = process,
 ): Promise<number> {
   const run = await prepareReading(places, config);
@@ -43,7 +43,7 @@ export async function runRehearse(
   const { asIs, fixed } = rehearseWithFixes(workspace.texts, options, refine);
   const unreadable = workspace.unreadable.map(({ path, reason }) => ({ place: path, why: reason }));
   const rehearsal = { asIs: { ...asIs, unread: [...unreadable, ...asIs.unread] }, fixed };
-  stdout.write(output === "json" ? `${jsonText(rehearsalJson(rehearsal))}\n` : rehearsalText(rehearsal));
+  stdout.write(format === "json" ? `${jsonText(rehearsalJson(rehearsal))}\n` : rehearsalText(rehearsal));
   stderr.write(unreadPathsText(workspace));
   if (workspace.unreadable.length > 0) return 2;
   return rehearsal.asIs.crossings.length === 0 ? 0 : 1;

@@ -22,7 +22,7 @@ export interface ReplayOptions {
   readonly assert: readonly string[];
   /** Checks statements even if the recording is truncated. */
   readonly allowCut?: boolean;
-  readonly output: "json" | "text";
+  readonly format: "json" | "text";
 }
 
 export function addCommand(program: Command): void {
@@ -65,13 +65,13 @@ export async function runReplay(
 
   const { first, rest, report, close } = recording.value;
   const replay = new Replay(first, rest);
-  const isWhole = await play(replay, speed, options.output, assertions, stopped);
+  const isWhole = await play(replay, speed, options.format, assertions, stopped);
   close();
   if (!isWhole) return 0;
 
   const problem = report();
   if (problem !== undefined) warn(`${path}: ${problem}`);
-  print(countsLine(replay.snapshot(), options.output));
+  print(countsLine(replay.snapshot(), options.format));
   for (const assertion of assertions) warn(assertion.verdict);
 
   if (!assertions.every(({ isTrue }) => isTrue)) return 1;
@@ -96,7 +96,7 @@ const STEPS_AT_ONCE = 1_000;
 async function play(
   replay: Replay,
   speed: number,
-  output: ReplayOptions["output"],
+  format: ReplayOptions["format"],
   assertions: readonly Assertion[],
   stopped: Promise<void>,
 ): Promise<boolean> {
@@ -117,7 +117,7 @@ async function play(
 
     shownMs = Math.max(shownMs, nextMs);
     const events = replay.moveTo(shownMs);
-    for (const event of events) print(eventText(event, output));
+    for (const event of events) print(eventText(event, format));
 
     if (assertions.length === 0) continue;
     const view = replay.snapshot();
@@ -135,11 +135,11 @@ function print(line: string): void {
 }
 
 /** The end of a recording in one line: the number of members in each state. */
-function countsLine(view: PoolView, output: "json" | "text"): string {
+function countsLine(view: PoolView, format: "json" | "text"): string {
   const { atMs, findings } = view;
   const counts = Object.entries(countStates(view)).filter(([, members]) => members > 0);
   const time = new Date(atMs).toISOString();
-  if (output === "json") {
+  if (format === "json") {
     const states = Object.fromEntries(counts);
     return jsonText({
       version: 1,

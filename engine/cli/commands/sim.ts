@@ -18,14 +18,14 @@ interface PaperOptions {
   readonly seed: string;
   readonly runs?: string;
   readonly protocols?: readonly Protocol[];
-  readonly output: Format;
+  readonly format: Format;
 }
 
 interface WanOptions {
   readonly datacenters: string;
   readonly members: string;
   readonly seed: string;
-  readonly output: Format;
+  readonly format: Format;
 }
 
 /** Where the output goes: `process`, or a test's streams. */
@@ -101,7 +101,7 @@ export async function runPaper(
     return misuse(stderr, `--protocols: the figure ${figure.id} compares none`);
 
   // Print this first, because the computation may take minutes.
-  if (options.output === "text") stdout.write(`${figure.about}\n\n`);
+  if (options.format === "text") stdout.write(`${figure.about}\n\n`);
   stderr.write("lanekeeper sim: computing; fewer or smaller --sizes, or fewer --runs, take less time\n");
 
   const table = await figure.tableOf({
@@ -111,7 +111,7 @@ export async function runPaper(
     runCell: runner,
     protocols: options.protocols ?? PROTOCOLS,
   });
-  stdout.write(options.output === "csv" ? `${csv(table)}\r\n` : `${withPublished(figure, table)}\n`);
+  stdout.write(options.format === "csv" ? `${csv(table)}\r\n` : `${withPublished(figure, table)}\n`);
   return 0;
 }
 
@@ -130,9 +130,9 @@ export function runWan(options: WanOptions, { stdout, stderr }: SimulationStream
     return misuse(stderr, `--members is at most ${MEMBERS_MAX}, and at least ${GROUP_MIN} a datacenter`);
   }
   if (seed === undefined) return misuse(stderr, `--seed is a whole number from 0 to ${SEED_MAX}`);
-  if (options.output === "text") stdout.write(`${WAN_ABOUT}\n\n`);
+  if (options.format === "text") stdout.write(`${WAN_ABOUT}\n\n`);
   const table = tableOf(datacenters.map((count) => compareLayouts({ datacenters: count, members }, seed)));
-  stdout.write(options.output === "csv" ? `${csv(table)}\r\n` : `${tableText(table)}\n`);
+  stdout.write(options.format === "csv" ? `${csv(table)}\r\n` : `${tableText(table)}\n`);
   return 0;
 }
 

@@ -34,7 +34,7 @@ export interface CheckPoolOptions extends PoolAccess {
   readonly federation?: boolean;
   readonly verbose?: boolean;
   readonly failOn?: "error" | "warning";
-  readonly output: "text" | "json";
+  readonly format: "text" | "json";
 }
 
 export interface CheckedCluster {

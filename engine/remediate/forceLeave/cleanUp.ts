@@ -55,7 +55,7 @@ import { stateAt, type MemberRef, type WholeCluster } from "../../view/cluster/w
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView } from "../firewall/roster.ts";
 import { partitionsOf } from "./leavePlan.ts";
-import { forceLeaveLine } from "./leaveStyles.ts";
+import { forceLeaveLine } from "./leaveFormats.ts";
 import { agentsThatList, membersThatList } from "./listingAgents.ts";
 
 const NAMES_MAX = 20;

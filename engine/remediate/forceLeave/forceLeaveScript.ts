@@ -22,16 +22,16 @@ import { shellWord } from "../../base/shell.ts";
 import type { RuleFile } from "../firewall/format.ts";
 import { comments, commentText, lineText } from "../firewall/plainText.ts";
 import type { LeavePlan, LeaveSet, LeaveTarget } from "./leavePlan.ts";
-import { defaultStyle, forceLeaveLine, styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
+import { defaultFormat, forceLeaveLine, formatFunctions, type LeaveFormat } from "./leaveFormats.ts";
 import { failureLimitMs, failureWindow, quietLimitMs, waitText } from "../waitTimes.ts";
 import type { Plane } from "../../view/pool/poolView.ts";
 
-export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string {
+export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, format: LeaveFormat): string {
   return `${[
     "#!/bin/sh",
     ...comments(header(plan, set)),
     "set -u",
-    ...(set.targets.length === 0 ? nothingToDo(set) : commands(plan, set, style)),
+    ...(set.targets.length === 0 ? nothingToDo(set) : commands(plan, set, format)),
   ].join("\n")}\n`;
 }
 
@@ -39,14 +39,14 @@ export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, s
 export function forceLeaveFiles(
   plan: Omit<LeavePlan, "sets">,
   set: LeaveSet,
-  style = defaultStyle(set.kind),
+  format = defaultFormat(set.kind),
   name = `force-leave-${set.on}`,
 ): readonly [script: RuleFile, bare: RuleFile] {
   return [
     {
       name: `${name}.sh`,
       languageId: "shellscript",
-      text: forceLeaveScript(plan, set, style),
+      text: forceLeaveScript(plan, set, format),
       plain: [{ place: "", lines: plainLines(plan, set) }],
     },
     { name: `${name}.txt`, languageId: "plaintext", text: bareForceLeave(plan, set) },
@@ -125,7 +125,7 @@ function nothingToDo({ refused }: LeaveSet): string[] {
 /**
  * The script's body. `main`, with the steps and the names, comes first for reviewers; the functions that it calls follow.
  */
-function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string[] {
+function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, format: LeaveFormat): string[] {
   const paragraphs = [
     [
       `pause=\${LANEKEEPER_PAUSE:-${plan.pauseSeconds}}`,
@@ -143,7 +143,7 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyl
     READING,
     "# --- Talking to you, and to the agent.",
     MESSAGES,
-    styleFunctions(style, plan.plane === "wan", plan.partition).join("\n"),
+    formatFunctions(format, plan.plane === "wan", plan.partition).join("\n"),
     "main",
   ];
   return paragraphs.flatMap((paragraph) => ["", paragraph]);

@@ -37,7 +37,7 @@ import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
 import { knowsWanFlag, LEAVE_DEFAULTS, planForceLeave } from "./leavePlan.ts";
 import type { LeaveSource } from "./leaveRequest.ts";
-import { forceLeaveLine } from "./leaveStyles.ts";
+import { forceLeaveLine } from "./leaveFormats.ts";
 import { agentsThatList } from "./listingAgents.ts";
 import { clusterCommand } from "../../view/pool/testClusterInfo.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";

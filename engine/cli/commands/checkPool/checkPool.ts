@@ -37,14 +37,14 @@ export async function runCheckPool(
   const reports: (Report | undefined)[] = [];
   if (usual.length === 0) reports.push(await printCheck(addresses, options, stopped));
   for (const api of usual) {
-    announce(api, usual.length > 1 && options.output === "text");
+    announce(api, usual.length > 1 && options.format === "text");
     reports.push(await printCheck([], { ...options, ...api.flags }, stopped));
   }
 
   // One line for all, so that no script takes one cluster's verdict for both.
   const outcomes = reports.map((report): Outcome => (report === undefined ? "unknown" : outcomeOf(report)));
   const worst = OUTCOMES.find((outcome) => outcomes.includes(outcome)) ?? "unknown";
-  if (options.output === "text" && streams().stdout.isTTY !== true && reports.some(Boolean))
+  if (options.format === "text" && streams().stdout.isTTY !== true && reports.some(Boolean))
     streams().stdout.write(`${verdictLine(worst)}\n`);
 
   const codes = reports.map(
@@ -71,7 +71,7 @@ async function printCheck(
   }
 
   const { run, readings, answering = addresses } = checked.value;
-  const isJson = options.output === "json";
+  const isJson = options.format === "json";
   const hints = isJson ? {} : await hintsOf(checked.value, answering, options);
   const report = makeReport(readings, { ...hints, isOneLook: true });
   const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };

@@ -43,7 +43,7 @@ export async function runOkToStop(
   given: StopOptions,
   stopped: Promise<void>,
 ): Promise<number> {
-  if (given.output === "json")
+  if (given.format === "json")
     return exitWith(2, t`--ok-to-stop answers with its exit code and one sentence; leave out --format`);
   if (given.accept !== undefined) warn(t`note: --accept doesn't apply to --ok-to-stop`);
 

@@ -26,10 +26,10 @@ export interface StartOptions {
   readonly encrypt: boolean;
   readonly label: string;
   readonly range: string;
-  readonly output: "text" | "json";
+  readonly format: "text" | "json";
 }
 
-export function parseClusterSpec(options: StartOptions): Result<ClusterSpec, string> {
+export function parseClusterSpec(options: Omit<StartOptions, "format">): Result<ClusterSpec, string> {
   const datacenters = parseDatacenters(options.dc);
   if (!datacenters.ok) return datacenters;
   const { name, product, label, range, encrypt, simulate } = options;
@@ -65,7 +65,7 @@ export function parseSeed(text: string): Result<number, string> {
 export async function startCluster(options: StartOptions, stopped: Promise<void>): Promise<number> {
   const spec = parseClusterSpec(options);
   if (!spec.ok) return exitWith(2, spec.error);
-  if (spec.value.runs === "real") return startRealCluster(spec.value, options.output, stopped);
+  if (spec.value.runs === "real") return startRealCluster(spec.value, options.format, stopped);
 
   const speed = Number(options.speed);
   if (!(speed >= SPEED.min && speed <= SPEED.max))
@@ -80,7 +80,7 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
 
   printIntroduction(run, tookMs);
   const [first] = run.cluster.pools.values();
-  for (const pool of run.cluster.pools.values()) printEvents(pool, pool === first, options.output);
+  for (const pool of run.cluster.pools.values()) printEvents(pool, pool === first, options.format);
 
   await ended;
   return 0;
@@ -115,21 +115,21 @@ function printIntroduction(run: ClusterRun, tookMs: number): void {
 }
 
 /** Prints a pool's events. Every pool reports every fault, so only one of them prints faults. */
-function printEvents(pool: TestClusterPool, printsFaults: boolean, output: StartOptions["output"]): void {
+function printEvents(pool: TestClusterPool, printsFaults: boolean, format: StartOptions["format"]): void {
   pool.takeEvents();
   pool.onChange(() => {
     pool.takeDelta();
     for (const event of pool.takeEvents()) {
-      if (event.kind !== "fault") process.stdout.write(`${eventLine(pool.key, event, output)}\n`);
-      else if (printsFaults) process.stdout.write(`${eventLine("cluster", event, output)}\n`);
+      if (event.kind !== "fault") process.stdout.write(`${eventLine(pool.key, event, format)}\n`);
+      else if (printsFaults) process.stdout.write(`${eventLine("cluster", event, format)}\n`);
     }
   });
 }
 
-function eventLine(key: string, event: PoolEvent, output: StartOptions["output"]): string {
+function eventLine(key: string, event: PoolEvent, format: StartOptions["format"]): string {
   const { kind, member, by, incarnation, detail } = event;
   const time = new Date(event.atMs).toISOString();
-  if (output === "json")
+  if (format === "json")
     return jsonText({
       version: 1,
       event: { time, pool: key, kind, member, by, byRole: byRoleOf(event), incarnation, detail },

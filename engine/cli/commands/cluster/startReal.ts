@@ -7,7 +7,7 @@ import { exitWith, warn } from "../../terminal.ts";
 
 export async function startRealCluster(
   spec: ClusterSpec,
-  output: "text" | "json",
+  format: "text" | "json",
   stopped: Promise<void>,
 ): Promise<number> {
   const begunAt = performance.now();
@@ -23,7 +23,7 @@ export async function startRealCluster(
     attach: "shadow",
     federation: true,
     cidr: [`${SHARED_IP}/32`],
-    output,
+    format,
   } as const;
   await runObserve(entryAddresses(run.launched.real), options, ended);
   await ended;

@@ -73,7 +73,7 @@ export const TOOLS: readonly Tool[] = [
       "Show who is in a live gossip pool, and whether it has merged with another one. Joins nothing.",
     parameters: { pool: POOL },
     run: ({ pool }, access) =>
-      runObserve([String(pool)], { ...access, once: true, output: "text", rowsMax: ROWS_MAX }, timeLimit()),
+      runObserve([String(pool)], { ...access, once: true, format: "text", rowsMax: ROWS_MAX }, timeLimit()),
   },
   {
     name: "find_sick_members",
@@ -81,7 +81,7 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Check a live gossip pool for up to 50 seconds, and name members with blocked ports, packet loss, pauses or an unreachable address. Pings only members in the ranges that the user gave this server with --cidr. Joins nothing.",
     parameters: { pool: POOL },
-    run: ({ pool }, access) => runCheckPool([String(pool)], { ...access, output: "text" }, timeLimit()),
+    run: ({ pool }, access) => runCheckPool([String(pool)], { ...access, format: "text" }, timeLimit()),
   },
   {
     name: "diagnose_output",
@@ -89,7 +89,7 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Find out from output of `consul members`, `serf members`, `raft list-peers` or from logs whether pools have merged, and what to do first.",
     parameters: { text: { is: "text", what: "the output, with the command lines if possible" } },
-    run: () => runDiagnose(["-"], { lane: [], output: "text", verbose: true }, streams()),
+    run: () => runDiagnose(["-"], { lane: [], format: "text", verbose: true }, streams()),
   },
   {
     name: "explain_log",
@@ -97,7 +97,7 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Explain log lines or errors of Consul, Serf, Nomad or memberlist, and what to do about them.",
     parameters: { text: { is: "text", what: "one or more log lines" } },
-    run: () => runExplain(["-"], { output: "text" }, streams()),
+    run: () => runExplain(["-"], { format: "text" }, streams()),
   },
   {
     name: "check_join",

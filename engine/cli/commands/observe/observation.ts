@@ -135,7 +135,7 @@ export class ObserveRun {
   private printSummary(session: LocalSession): void {
     const { incidents, reports } = this;
     const report = reports.all().get(session)?.report;
-    if (incidents === undefined || report === undefined || this.options.output !== "text") return;
+    if (incidents === undefined || report === undefined || this.options.format !== "text") return;
 
     const names = { pool: this.hasSeveralTables ? this.titleOf(session) : "", words: this.wordsOf(session) };
     printBelow([

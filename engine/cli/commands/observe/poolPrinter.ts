@@ -42,7 +42,7 @@ import type { ReportedCluster } from "./clusterReports.ts";
 import { changeLine, Changes, incidentText, leaderChange, type PlacedChange } from "./watchText.ts";
 
 export interface PoolPrintOptions {
-  readonly output: "json" | "text";
+  readonly format: "json" | "text";
   readonly once?: boolean;
   readonly verbose?: boolean;
   readonly federation?: boolean;
@@ -131,8 +131,8 @@ export class PoolPrinter implements UpdateSink {
   }
 
   private printEvents(all: readonly PoolEvent[]): void {
-    const { output } = this.options;
-    const events = all.filter((event) => output === "json" || this.isToBePrinted(event));
+    const { format } = this.options;
+    const events = all.filter((event) => format === "json" || this.isToBePrinted(event));
 
     if (isForPeople(this.options))
       this.printChanges(
@@ -142,7 +142,7 @@ export class PoolPrinter implements UpdateSink {
       const view = events.some(({ finding }) => finding !== undefined) ? this.view() : undefined;
       for (const event of events) {
         const finding = view?.findings.find(({ id }) => id === event.finding);
-        print(eventText(event, output, this.pool.title, view && finding && namedFinding(view, finding)));
+        print(eventText(event, format, this.pool.title, view && finding && namedFinding(view, finding)));
       }
     }
 
@@ -173,7 +173,7 @@ export class PoolPrinter implements UpdateSink {
     if (this.lastPlan !== "" && merges.some((merge) => hasLostMembers(merge, view))) return;
 
     // The command is printed again when the sides change. In a ring, `--from` changes with every restart.
-    const plan = this.options.output === "text" ? planCommand(view, this.pool) : "";
+    const plan = this.options.format === "text" ? planCommand(view, this.pool) : "";
     const comparable = isRingView(view) ? plan.replace(/--from \S+/, "") : plan;
     const isInIncident =
       isForPeople(this.options) && this.lastPlan === "" && hasMerge(this.pool.cluster().report);
@@ -184,7 +184,7 @@ export class PoolPrinter implements UpdateSink {
   /** In text, the view lacks the findings that another pool of its cluster overrules. */
   private view(): PoolView {
     const view = this.pool.view();
-    if (this.options.output === "json") return view;
+    if (this.options.format === "json") return view;
 
     const { problems, notes } = this.pool.cluster().report;
     const counted = [...problems, ...notes].map(({ live }) => live?.finding);
@@ -199,7 +199,7 @@ export function printIncident(
   pool: Pick<PrintedPool, "title" | "isCompared">,
   options: PoolPrintOptions,
 ): void {
-  const { output } = options;
+  const { format } = options;
   const { incident } = event;
   const problem = "problem" in event ? event.problem : undefined;
   const isBlind = incident.topic === "blind";
@@ -220,12 +220,12 @@ export function printIncident(
     incarnation: 0,
     detail: incidentSentence(event, report),
   } as const;
-  if (output === "json") return print(eventText(line, output, pool.title));
+  if (format === "json") return print(eventText(line, format, pool.title));
 
   print(
     eventText(
       { ...line, kind: eventKindOf(event) },
-      output,
+      format,
       pool.title,
       problem?.live && namedFinding(problem.live.view, problem.live.finding),
     ),
@@ -238,8 +238,8 @@ function eventKindOf({ kind, incident: { topic } }: IncidentEvent): PoolEvent["k
   return topic === "merge" ? "mixFound" : "healthFound";
 }
 
-function isForPeople({ output }: PoolPrintOptions): boolean {
-  return output === "text" && streams().stdout.isTTY === true;
+function isForPeople({ format }: PoolPrintOptions): boolean {
+  return format === "text" && streams().stdout.isTTY === true;
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
@@ -272,7 +272,7 @@ export class ComparisonPrinter {
         toBeCertain,
         firstStep,
       };
-      if (this.options.output === "json") print(jsonText({ version: 1, finding }));
+      if (this.options.format === "json") print(jsonText({ version: 1, finding }));
       else printBelow(findingParts([found]));
     }
   }
@@ -285,8 +285,8 @@ export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void 
   for (const problem of new Set(pools.flatMap((pool) => pool.view.problems.map(problemText)))) warn(problem);
 
   const leader =
-    options.federation === true && own.info.attach !== "api" ? [leaderText(own, options.output)] : [];
-  if (options.output === "json") {
+    options.federation === true && own.info.attach !== "api" ? [leaderText(own, options.format)] : [];
+  if (options.format === "json") {
     const [first = "", ...others] = pools.map((pool) => jsonText(poolJson(pool.view, report)));
     const cluster = others.length === 0 ? [] : [jsonText(clusterJson(whole, report))];
     // The WAN pool is last in `pools`, but the published format has it as the second pool.
@@ -346,10 +346,10 @@ function print(line: string): void {
   streams().stdout.write(`${line}\n`);
 }
 
-function leaderText(view: PoolView, output: PoolPrintOptions["output"]): string {
+function leaderText(view: PoolView, format: PoolPrintOptions["format"]): string {
   const { lastElected = -1 } = view;
   const name = isLastElected(view, lastElected) ? memberName(view, lastElected) : null;
-  if (output === "json") return jsonText({ version: 1, lastElected: name });
+  if (format === "json") return jsonText({ version: 1, lastElected: name });
   const text =
     name === null
       ? t`No leader heard of. A member that joined after the last election doesn't know it: ask a server.`

@@ -47,7 +47,7 @@ export interface RehearseUnmixOptions {
   readonly dropOnly?: "tcp" | "udp";
   readonly order?: string;
   readonly seed: string;
-  readonly output: "text" | "json";
+  readonly format: "text" | "json";
 }
 
 export async function unmixRehearse(
@@ -70,7 +70,7 @@ export async function unmixRehearse(
   if (!rehearsal.ok) return exitWith(1, rehearsal.error);
 
   print(
-    options.output === "json"
+    options.format === "json"
       ? `${jsonText(unmixRehearsalJson(rehearsal.value))}\n`
       : unmixRehearsalText(rehearsal.value),
   );

@@ -25,7 +25,7 @@ import { LEAVE_DEFAULTS, planForceLeave, type LeaveSet } from "../../forceLeave/
 import { forceLeaveFiles } from "../../forceLeave/forceLeaveScript.ts";
 import { downMembers, offeredAt, type Journal } from "../state/journal.ts";
 import { forgetCommands, restartCommands } from "./labelCommands.ts";
-import { defaultStyle } from "../../forceLeave/leaveStyles.ts";
+import { defaultFormat } from "../../forceLeave/leaveFormats.ts";
 import type { ListReading } from "../state/observation.ts";
 import { isOnOneLoopbackAddress, practiceCommands } from "./practiceCommands.ts";
 import {
@@ -269,7 +269,7 @@ function leaveCommands(context: RunbookContext, action: ForceLeave): ActionComma
       ? t`Forget ${whom} on ${runbookCase.names[on]}`
       : t`Force-leave ${whom} on ${runbookCase.names[on]}`,
     where: whereText(context, action, readings),
-    files: forceLeaveFiles({ ...plan, settleSeconds }, set, defaultStyle(set.kind), name),
+    files: forceLeaveFiles({ ...plan, settleSeconds }, set, defaultFormat(set.kind), name),
     lines: set.targets.length === 0 ? [] : [`sh ${name}.sh`],
     notes: [
       ...(prune ? [t`This is optional. It tidies the lists, and the pools are separate without it.`] : []),

@@ -14,7 +14,7 @@ import { ambiguousMembers, caseSplit, hasSharedRaft, wanCaseOf, type CaseMember 
 import { everyAgentShows, otherSideSightings, sightingText, type Sighting } from "../readings/listChecks.ts";
 import { knowsWanFlag } from "../../forceLeave/leavePlan.ts";
 import { hasStatement, type Journal } from "../state/journal.ts";
-import { forceLeaveLine } from "../../forceLeave/leaveStyles.ts";
+import { forceLeaveLine } from "../../forceLeave/leaveFormats.ts";
 import { NOTHING_SEEN } from "../state/observation.ts";
 import { serversOf } from "../readings/raftChecks.ts";
 import type {

@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function run(args: Partial<DecodeArguments>, stdin = new Uint8Array(0)) {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
-  const defaults: DecodeArguments = { file: "-", stream: false, output: "json" };
+  const defaults: DecodeArguments = { file: "-", stream: false, format: "json" };
   const code = await runDecode({ ...defaults, ...args }, { stdin: Readable.from([stdin]), stdout, stderr });
   return { code, out: String(stdout.read() ?? ""), complaint: String(stderr.read() ?? "") };
 }
@@ -49,7 +49,7 @@ it("exits with 1 and the error's offset when the payload is damaged", async () =
     version: 1,
     error: { kind: "truncated", offset: 2, layer: "ackResp" },
   });
-  const text = await run({ output: "text" }, Uint8Array.of(2, 0x82));
+  const text = await run({ format: "text" }, Uint8Array.of(2, 0x82));
   expect(text).toMatchObject({
     code: 1,
     out: "not readable: ackResp, byte 2: the bytes end inside a value\n",

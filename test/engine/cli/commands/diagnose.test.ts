@@ -25,7 +25,7 @@ async function run(
 ): Promise<{ code: number; out: string; err: string }> {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const streams = { stdin: Readable.from([Buffer.from(input)]), stdout, stderr };
-  const code = await runDiagnose(files, { lane: [], output: "text", ...options }, streams);
+  const code = await runDiagnose(files, { lane: [], format: "text", ...options }, streams);
   return { code, out: String(stdout.read() ?? ""), err: String(stderr.read() ?? "") };
 }
 
@@ -102,7 +102,7 @@ it("has commands that work as they are printed", async () => {
 
 it("is certain once the sides are told, each in its own file", async () => {
   const ends = [fileWith("one.txt", MIXED), fileWith("two.txt", MIXED)];
-  const { out } = await run(ends, { lane: ["10.1.0.0/16", "10.2.0.0/16"], output: "json" });
+  const { out } = await run(ends, { lane: ["10.1.0.0/16", "10.2.0.0/16"], format: "json" });
   const report = v.parse(
     v.object({
       version: v.literal(1),

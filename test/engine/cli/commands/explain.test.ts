@@ -5,14 +5,14 @@ import { ShellFolder } from "../../../support/shell.ts";
 
 async function run(
   words: readonly string[],
-  output: "json" | "text" = "text",
+  format: "json" | "text" = "text",
   input = "",
   all = false,
 ): Promise<{ code: number; out: string; err: string }> {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const code = await runExplain(
     words,
-    { output, all },
+    { format, all },
     { stdin: Readable.from([Buffer.from(input)]), stdout, stderr },
   );
   return { code, out: String(stdout.read() ?? ""), err: String(stderr.read() ?? "") };

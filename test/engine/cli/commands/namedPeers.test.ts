@@ -40,13 +40,13 @@ describe("the URLs of all Alertmanagers", () => {
 
     const printed = (): string => write.mock.calls.map(([text]) => String(text)).join("");
     const shown = vi.waitFor(() => expect(printed()).toContain("is missing"), 60_000);
-    await runObserve(urls, { plane: "lan", cidr: [], output: "text" }, shown);
+    await runObserve(urls, { plane: "lan", cidr: [], format: "text" }, shown);
     expect(printed()).toMatch(/After .*:\n+\[FAIL\] Peer \S+ is missing/);
   });
 
   it("go into a step's commands only if they answer", async () => {
     const urls = await servePeers(alertmanagerPages, "- 23 23");
-    const checked = await checkCluster(urls, { plane: "lan", cidr: [], output: "text" }, Promise.resolve());
+    const checked = await checkCluster(urls, { plane: "lan", cidr: [], format: "text" }, Promise.resolve());
     expect(checked.ok && checked.value.answering).toEqual(urls.slice(1));
   });
 

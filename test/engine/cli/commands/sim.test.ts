@@ -13,8 +13,8 @@ function heard(): {
   return { stdout: { write }, stderr: { write }, said };
 }
 
-const PAPER = { figure: "load", sizes: "8,16", seed: "1", runs: "1", output: "text" } as const;
-const WAN = { datacenters: "2", members: "40", seed: "1", output: "csv" } as const;
+const PAPER = { figure: "load", sizes: "8,16", seed: "1", runs: "1", format: "text" } as const;
+const WAN = { datacenters: "2", members: "40", seed: "1", format: "csv" } as const;
 
 it("prints a figure beside what is published, the same for the same seed", async () => {
   const [one, two] = [heard(), heard()];

@@ -73,7 +73,7 @@ describe("a recording on disk", () => {
   it("that is none is refused in a sentence, and nothing is made of it", async () => {
     const file = path.join(folder, "none.lkrec");
     writeFileSync(file, "hello\n");
-    const { code, talk } = await output(() => runReplay(file, { assert: [], output: "text" }, NEVER));
+    const { code, talk } = await output(() => runReplay(file, { assert: [], format: "text" }, NEVER));
     expect([code, talk.includes("isn't a Lanekeeper recording")]).toEqual([2, true]);
     const copy = path.join(folder, "none-copy.lkrec");
     expect(redactRecording(file, copy)).toMatchObject({ ok: false });
@@ -82,7 +82,7 @@ describe("a recording on disk", () => {
 });
 
 describe("lanekeeper replay", () => {
-  const options = { assert: [], output: "text", speed: "max" } as const;
+  const options = { assert: [], format: "text", speed: "max" } as const;
 
   it("prints each event and how it ended", async () => {
     const file = recorded("events.lkrec", false);

@@ -10,10 +10,10 @@ import {
 } from "../../../../engine/remediate/forceLeave/forceLeaveScript.ts";
 import type { LeavePlan, LeaveSet } from "../../../../engine/remediate/forceLeave/leavePlan.ts";
 import {
-  LEAVE_STYLES,
-  styleFunctions,
-  type LeaveStyle,
-} from "../../../../engine/remediate/forceLeave/leaveStyles.ts";
+  LEAVE_FORMATS,
+  formatFunctions,
+  type LeaveFormat,
+} from "../../../../engine/remediate/forceLeave/leaveFormats.ts";
 import { itInFullRun } from "../../../support/fullRun.ts";
 import { itInLongRun } from "../../../support/longRun.ts";
 
@@ -48,7 +48,7 @@ function run(
   targets: readonly string[],
   list: string,
   part: Partial<LeaveSet & Pick<LeavePlan, "batchSize">> = {},
-  style: LeaveStyle = "serf",
+  format: LeaveFormat = "serf",
 ) {
   const set: LeaveSet = {
     on: "a",
@@ -76,7 +76,7 @@ function run(
     LANEKEEPER_SETTLE: "0",
     LANEKEEPER_PAUSE: "0",
   };
-  const { status, stderr } = spawnSync("sh", ["-c", STAND_INS + forceLeaveScript(plan, set, style)], {
+  const { status, stderr } = spawnSync("sh", ["-c", STAND_INS + forceLeaveScript(plan, set, format)], {
     env,
     encoding: "utf8",
   });
@@ -204,7 +204,7 @@ describe("a force-leave script", () => {
     writeFileSync(path.join(folder, "nomad"), `#!/bin/sh\ncat <<'END'\n${JSON.stringify(answer)}\nEND\n`, {
       mode: 0o755,
     });
-    const script = [...styleFunctions("nomad", false, ""), "list"].join("\n");
+    const script = [...formatFunctions("nomad", false, ""), "list"].join("\n");
     const env = { PATH: `${folder}:${process.env["PATH"] ?? ""}` };
     expect(spawnSync("sh", ["-c", script], { env, encoding: "utf8" }).stdout).toBe(
       "failed ACME\\plan-1.eu\n",
@@ -243,9 +243,11 @@ describe("a force-leave script", () => {
     writeFileSync(path.join(folder, "curl"), '#!/bin/sh\ncat >&2\necho "$*" >&2\necho "[]"\n', {
       mode: 0o755,
     });
-    const script = ['refuse() { echo "$*" >&2; exit 1; }', ...styleFunctions("http", false, ""), "list"].join(
-      "\n",
-    );
+    const script = [
+      'refuse() { echo "$*" >&2; exit 1; }',
+      ...formatFunctions("http", false, ""),
+      "list",
+    ].join("\n");
     const { stderr } = spawnSync("sh", ["-c", script], {
       env: {
         PATH: `${folder}:${process.env["PATH"] ?? ""}`,
@@ -265,7 +267,7 @@ describe("a force-leave script", () => {
     ]);
   });
 
-  itInLongRun("has no token in any style, and passes shellcheck where that is installed", () => {
+  itInLongRun("has no token in any format, and passes shellcheck where that is installed", () => {
     const set: LeaveSet = {
       on: "a",
       kind: "consul",
@@ -278,7 +280,7 @@ describe("a force-leave script", () => {
       ],
       refused: [],
     };
-    for (const style of LEAVE_STYLES) {
+    for (const format of LEAVE_FORMATS) {
       for (const plane of ["lan", "wan"] as const) {
         const plan: LeavePlan = {
           kind: "consul",
@@ -290,17 +292,17 @@ describe("a force-leave script", () => {
           pauseSeconds: 10,
           notes: [],
         };
-        const script = forceLeaveScript(plan, set, style satisfies LeaveStyle);
+        const script = forceLeaveScript(plan, set, format satisfies LeaveFormat);
         expect(script).not.toMatch(/-token[= ]|X-Consul-Token: [^%]/);
         const checked = spawnSync("shellcheck", ["-s", "sh", "-"], { input: script, encoding: "utf8" });
-        if (checked.error === undefined) expect(checked.stdout, style).toBe("");
+        if (checked.error === undefined) expect(checked.stdout, format).toBe("");
       }
     }
   });
 
   it("names the admin partition of the pool wherever it asks for members, and none for the default one", () => {
     const asked = (partition: string): string[] =>
-      (["cli", "http"] as const).map((style) => styleFunctions(style, false, partition).join("\n"));
+      (["cli", "http"] as const).map((format) => formatFunctions(format, false, partition).join("\n"));
     const [cli = "", http = ""] = asked("team-a");
     expect(cli).toContain("consul members -partition 'team-a' |");
     expect(cli).toContain("consul force-leave -partition 'team-a' ${2:+-prune} --");

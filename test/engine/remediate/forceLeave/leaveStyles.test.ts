@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { forceLeaveLine } from "../../../../engine/remediate/forceLeave/leaveStyles.ts";
+import { forceLeaveLine } from "../../../../engine/remediate/forceLeave/leaveFormats.ts";
 
 it.each([
   ["consul", "lan", "", "web-1", "consul force-leave web-1"],

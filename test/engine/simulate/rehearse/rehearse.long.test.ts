@@ -192,7 +192,7 @@ it("tells each quick fix once, and shows what stands in a file as it stands ther
 it("gives exit code 1 and the place in JSON where lanes would meet, 0 where none do, 2 for no folder", async () => {
   const run = async (place: string): Promise<{ code: number; out: string }> => {
     const [stdout, stderr] = [new PassThrough(), new PassThrough()];
-    const code = await runRehearse([place], { output: "json" }, { stdout, stderr });
+    const code = await runRehearse([place], { format: "json" }, { stdout, stderr });
     return { code, out: String(stdout.read() ?? "") };
   };
   const mixed = await run("test/fixtures/fleets/s02-seed-story/ws");

@@ -22,7 +22,7 @@ const OPTIONS: RehearseUnmixOptions = {
   returner: [],
   retryJoin: [],
   seed: "1",
-  output: "text",
+  format: "text",
 };
 
 async function run(
@@ -61,7 +61,7 @@ it("finds in agent configs whose retry loop leads to the other side, and ends wi
     path.join(configs, "serf.json"),
     JSON.stringify({ node_name: "a2", bind: "10.77.1.2", retry_join: ["10.77.2.1"] }),
   );
-  const { code, out } = await run({ ...PASTED, configs: [configs], output: "json" });
+  const { code, out } = await run({ ...PASTED, configs: [configs], format: "json" });
   expect(code).toBe(1);
   const told = JSON.parse(out) as { holds: boolean; transcript: { text: string }[] };
   expect(told.holds).toBe(false);

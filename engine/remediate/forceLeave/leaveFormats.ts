@@ -1,6 +1,6 @@
 /**
- * The commands that list members and force one out, for each tool (called a style): Consul's command line or HTTP API,
- * Serf, or Nomad. `forceLeaveLine` gives a single command. `styleFunctions` gives the part of the script in
+ * The commands that list members and force one out, for each tool (called a format): Consul's command line or HTTP API,
+ * Serf, or Nomad. `forceLeaveLine` gives a single command. `formatFunctions` gives the part of the script in
  * `forceLeaveScript.ts` that differs by tool:
  *
  *     list         prints one line for each member, such as "failed web-7"
@@ -17,12 +17,12 @@ import { quoteIfNeeded, shellWord } from "../../base/shell.ts";
 import type { PoolKind } from "../../view/pool/poolView.ts";
 import type { LeavePlan } from "./leavePlan.ts";
 
-export const LEAVE_STYLES = ["cli", "http", "serf", "nomad"] as const;
+export const LEAVE_FORMATS = ["cli", "http", "serf", "nomad"] as const;
 /** `cli` is Consul's command line, `http` its API. */
-export type LeaveStyle = (typeof LEAVE_STYLES)[number];
+export type LeaveFormat = (typeof LEAVE_FORMATS)[number];
 
-/** The style of a product when nobody chose one. */
-export function defaultStyle(kind: PoolKind): LeaveStyle {
+/** The format of a product when nobody chose one. */
+export function defaultFormat(kind: PoolKind): LeaveFormat {
   const { program } = agentProductOf(kind);
   return program === "consul" ? "cli" : program;
 }
@@ -47,12 +47,12 @@ export function forceLeaveLine(
 const CONSUL_NEEDS = `needs='an agent that runs and, with ACLs, a token with operator = "write", node_prefix "" { policy = "read" } and agent_prefix "" { policy = "read" }'`;
 
 /** The script lines that define the shell functions. `partition` is an admin partition of Consul Enterprise, or "". */
-export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: string): string[] {
+export function formatFunctions(format: LeaveFormat, isWan: boolean, partition: string): string[] {
   const isInPartition = !isWan && partition !== "";
   const wanFlag = isWan ? " -wan" : "";
   const pool = isInPartition ? ` -partition ${shellWord(partition)}` : wanFlag;
 
-  switch (style) {
+  switch (format) {
     case "serf":
       return [
         "# The RPC address and token are read from SERF_RPC_ADDR and SERF_RPC_AUTH by serf itself.",
@@ -85,7 +85,7 @@ export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: str
         'force_leave() { nomad server force-leave ${2:+-prune} -- "$1"; }',
       ];
     default:
-      return unreachable(style);
+      return unreachable(format);
   }
 }
 
