@@ -22,7 +22,7 @@ runs:
         if [ "$SINCE" = "$EVENT_BASE" ] && merged=$(git rev-parse --quiet --verify HEAD^2 2>/dev/null) && [ "$merged" = "$EVENT_HEAD" ]; then
           SINCE=HEAD^1
         fi
-        node "$GITHUB_ACTION_PATH/dist/lanekeeper.mjs" lint --format github --fail-on "$FAIL_ON" ${SINCE:+"--since=$SINCE"} $PLACES
+        node "$GITHUB_ACTION_PATH/dist/lanekeeper.cjs" lint --format github --fail-on "$FAIL_ON" ${SINCE:+"--since=$SINCE"} $PLACES
       shell: bash
       env:
         PLACES: ${{ inputs.places }}

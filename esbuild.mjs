@@ -142,6 +142,7 @@ const ENGINE = {
 /** A Node that is too old for the engine must still parse the file that says so. */
 const launcher = {
   ...node,
+  ...cjs,
   entryPoints: ["engine/cli/lanekeeper.ts"],
   target: "node12.22",
   plugins: [importBuilt("cli")],
@@ -156,8 +157,7 @@ const BUNDLES = [
     chunkNames: "chunk-[hash]",
     plugins: [withoutAjv, requireHttp, defineRequire],
   },
-  { ...launcher, ...esm },
-  { ...launcher, ...cjs },
+  launcher,
   {
     ...node,
     ...cjs,

@@ -42,7 +42,7 @@ export function createServices(context: vscode.ExtensionContext) {
   return {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks },
     /** The path of the command line. */
-    program: script("lanekeeper.mjs"),
+    program: script("lanekeeper.cjs"),
     /** `npm start` sets LANEKEEPER_DEMO. On desktop, global storage has its own URI scheme, but is still on disk. */
     demoFolder: vscode.Uri.file(
       process.env["LANEKEEPER_DEMO"] ??

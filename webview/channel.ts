@@ -33,8 +33,6 @@ let schemas: ReturnType<typeof requestSchemas> | undefined;
 /** Extension side: validates a page's message, calls its handler, and turns a failure into a reply. */
 export async function answerRequest(handlers: Handlers, message: unknown): Promise<FromExtension> {
   schemas ??= requestSchemas();
-  const former = v.safeParse(formerRequest(), message);
-  if (former.success) return answerRequest(handlers, former.output);
   const names = v.picklist(Object.keys(schemas) as RequestName[]);
   const parsed = v.safeParse(
     v.object({ id: v.pipe(v.number(), v.integer()), request: names, params: v.unknown() }),
@@ -54,24 +52,6 @@ export async function answerRequest(handlers: Handlers, message: unknown): Promi
 /** Extension side: whether a page's message confirms an update. */
 export function isReceipt(message: unknown): message is Receipt {
   return v.is(v.strictObject({ received: v.number() }), message);
-}
-
-/** Release 0.1.0 had these requests for `writeRules`, and programs beside a page may still send them. */
-function formerRequest() {
-  const sides = v.object({ b: v.array(v.number()) });
-  const params = v.object({ edge: v.exactOptional(v.string()), sides: v.exactOptional(sides) });
-  return v.pipe(
-    v.object({ id: v.unknown(), request: v.picklist(["openFirewallRules", "saveFirewallRules"]), params }),
-    v.transform(({ id, request, params: { sides: chosen, ...subject } }) => ({
-      id,
-      request: "writeRules",
-      params: {
-        ...subject,
-        ...(chosen && { members: chosen.b }),
-        to: request === "openFirewallRules" ? "document" : "workspace",
-      },
-    })),
-  );
 }
 
 /** Extension side: packs a push for posting, and trims its columns to the rows that are in use. */

@@ -3,7 +3,7 @@ import { Help, Option, type Command, type HelpConfiguration } from "commander";
 import { groupBy } from "../base/collections.ts";
 import { EXAMPLES, EXIT_CODES, RIGHTS } from "./examples.ts";
 
-export const HELP: HelpConfiguration = { formatHelp, optionTerm, optionDescription };
+export const HELP: HelpConfiguration = { formatHelp, optionDescription };
 
 const CONNECTING =
   `--http --token-file --ca-file --client-cert-file --client-key-file --tls-server-name --rpc --auth-file
@@ -16,7 +16,7 @@ function formatHelp(command: Command, help: Help): string {
 
   const words = wordsOf(command);
   const wrap = (text = ""): string => help.boxWrap(text, help.helpWidth ?? 80);
-  const rowOf = (option: Option): Row => [optionTerm(option), optionDescription(option)];
+  const rowOf = (option: Option): Row => [option.flags, optionDescription(option)];
 
   const options = help.visibleOptions(command);
   // Only a command that connects has --via. Another may have --key-file, to read a capture.
@@ -58,11 +58,6 @@ function table(heading: string, rows: readonly Row[], help: Help): string {
 
   const width = Math.max(...rows.map(([term]) => term.length));
   return [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help))].join("\n");
-}
-
-/** Leaves an option's second long name out of the help: it is a former name, kept as an alias. */
-function optionTerm({ flags }: Option): string {
-  return flags.replace(/^(--[\w-]+), --[\w-]+/, "$1");
 }
 
 /** Commander's description, without "(default: false)" and "(default: [])" on every flag and list. */

@@ -4,14 +4,9 @@ import { parseCidr } from "../base/address.ts";
 import { splitList } from "../base/shell.ts";
 import { parseCondition, type Condition } from "../view/report/background.ts";
 
-/**
- * `--format`; the first of `formats` is the default. `--output` is an alias kept for scripts: the help hides it
- * (see `help.ts`), but the value is stored under that name.
- */
+/** `--format`; the first of `formats` is the default. */
 export function formatOption(formats: readonly string[] = ["text", "json"]): Option {
-  return new RenamedOption("format", "--format, --output <format>", "output format")
-    .choices(formats)
-    .default(formats[0]);
+  return new Option("--format <format>", "output format").choices(formats).default(formats[0]);
 }
 
 /** An option whose value is stored as `field`, not under the name of its flag. */

@@ -22,7 +22,7 @@ async function millisecondsOf(program: string, words: readonly string[]): Promis
 }
 
 function checkWith(dist: string): Promise<number> {
-  return millisecondsOf(process.execPath, [`${dist}/lanekeeper.mjs`, "check-pool", url]);
+  return millisecondsOf(process.execPath, [`${dist}/lanekeeper.cjs`, "check-pool", url]);
 }
 
 const version = /v([\d.]+)/.exec(spawnSync(CONSUL, ["version"], { encoding: "utf8" }).stdout)?.[1] ?? "";

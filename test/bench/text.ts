@@ -13,7 +13,7 @@ import { report } from "./rows.ts";
 
 const LOG_MB = Number(process.argv[2] ?? 100);
 const ROUNDS = 3;
-const CLI = "dist/lanekeeper.mjs";
+const CLI = "dist/lanekeeper.cjs";
 
 /** A day of a busy Consul server: mostly requests and checks, and 3,000 clients that come and go. */
 function logLine(number: number): string {

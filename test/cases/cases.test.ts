@@ -41,8 +41,8 @@ async function answerTo({ run, finds, fixes }: Run, folder: string): Promise<Ans
 }
 
 function asJson(run: string): string[] {
-  if (!run.startsWith("lint ")) return ["--output", "json"];
-  return ["--format", "json", ...(run.includes(" --show ") ? [] : ["--show", "warning"])];
+  const showsWarnings = run.startsWith("lint ") && !run.includes(" --show ");
+  return ["--format", "json", ...(showsWarnings ? ["--show", "warning"] : [])];
 }
 
 function filesIn(folder: string): ReadonlyMap<string, Buffer> {

@@ -54,7 +54,7 @@ afterAll(() => {
 
 it.each([
   "observe --once --http API",
-  "observe --once --output json --http API",
+  "observe --once --format json --http API",
   "force-leave --a dc1 --b dc2 --http API",
 ])("%s", async (command) => {
   const { out } = await commands.run(folder, command.replace("API", api).split(" "));
@@ -66,7 +66,7 @@ itOnUnix("a recording, what is replayed of it, and metrics", async () => {
   const file = path.join(folder, "pool.lkrec");
   const meter = `${LOOPBACK}.7.1:${(agent.address() as AddressInfo).port + 1}`;
   const words = ["--http", api, "--record", file, "--no-redact", "--metrics", meter, "--metrics-members"];
-  const observer = spawn(process.execPath, ["dist/lanekeeper.mjs", "observe", ...words]);
+  const observer = spawn(process.execPath, ["dist/lanekeeper.cjs", "observe", ...words]);
   const metrics = await vi.waitUntil(
     async () => {
       const answer = await fetch(`http://${meter}/metrics`).then(
@@ -81,6 +81,6 @@ itOnUnix("a recording, what is replayed of it, and metrics", async () => {
   await once(observer, "exit");
   const recording = readFileSync(file, "utf8");
   expect(recording).toContain("a1");
-  const { out } = await commands.run(folder, ["replay", file, "--speed", "max", "--output", "json"]);
+  const { out } = await commands.run(folder, ["replay", file, "--speed", "max", "--format", "json"]);
   expect([metrics, recording, out].filter(isIn)).toEqual([]);
 });

@@ -53,7 +53,7 @@ function isNamed(rules: string, ip: string): boolean {
 }
 
 it.each(FIREWALL_FORMATS.map(({ id }) => id))("rules for %s", async (id) => {
-  const words = ["firewall", "--a", "dc1", "--b", "dc2", "--from", "members.json", "--dialect", id];
+  const words = ["firewall", "--a", "dc1", "--b", "dc2", "--from", "members.json", "--format", id];
   const { exit, out } = await commands.run(folder, words);
   // A NetworkPolicy is written, but says that it won't separate these pools.
   expect(exit, out).toBe(id === "kubernetes-networkpolicy" ? 1 : 0);
@@ -70,7 +70,7 @@ it.each(FIREWALL_FORMATS.map(({ id }) => id))("rules for %s", async (id) => {
 });
 
 it("diagnose names all of the other datacenter, also in JSON", async () => {
-  const { out } = await commands.run(folder, ["diagnose", "members.json", "--output", "json"]);
+  const { out } = await commands.run(folder, ["diagnose", "members.json", "--format", "json"]);
   const Printed = v.object({
     findings: v.array(v.object({ members: v.array(v.object({ name: v.string() })) })),
   });

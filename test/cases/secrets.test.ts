@@ -54,11 +54,11 @@ const COMMANDS = [
   ),
   "lint FILE --write-baseline /dev/stdout",
   "rehearse FILE",
-  "rehearse FILE --output json",
+  "rehearse FILE --format json",
   "explain FILE",
-  "explain FILE --output json",
+  "explain FILE --format json",
   "diagnose FILE",
-  "diagnose FILE --output json",
+  "diagnose FILE --format json",
 ];
 
 it.each(Object.entries(FILES))(
@@ -102,7 +102,7 @@ it("what is written for a pool has no secret of its members' tags", async () => 
   const { text, isIn } = marked(LIST, 7);
   writeFileSync(path.join(folder, "members.txt"), text);
   for (const command of [
-    "diagnose members.txt --output json",
+    "diagnose members.txt --format json",
     "firewall --a dc1 --b dc2 --from members.txt -o rules",
     "force-leave --a dc1 --b dc2 --from members.txt -o scripts",
     "unmix plan --a dc1 --b dc2 --from members.txt -o runbook",

@@ -31,7 +31,7 @@ beforeAll(async () => {
     );
   }
   await eventually("three members", async () => (await agents[0]?.members())?.length === 3);
-  command = spawn("node", ["dist/lanekeeper.mjs", "dashboard", `${LOOPBACK}.1.1:7946`], {
+  command = spawn("node", ["dist/lanekeeper.cjs", "dashboard", `${LOOPBACK}.1.1:7946`], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const [url] = (await once(command.stdout ?? process.stdin, "data")) as [Buffer];

@@ -55,7 +55,7 @@ async function leader(): Promise<string> {
 
 function observeOnce(...words: string[]): Promise<{ code: number; text: string }> {
   const args = [
-    "dist/lanekeeper.mjs",
+    "dist/lanekeeper.cjs",
     "observe",
     `${EAST}.1:8301`,
     "--key-file",
@@ -139,7 +139,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("is shown by `dashboard --federation`, from a URL and a gossip address", async () => {
     const ways = [`http://${EAST}.2:8500`, `${EAST}.1:8301`, "--key-file", path.join(folder, "key")];
     const all = ["--federation", "--cidr", `${LOOPBACK}.0.0/16`];
-    const command = spawn(process.execPath, ["dist/lanekeeper.mjs", "dashboard", ...ways, ...all]);
+    const command = spawn(process.execPath, ["dist/lanekeeper.cjs", "dashboard", ...ways, ...all]);
     onTestFinished(() => void command.kill());
     const [url] = (await once(command.stdout, "data")) as [Buffer];
 

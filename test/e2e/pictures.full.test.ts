@@ -14,7 +14,7 @@ import { observeSerf } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
-const CLI = "dist/lanekeeper.mjs";
+const CLI = "dist/lanekeeper.cjs";
 const NAME = `pictures-${process.pid}`;
 const SEED = `${LOOPBACK}.1.1:7946`;
 const place = mkdtempSync(path.join(tmpdir(), "lk-pictures-"));

@@ -42,7 +42,7 @@ describe.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not in
         return told;
       };
       const text = observing(`--metrics ${METRICS}`);
-      const json = observing("--output json");
+      const json = observing("--format json");
       const metrics = async (): Promise<string> => (await fetch(`http://${METRICS}/metrics`)).text();
       await eventually("both to watch", () => Promise.resolve(text.text !== "" && json.text !== ""));
       const watchedMs = Date.now();

@@ -9,7 +9,7 @@ const lab = new MeetingLab();
 afterAll(() => lab.stop());
 
 function check(from: string, to: string, ...more: string[]): { code: number | null; out: string } {
-  const words = ["dist/lanekeeper.mjs", "check-join", from, to, ...more];
+  const words = ["dist/lanekeeper.cjs", "check-join", from, to, ...more];
   const { status, stdout } = spawnSync("node", words, { encoding: "utf8" });
   return { code: status, out: stdout };
 }

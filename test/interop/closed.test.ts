@@ -56,7 +56,7 @@ describe.skipIf(skip("interop", consul !== undefined, "consul is not here"))("a 
 
   it("is shown whole with the variables of consul, and said to be seen in part where ACLs hide somebody", async () => {
     const seen = async (token: string): Promise<unknown> => {
-      const command = "lanekeeper observe --http --once --output json";
+      const command = "lanekeeper observe --http --once --format json";
       const { out } = await run(command, { CONSUL_HTTP_TOKEN_FILE: file(token) });
       const { pool, members } = JSON.parse(out) as {
         pool: { isWhole: boolean };

@@ -133,7 +133,6 @@ describe.skipIf(lacksNomad)("secured servers of Nomad", () => {
       const both = { ...security.variables(ip), ...consul.variables(`${LOOPBACK}.1.1`) };
       const { out } = await user.run("lanekeeper check-pool", both);
       expect(out).toMatch(/Leader +srv\n.*Leader +n-1\n/s);
-      expect(out.match(/Verdict:/g)).toHaveLength(1);
 
       for (const words of ["peers-json", "force-leave n-1", "unmix plan --a x --b y -o unmix"])
         expect(await user.run(`lanekeeper ${words}`, both)).toMatchObject({

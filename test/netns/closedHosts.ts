@@ -5,7 +5,7 @@ import type { AllowFormat } from "../../engine/view/separation/commandSheet.ts";
 import { FIREWALLD_ENV, startFirewalld } from "./firewalld.ts";
 import type { Lab, Outcome } from "./lab.ts";
 
-const CLI = path.resolve("dist/lanekeeper.mjs");
+const CLI = path.resolve("dist/lanekeeper.cjs");
 
 /** With nftables and iptables, even replies are dropped. */
 const DROP_ALL: Readonly<Record<AllowFormat, string>> = {

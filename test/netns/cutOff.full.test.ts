@@ -95,7 +95,7 @@ async function cutAndHeal(agents: Agents): Promise<void> {
 
   await lab.build([...FIRST, ...LATER]);
   for (const host of FIRST) await join(host, "a1");
-  const words = ["observe", `${lab.ip("a1")}:${agents.port}`, "--cidr", "10.77.0.0/16", "--output", "json"];
+  const words = ["observe", `${lab.ip("a1")}:${agents.port}`, "--cidr", "10.77.0.0/16", "--format", "json"];
   for (const host of GUESTS)
     lab.start(host, `guest-${host}`, process.execPath, [path.resolve("dist/lanekeeper.cjs"), ...words]);
   await eventually("the first look", () =>

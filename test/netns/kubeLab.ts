@@ -30,7 +30,7 @@ export class KubeLab {
     await this.lab.build(hosts);
     await this.lab.exec("rt", "ip", ["link", "set", "lo", "up"]);
     cpSync("dist", `${this.folder}/dist`, { recursive: true });
-    const program = `#!/bin/sh\nexec "${process.execPath}" "${this.folder}/dist/lanekeeper.mjs" "$@"\n`;
+    const program = `#!/bin/sh\nexec "${process.execPath}" "${this.folder}/dist/lanekeeper.cjs" "$@"\n`;
     this.lab.write("rt", "lanekeeper", program);
     const policy = { apiVersion: "audit.k8s.io/v1", kind: "Policy", rules: [{ level: "Metadata" }] };
     await this.server.start(

@@ -178,7 +178,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? "")).each(
         kube.lab.write("rt", "waits", "");
         watch(signal);
         await printed(signal, "enter the code");
-        const ours = processes().filter(({ command }) => command.includes("lanekeeper.mjs"));
+        const ours = processes().filter(({ command }) => command.includes("lanekeeper.cjs"));
         for (const { id } of ours) process.kill(id, signal);
         await nothingIsLeft();
         expect([ours.length, runs(), existsSync(file("waits"))]).toEqual([1, 1, true]);

@@ -12,7 +12,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
   () => {
     let lab: Lab;
     const check = async (LANEKEEPER_NO_LOCAL_AGENT = ""): Promise<string> => {
-      const words = [path.resolve("dist/lanekeeper.mjs"), "check-pool"];
+      const words = [path.resolve("dist/lanekeeper.cjs"), "check-pool"];
       const { stdout, stderr } = await lab.exec("a1", process.execPath, words, { LANEKEEPER_NO_LOCAL_AGENT });
       return stderr + stdout;
     };
@@ -26,7 +26,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
       const verbatim = ["agent", "-dev", "-node=here", "-hcl=disable_update_check=true"];
       const agent = await startAgent("consul", { ...lab.place("a1"), verbatim });
       await agent.untilPrinted(/member joined/);
-      expect(await check()).toMatch(/using the local Consul.*Verdict: well/s);
+      expect(await check()).toMatch(/using the local Consul.*^\[ OK \] .* is healthy/ms);
       expect(await check("1")).toContain("give the gossip address");
     });
   },

@@ -5,7 +5,7 @@ import { eventually, skip } from "../support/agents/agents.ts";
 import { Lab, labObstacle } from "./lab.ts";
 
 const obstacle = labObstacle([], []);
-const CLI = path.resolve("dist/lanekeeper.mjs");
+const CLI = path.resolve("dist/lanekeeper.cjs");
 
 describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("with 127.0.0.1 alone", () => {
   const lab = new Lab("lkone");

@@ -38,7 +38,7 @@ export class Operator {
     this.folder = path.join(driven.lab.folder, host);
     // A copy, because `dist` may be rebuilt in the minutes that a runbook takes.
     cpSync("dist", `${this.folder}/dist`, { recursive: true });
-    const program = `#!/bin/sh\nexec "${process.execPath}" "${this.folder}/dist/lanekeeper.mjs" "$@"\n`;
+    const program = `#!/bin/sh\nexec "${process.execPath}" "${this.folder}/dist/lanekeeper.cjs" "$@"\n`;
     driven.lab.write(host, "lanekeeper", program);
   }
 

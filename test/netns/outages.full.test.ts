@@ -12,7 +12,7 @@ import { NomadLab } from "./nomadLab.ts";
 const obstacle = labObstacle(["consul", "nomad", "alertmanager"], ["nft"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
 
-const CLI = path.resolve("dist/lanekeeper.mjs");
+const CLI = path.resolve("dist/lanekeeper.cjs");
 const OBSERVER = "a9";
 const SERVERS = ["a1", "a2", "b1"];
 const AGENTS = [...SERVERS, "a3", "a4", "b2"];

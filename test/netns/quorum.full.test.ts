@@ -13,7 +13,7 @@ import { labObstacle } from "./lab.ts";
 
 const obstacle = labObstacle(["consul", "nomad"], ["nft"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
-const CLI = path.resolve("dist/lanekeeper.mjs");
+const CLI = path.resolve("dist/lanekeeper.cjs");
 /** Autopilot gives a new server its vote after 10 s. */
 const PROMOTION_MS = 25_000;
 

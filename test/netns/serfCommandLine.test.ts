@@ -82,7 +82,7 @@ describe.skipIf(isSkipped)("a runbook by commands alone", () => {
           "observe",
           pools.address("a1"),
           "--once",
-          "--output",
+          "--format",
           "json",
         );
         const { members } = JSON.parse(stdout) as {

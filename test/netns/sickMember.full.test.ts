@@ -16,7 +16,7 @@ const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
 const AGENTS = Number(process.env["LK_HEALTH_AGENTS"] ?? 6);
 const HOSTS = Array.from({ length: AGENTS }, (_, at) => `a${at + 1}`);
 const [SICK, OBSERVER] = [`a${AGENTS - 1}`, "b1"];
-const CLI = path.resolve("dist/lanekeeper.mjs");
+const CLI = path.resolve("dist/lanekeeper.cjs");
 
 /** The ids of the findings that `observe` prints until `wanted` appears or `limitMs` have passed. */
 async function observe(

@@ -10,7 +10,7 @@ import { labObstacle } from "./lab.ts";
 const obstacle = labObstacle(["consul"], ["nft"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
 
-const CLI = path.resolve("dist/lanekeeper.mjs");
+const CLI = path.resolve("dist/lanekeeper.cjs");
 const KEY = Buffer.alloc(32, 1).toString("base64");
 const SERVERS = Object.entries({ a1: "fra", a2: "ams", b1: "nyc" });
 

@@ -94,7 +94,7 @@ async function followFromCheck(
 ): Promise<void> {
   const operator = new Operator({ ...clusters.driven, choosesClean }, "rt", (step) => user.read(step));
   const { stdout } = await operator.type(`lanekeeper check-pool ${clusters.laptopFlags("a1")}`);
-  expect(stdout).toContain("Verdict: merged");
+  expect(stdout).toMatch(/have (probably )?merged/);
   await operator.follow(/lanekeeper unmix plan .*/.exec(stdout)?.[0] ?? "false", 16);
 
   const transcript = operator.transcript();

@@ -86,7 +86,6 @@ async function checkPool(whole: WholeCluster, readings: LiveReadings): Promise<C
     const failOnError = await runCheck({ ...OPTIONS, failOn: "error", format: "json" });
     return {
       ...plain,
-      verdictLine: /^Verdict: .*/m.exec(plain.text)?.[0] ?? "",
       failOnErrorCode: failOnError.code,
       json: JSON.parse(failOnError.text) as CheckOutput["json"],
     };

@@ -38,7 +38,6 @@ export interface Outputs {
 
 export interface CheckOutput {
   readonly text: string;
-  readonly verdictLine: string;
   readonly code: number;
   readonly failOnErrorCode: number;
   readonly json: { readonly verdict: string; readonly assessment: AssessmentJson };

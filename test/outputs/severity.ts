@@ -119,14 +119,12 @@ function answersOf({ check, observe, json, metrics, page, clusterRow, statusBar 
   ];
   if (check === undefined) return answers;
 
-  const word = /^Verdict: (\w+)/.exec(check.verdictLine.replace("can't tell", "unknown"))?.[1];
   return [
     ...answers,
     ["check-pool's mark", "status", STATUSES[check.text.slice(1, 5)] ?? "none"],
     ["check-pool", "check", check.code],
     ["check-pool --fail-on error", "failOnError", check.failOnErrorCode],
     ["check-pool's JSON", "outcome", check.json.assessment.outcome],
-    ["Verdict line", "outcome", word ?? "none"],
   ];
 }
 

@@ -3,7 +3,7 @@ import { groupBy } from "../../engine/base/collections.ts";
 import type { Outputs, VerdictJson } from "./said.ts";
 
 export const LEGEND = [
-  "# check: exit code, with --fail-on error, JSON's verdict, the Verdict line",
+  "# check: exit code, with --fail-on error, JSON's verdict",
   "# observe: exit code of --once, with --alarm-on trouble",
   "# json, of the cluster and then of each pool: verdict(reasons) assessment(reasons) status unchecked(keys)",
   "# metrics: pool=lanekeeper_verdict/lanekeeper_mixed",
@@ -12,9 +12,7 @@ export const LEGEND = [
 export function verdictValues({ check, observe, json, metrics }: Outputs): string {
   const series = metrics.map(({ pool, verdict, mixed }) => `${pool}=${verdict}/${mixed}`);
   return [
-    ...(check
-      ? [`check ${check.code} ${check.failOnErrorCode} ${check.json.verdict} "${check.verdictLine}"`]
-      : []),
+    ...(check ? [`check ${check.code} ${check.failOnErrorCode} ${check.json.verdict}`] : []),
     `observe ${observe.code} ${observe.alarmOnTroubleCode}`,
     `metrics ${series.sort().join(" ")}`,
     `json ${verdictText(json.cluster)}`,

@@ -20,7 +20,7 @@ import { expectCompleteManual } from "./manual.ts";
 import { packCli } from "../buildScripts/packCli.mjs";
 import { itOnUnix, withSlashes } from "../support/system.ts";
 
-const isBuilt = existsSync("dist/lanekeeper.mjs");
+const isBuilt = existsSync("dist/lanekeeper.cjs");
 if (!isBuilt) console.warn("skipped: there is no dist/; `npm run build` makes it");
 const folder = mkdtempSync(path.join(tmpdir(), "lk-package-"));
 const home = path.join(folder, "package");
@@ -60,7 +60,6 @@ describe.skipIf(!isBuilt)("the npm package", () => {
         "extension/docs/observe.md",
         "extension/docs/rings.md",
         "dist/lanekeeper.cjs",
-        "dist/lanekeeper.mjs",
         "dist/lanekeeper.1",
         ...["browser.js", "browser.css", "dashboard.js", "dashboard.css"].map(
           (name) => `dist/webview/${name}`,

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { ask, isMissing } from "./programs.ts";
 
-const scriptFor = (shell: string): string => ask("node", ["dist/lanekeeper.mjs", "completion", shell]).stdout;
+const scriptFor = (shell: string): string => ask("node", ["dist/lanekeeper.cjs", "completion", shell]).stdout;
 
 it.skipIf(isMissing("fish"))("fish offers the words of the command so far, and no others", () => {
   const script = scriptFor("fish");

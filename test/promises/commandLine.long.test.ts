@@ -82,7 +82,6 @@ describe("a program that was written for an earlier release", () => {
   it.each([
     ["reads exit codes and JSON in a shell", 'sh "$programs/watch.sh"'],
     ["lints in CI, with SARIF and a baseline", 'sh "$programs/ci.sh"'],
-    ["asks the routes of the dashboard", 'node "$programs/page.mjs"'],
     ["scrapes the metrics", 'node "$programs/scrape.mjs"'],
   ])("%s", async (_what, line) => {
     const { code, out, err } = await user.run(line, {

@@ -26,7 +26,7 @@ export class User {
     this.folder = path.join(this.home, "work");
     cpSync(STORED, this.folder, { recursive: true });
     const program = path.join(this.home, "lanekeeper");
-    const built = path.resolve("dist/lanekeeper.mjs");
+    const built = path.resolve("dist/lanekeeper.cjs");
     writeFileSync(program, `#!/bin/sh\nexec "${process.execPath}" "${built}" "$@"\n`);
     chmodSync(program, 0o755);
   }

@@ -25,7 +25,7 @@ export class ShellFolder {
         cwd: this.path,
         encoding: "utf8",
         timeout: 60_000,
-        env: { ...process.env, NODE: process.execPath, LANEKEEPER: path.resolve("dist/lanekeeper.mjs") },
+        env: { ...process.env, NODE: process.execPath, LANEKEEPER: path.resolve("dist/lanekeeper.cjs") },
       },
     );
     return { code: status, out: stdout, err: stderr };

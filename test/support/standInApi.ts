@@ -35,7 +35,7 @@ export function runBuilt(
   return new Promise((resolve) => {
     const child = execFile(
       process.execPath,
-      ["dist/lanekeeper.mjs", ...words],
+      ["dist/lanekeeper.cjs", ...words],
       { env: { LANEKEEPER_NO_LOCAL_AGENT: "1", ...env } },
       (_, out, err) => resolve({ code: child.exitCode, out, err }),
     );

@@ -74,7 +74,7 @@ export function addCommand(program: Command): void {
     .option("--a <side>", "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
     .addOption(
-      new RenamedOption("firewallFormat", "--format, --dialect <format>", "format of the rules")
+      new RenamedOption("firewallFormat", "--format <format>", "format of the rules")
         .choices(FIREWALL_FORMATS.map(({ id }) => id))
         .default("nftables"),
     )

@@ -39,7 +39,6 @@ import {
   bothSidesOptions,
   cidrOption,
   onePoolOption,
-  RenamedOption,
   SAME_AS_FROM,
 } from "../options.ts";
 import { verbatim } from "../secretGuard.ts";
@@ -53,7 +52,7 @@ export interface ForceLeaveOptions extends Omit<RosterOptions, "from"> {
   readonly assign: readonly string[];
   readonly failed?: boolean;
   readonly filter?: string;
-  readonly format?: string;
+  readonly format?: LeaveFormat;
   readonly output?: string;
   readonly batchSize: string;
   readonly pause: string;
@@ -85,11 +84,9 @@ export function addCommand(program: Command): void {
       "instead of naming sides: force-leave the members that match, such as 'state:failed dc:dc2'",
     )
     .addOption(
-      new RenamedOption(
-        "format",
-        "--format, --style <format>",
-        "format of the commands (default: fits the product)",
-      ).choices([...LEAVE_FORMATS]),
+      new Option("--format <format>", "format of the commands (default: fits the product)").choices([
+        ...LEAVE_FORMATS,
+      ]),
     )
     .option("-o, --output <folder>", "folder for one script per side (default: print them)")
     .option("--batch-size <number>", "members to force-leave before each pause", "5")
@@ -136,9 +133,6 @@ function isSource(word: string): boolean {
 const FOR_ONE = "`lanekeeper force-leave NAME [SOURCE]`";
 
 export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
-  const format = options.format as LeaveFormat | undefined;
-  if (format !== undefined && !LEAVE_FORMATS.includes(format))
-    return exitWith(2, `"${format}" isn't a format; choose one of ${LEAVE_FORMATS.join(", ")}`);
   const batchSize = Number(options.batchSize);
   const pauseSeconds = Number(options.pause);
   if (!Number.isInteger(batchSize) || batchSize < 1)
@@ -185,7 +179,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   for (const note of new Set([...forTestCluster, ...plan.notes])) warn(note);
   if (isOneSided && split.b.length === 1) warn(`note: for one member, ${FOR_ONE} prints just the command`);
 
-  const files = sets.map((set) => forceLeaveFiles(plan, set, format));
+  const files = sets.map((set) => forceLeaveFiles(plan, set, options.format));
   if (options.output === undefined) {
     for (const [{ name, text }] of files)
       process.stdout.write(verbatim(`${files.length > 1 ? `# ---- ${name}\n` : ""}${text}`));

@@ -1,5 +1,5 @@
 /** `lanekeeper redact FILE`: copies a recording with pseudonyms for names, addresses and tags. */
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 import { redactRecording } from "../../io/files/recordings.ts";
 import { exitWith, warn } from "../terminal.ts";
 
@@ -9,9 +9,8 @@ export function addCommand(program: Command): void {
     .argument("<file>", "recording to read (*.lkrec)")
     .description("copy a recording with pseudonyms for names, addresses and tags")
     .option("-o, --output <file>", "output file (default: NAME.redacted.lkrec, next to the recording)")
-    .addOption(new Option("--out <file>").hideHelp())
-    .action((file: string, { output, out }: { output?: string; out?: string }) => {
-      const to = output ?? out ?? `${file.replace(/\.lkrec$/, "")}.redacted.lkrec`;
+    .action((file: string, { output }: { output?: string }) => {
+      const to = output ?? `${file.replace(/\.lkrec$/, "")}.redacted.lkrec`;
       const written = redactRecording(file, to);
       if (!written.ok) process.exitCode = exitWith(2, written.error);
       else {

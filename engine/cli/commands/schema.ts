@@ -3,7 +3,7 @@
  * Fields may be added; `version` grows when one is removed or changes its meaning.
  */
 import type { Command } from "commander";
-import { FIRST, FORMER_STEPS, toPublicStep } from "../../diagnose/steps/steps.ts";
+import { FIRST, toPublicStep } from "../../diagnose/steps/steps.ts";
 import { FINDING_KINDS } from "../../view/kinds/findingKinds.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { UNCHECKED_PARTS } from "../../view/report/unchecked.ts";
@@ -106,7 +106,7 @@ const member = record(
   ["product", "role"],
 );
 const step = about("the first safe step, in one word that stays when its sentence changes", {
-  enum: [...new Set(Object.keys(FIRST).map(toPublicStep)), ...FORMER_STEPS],
+  enum: [...new Set(Object.keys(FIRST).map(toPublicStep))],
 });
 const findingFields = {
   kind: about("P R W M H B, or another finding's id", text),

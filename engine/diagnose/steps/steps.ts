@@ -409,18 +409,6 @@ export const FIRST = {
   askKeepers: msg`Force-leave this name on each agent that still lists it, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
 } as const satisfies Readonly<Record<FirstStep, StepWords>>;
 
-/** Step names that occur only in the JSON of earlier releases. The JSON schema (`lanekeeper schema`) accepts them too. */
-export const FORMER_STEPS = [
-  "checkBothEnds",
-  "checkJoinList",
-  "checkPort",
-  "checkSidecar",
-  "checkThisHost",
-  "openPort",
-  "publishPort",
-  "startAgent",
-];
-
 /** The name of a step in JSON output, where all of `HEALTH_STEPS` share the name "checkHealth". */
 export function toPublicStep(step: string): string {
   return step in HEALTH_STEPS ? "checkHealth" : step;

@@ -1,12 +1,11 @@
 /**
- * Translates a report into the values that scripts rely on: JSON fields, exit codes, and the `Verdict:` line of piped
- * output. These are part of the released interface, so their spelling and meaning must not change.
+ * Translates a report into the values that scripts rely on: JSON fields and exit codes.
  *
  * Each command has its own scale. For example, a datacenter without a leader has the outcome `trouble`, and makes
  * `check-pool` exit with 1. A problem with the status `error` is never reported as "can't tell", with one exception: in
  * `diagnose`, a merge that only the members' names or networks suggest.
  */
-import { joinMessages, t, type Message } from "../../base/message.ts";
+import { joinMessages, type Message } from "../../base/message.ts";
 import { countedKind, isOnlyInformation } from "../kinds/findingKinds.ts";
 import { hasNature, isKind, isListedDown } from "../kinds/problemKinds.ts";
 import { toPublicKind } from "../kinds/publicNames.ts";
@@ -35,16 +34,6 @@ export function outcomeOf(report: Report): Outcome {
   if (isTrouble || report.status === "error") return "trouble";
 
   return reasonsOf(report).every(isOnlyMissedHere) ? "well" : "unknown";
-}
-
-/** The last line of `check-pool` and `observe --once` in a pipe, where scripts read it. */
-export function verdictLine(outcome: Outcome): string {
-  return {
-    merged: t`Verdict: merged.`,
-    trouble: t`Verdict: trouble.`,
-    unknown: t`Verdict: can't tell.`,
-    well: t`Verdict: well, as far as checked.`,
-  }[outcome];
 }
 
 /** The report as the JSON of every command has it. */

@@ -75,7 +75,7 @@ it("says in one sentence what the system refuses, and that Node is too old", () 
       "lanekeeper needs Node 20 or newer; this is Node 18.2.0.",
     ],
   ];
-  const program = path.resolve("dist/lanekeeper.mjs");
+  const program = path.resolve("dist/lanekeeper.cjs");
   const list = path.resolve("test/fixtures/stored/v1/members.txt");
   const env = { ...process.env, program, list };
   for (const [line, saying] of refused) {

@@ -55,7 +55,7 @@ itOnUnix.each([
 });
 
 itOnUnix("a recording that can't be written is a failure", async () => {
-  const command = `ulimit -f 0; "$0" dist/lanekeeper.mjs observe "$1" --once --record "$2/pool.lkrec"`;
+  const command = `ulimit -f 0; "$0" dist/lanekeeper.cjs observe "$1" --once --record "$2/pool.lkrec"`;
   const words = ["-c", command, process.execPath, await serveConsul("dc1"), new ShellFolder().path];
   await expect(promisify(execFile)("sh", words)).rejects.toMatchObject({
     code: 2,

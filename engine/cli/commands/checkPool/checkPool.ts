@@ -7,14 +7,7 @@ import { checkJson } from "../../../observe/check/checkJson.ts";
 import { checkReportText, pingHints } from "../../../observe/check/reportText.ts";
 import { idsIn } from "../../../view/pool/clusterIds.ts";
 import type { Hints } from "../../../view/report/inputs.ts";
-import {
-  CHECK_CODES,
-  outcomeOf,
-  OUTCOMES,
-  toCheckVerdict,
-  verdictLine,
-  type Outcome,
-} from "../../../view/report/verdicts.ts";
+import { CHECK_CODES, toCheckVerdict } from "../../../view/report/verdicts.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import { checkCluster, type CheckedCluster, type CheckPoolOptions } from "../../input/checkCluster.ts";
@@ -40,12 +33,6 @@ export async function runCheckPool(
     announce(api, usual.length > 1 && options.format === "text");
     reports.push(await printCheck([], { ...options, ...api.flags }, stopped));
   }
-
-  // One line for all, so that no script takes one cluster's verdict for both.
-  const outcomes = reports.map((report): Outcome => (report === undefined ? "unknown" : outcomeOf(report)));
-  const worst = OUTCOMES.find((outcome) => outcomes.includes(outcome)) ?? "unknown";
-  if (options.format === "text" && streams().stdout.isTTY !== true && reports.some(Boolean))
-    streams().stdout.write(`${verdictLine(worst)}\n`);
 
   const codes = reports.map(
     (report) => CHECK_CODES[report === undefined ? "unknown" : toCheckVerdict(report, options.failOn)],

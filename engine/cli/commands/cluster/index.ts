@@ -5,7 +5,6 @@ import { textOf } from "../../../base/message.ts";
 import { exportCluster } from "../../../simulate/testCluster/export.ts";
 import { SCENARIOS } from "../../../simulate/testCluster/scenarios/index.ts";
 import { runScenario } from "../../../simulate/testCluster/scenarios/scenario.ts";
-import { RenamedOption } from "../../options.ts";
 import { exitWith, warn, untilStopped } from "../../terminal.ts";
 import { generatedFile } from "../../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
@@ -59,7 +58,7 @@ function addStart(cluster: Command): void {
     .option("--seed <number>", "random seed for simulated time", "1")
     .option("--speed <times>", "speed of simulated time, 0.1 to 1000", "1")
     .addOption(
-      new RenamedOption("format", "--format, --output <format>", "format of the printed events")
+      new Option("--format <format>", "format of the printed events")
         .choices(["text", "json"])
         .default("text"),
     )

@@ -17,7 +17,6 @@ import { incidentSentence } from "../../../incidents/words.ts";
 import { isAnswering, leadershipIn } from "../../../view/members/poolFacts.ts";
 import { toPublicKind } from "../../../view/kinds/publicNames.ts";
 import { isCompared, liveAmong } from "../../../view/report/places.ts";
-import { outcomeOf, verdictLine } from "../../../view/report/verdicts.ts";
 import { findingsIn, hasMerge, hasProblem, knownMergesIn, type Report } from "../../../view/report/report.ts";
 import { reportDocument, verboseParts } from "../../../view/report/reportDocument.ts";
 import { hasLostMembers } from "../../../view/separation/knownMerge.ts";
@@ -312,8 +311,6 @@ export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void 
   if (!leadershipIn(own).some(isLeaderRead)) leader.forEach(print);
 
   printReport(shown, options);
-  if (isAlone && options.once === true && streams().stdout.isTTY !== true)
-    printBelow([paragraph(`${title === "" ? "" : `${title}: `}${verdictLine(outcomeOf(report))}`)]);
 }
 
 function printReport({ title, words, isCompared, cluster }: PrintedPool, options: PoolPrintOptions): void {

@@ -24,7 +24,6 @@ import type { NextOptions, ReadOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";
 import type { VerifyOptions } from "./verify.ts";
 import { MERGE_KINDS } from "../../../view/kinds/findingKinds.ts";
-import { fromPublicKind } from "../../../view/kinds/publicNames.ts";
 
 export function addCommand(program: Command): void {
   const unmix = program
@@ -91,7 +90,7 @@ function addRunbook(unmix: Command): void {
 }
 
 function firewallFormatOption(): Option {
-  return new RenamedOption("firewallFormat", "--firewall, --dialect <format>", "format of the firewall rules")
+  return new RenamedOption("firewallFormat", "--firewall <format>", "format of the firewall rules")
     .choices(FIREWALL_FORMATS.map(({ id }) => id))
     .default("nftables");
 }
@@ -101,7 +100,7 @@ function kindOption(): Option {
     "--kind <kind>",
     "what has merged, if you know better: pools (but not Raft), raft (too), federation (unwanted), lan-wan (a LAN and a WAN pool), one-sided (only one side lists the other), or bridge (one agent is in two pools)",
   ).argParser((word) => {
-    const kind = MERGE_KINDS.find((name) => name === fromPublicKind(word));
+    const kind = MERGE_KINDS.find((name) => name === word);
     if (kind === undefined) throw new InvalidArgumentError(`Choose one of ${MERGE_KINDS.join(", ")}.`);
     return kind;
   });

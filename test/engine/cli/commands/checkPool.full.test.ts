@@ -38,7 +38,7 @@ const checkPool = (...words: string[]) => lanekeeper("check-pool", ...words);
 
 function lanekeeper(...words: string[]): Promise<{ code: number | null; out: string; err: string }> {
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, ["dist/lanekeeper.mjs", ...words], (_, out, err) =>
+    const child = execFile(process.execPath, ["dist/lanekeeper.cjs", ...words], (_, out, err) =>
       resolve({ code: child.exitCode, out, err }),
     );
   });
@@ -76,7 +76,7 @@ it.concurrent("without --cidr, asks only the given member, names the range, and 
 function reportOfMerge(address: string, range: string): Promise<string> {
   return eventually("a merge", async () => {
     const { out } = await checkPool(address, "--cidr", range);
-    return out.includes("Verdict: merged") && out;
+    return /^\[(FAIL|WARN)\] Merges/m.test(out) && out;
   });
 }
 

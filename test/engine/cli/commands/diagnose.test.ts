@@ -86,7 +86,7 @@ it("has commands that work as they are printed", async () => {
   const results = printed.map((command = "") =>
     spawnSync(
       "sh",
-      ["-c", command.replace("lanekeeper", `'${process.execPath}' '${path.resolve("dist/lanekeeper.mjs")}'`)],
+      ["-c", command.replace("lanekeeper", `'${process.execPath}' '${path.resolve("dist/lanekeeper.cjs")}'`)],
       {
         cwd: folder,
         encoding: "utf8",

@@ -104,7 +104,7 @@ describe("lanekeeper firewall", () => {
       "10.1.0.0/16",
       "--b",
       "10.2.0.0/16,10.3.0.1",
-      "--dialect",
+      "--format",
       "iptables",
       "-o",
       output,
@@ -135,7 +135,7 @@ describe("lanekeeper firewall", () => {
   });
 
   it.each([
-    [["--dialect", "no-such-format"], "no-such-format"],
+    [["--format", "no-such-format"], "no-such-format"],
     [["--widen", "99,1"], "--widen needs"],
     [["--confirm-within", "soon"], "--confirm-within needs"],
     [["--assign", "odd=c"], "is not NAME=a"],
@@ -161,7 +161,7 @@ describe("lanekeeper firewall", () => {
       expect(asked).toMatchObject({ status: 2, stdout: "" });
       expect(asked.stderr).toContain("--ring or --no-ring");
     }
-    const keys = ["firewall", ...sides, "--dialect", "gossip-keys"];
+    const keys = ["firewall", ...sides, "--format", "gossip-keys"];
     expect((await run(...keys, "--ring")).stdout).toContain("cluster_label: side-a");
     expect((await run(...keys, "--no-ring")).stdout).toContain("serf keygen");
     const refused = await run("force-leave", ...sides, "--ring");
@@ -225,7 +225,7 @@ describe("lanekeeper force-leave", () => {
       "dc2",
       "--assign",
       "odd=b",
-      "--style",
+      "--format",
       "http",
     );
     expect(status).toBe(1);

@@ -6,7 +6,7 @@ import { printed as awaitPrinted, User } from "../../../promises/user.ts";
 import { misfits } from "../../../support/misfits.ts";
 
 function printed(words: readonly string[], input = ""): unknown {
-  const { stdout } = spawnSync("node", ["dist/lanekeeper.mjs", ...words], { encoding: "utf8", input });
+  const { stdout } = spawnSync("node", ["dist/lanekeeper.cjs", ...words], { encoding: "utf8", input });
   return JSON.parse(stdout);
 }
 
@@ -14,11 +14,11 @@ const MEMBERS =
   "Node  Address  Status  Type  Build  Protocol  DC\na  10.1.0.1:8301  alive  server  1.8.7  2  dc1\n";
 const EXAMPLES: Readonly<Record<string, () => unknown>> = {
   lint: () => printed(["lint", "test/fixtures/workspace", "--format", "json"]),
-  diagnose: () => printed(["diagnose", "-", "--output", "json"], `${MEMBERS}what is this\n`),
+  diagnose: () => printed(["diagnose", "-", "--format", "json"], `${MEMBERS}what is this\n`),
   checkJoin: () => printed(["check-join", "127.0.0.1:1", "127.0.0.1:1", "--format", "json"]),
   explain: () =>
-    printed(["explain", "-", "--output", "json"], "memberlist: Suspect a has failed, no acks received\nwhat"),
-  rehearse: () => printed(["rehearse", "test/fixtures/workspace", "--output", "json"]),
+    printed(["explain", "-", "--format", "json"], "memberlist: Suspect a has failed, no acks received\nwhat"),
+  rehearse: () => printed(["rehearse", "test/fixtures/workspace", "--format", "json"]),
   unmixRehearse: () =>
     printed(
       "unmix rehearse --a dc1 --b dc2 --from test/fixtures/outputs/P-serf.txt --format json".split(" "),
@@ -54,7 +54,7 @@ it("describes every command that prints JSON", () => {
   const described = Object.values(OUTPUT_SCHEMA.$defs).flatMap(({ description = "" }) =>
     description.replace(/ --.*/, "").split(/, | and /),
   );
-  const { stdout } = spawnSync("node", ["dist/lanekeeper.mjs", "manual"], { encoding: "utf8" });
+  const { stdout } = spawnSync("node", ["dist/lanekeeper.cjs", "manual"], { encoding: "utf8" });
   const withJson = stdout
     .split(".SH LANEKEEPER ")
     .filter((help) => /"json"|as JSON/.test(help))

@@ -108,7 +108,7 @@ describe("lists", () => {
     ],
     ["serf members -format=json", SERF_JSON, ["plain 127.85.250.3 7946 alive tags serf unknown "]],
     [
-      "lanekeeper observe --output json",
+      "lanekeeper observe --format json",
       '{"version":1,"pool":{"plane":"wan","isWhole":true},"members":[{"name":"s1.dc1","address":"10.0.0.1","port":8302,"state":"suspect","tags":{"role":"node","dc":"dc1"}}]}',
       ["s1.dc1 10.0.0.1 8302 suspect tags consul client dc1"],
     ],

@@ -89,7 +89,7 @@ describe("a roster", () => {
     });
   });
 
-  it("is read from what observe --output json printed", () => {
+  it("is read from what observe --format json printed", () => {
     const member = {
       name: "a1",
       address: "fd77:1::11",

@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import { commit, COPIED, git, STAGING, TERRAFORM } from "../../../../support/lint/repository.ts";
 import { itOnUnix } from "../../../../support/system.ts";
 
-const CLI = path.resolve("dist/lanekeeper.mjs");
+const CLI = path.resolve("dist/lanekeeper.cjs");
 const RULE = "value-copied-from-other-environment";
 let top: string;
 let folder: string;

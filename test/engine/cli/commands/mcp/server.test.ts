@@ -15,7 +15,7 @@ const Answer = v.object({
 
 beforeAll(() =>
   client.connect(
-    new StdioClientTransport({ command: process.execPath, args: ["dist/lanekeeper.mjs", "mcp", POOL] }),
+    new StdioClientTransport({ command: process.execPath, args: ["dist/lanekeeper.cjs", "mcp", POOL] }),
   ),
 );
 afterAll(() => client.close());
