@@ -2,10 +2,8 @@
 
 export const COMMANDS = {
   observePool: "lanekeeper.pool.observe",
-  addPool: "lanekeeper.pool.add",
   editPool: "lanekeeper.pool.edit",
   removePool: "lanekeeper.pool.remove",
-  checkPool: "lanekeeper.pool.preflight",
   checkHealth: "lanekeeper.pool.checkHealth",
   checkJoin: "lanekeeper.join.check",
   joinPool: "lanekeeper.pool.join",
@@ -14,14 +12,12 @@ export const COMMANDS = {
   setKey: "lanekeeper.pool.setKey",
   forgetSecrets: "lanekeeper.pool.forgetSecrets",
   findMember: "lanekeeper.member.find",
-  revealMember: "lanekeeper.member.reveal",
   copyMetrics: "lanekeeper.metrics.copy",
   copyDiagnostics: "lanekeeper.copyDiagnostics",
   openWalkthrough: "lanekeeper.openWalkthrough",
   showCompatibility: "lanekeeper.showCompatibility",
   copyCiSnippet: "lanekeeper.lint.copyCiSnippet",
   newGossipKey: "lanekeeper.newGossipKey",
-  openDashboardToSide: "lanekeeper.dashboard.openToSide",
   openDashboard: "lanekeeper.dashboard.open",
   turnPage: "lanekeeper.dashboard.page",
   pingMember: "lanekeeper.member.ping",
@@ -56,8 +52,6 @@ export const LINT_ACTIONS = {
 export const REMEDY_COMMANDS = {
   openPorts: "lanekeeper.firewall.open",
   generateFirewall: "lanekeeper.firewall.generate",
-  generateFirewallAs: "lanekeeper.firewall.generateAs",
-  saveRuleSet: "lanekeeper.firewall.saveSet",
   generateForceLeave: "lanekeeper.forceLeave.generate",
   verifyIsolation: "lanekeeper.firewall.verify",
   copyUndo: "lanekeeper.firewall.copyUndo",
@@ -68,7 +62,6 @@ export const REMEDY_COMMANDS = {
 /** Commands of the runbook. */
 export const UNMIX_COMMANDS = {
   start: "lanekeeper.unmix.start",
-  next: "lanekeeper.unmix.next",
   openRunbook: "lanekeeper.unmix.openRunbook",
   rehearse: "lanekeeper.unmix.rehearse",
   remove: "lanekeeper.unmix.remove",
@@ -96,7 +89,6 @@ export const WALKTHROUGH = "lanekeeper.start";
 export const CLUSTER_COMMANDS = {
   start: "lanekeeper.cluster.start",
   demo: "lanekeeper.cluster.demo",
-  scenario: "lanekeeper.cluster.scenario",
   dashboard: "lanekeeper.cluster.dashboard",
   stop: "lanekeeper.cluster.stop",
   delete: "lanekeeper.cluster.delete",
@@ -127,9 +119,7 @@ export const ALL_COMMANDS: readonly string[] = [
 ].flatMap((group) => Object.values<string>(group));
 
 export const VIEWS = {
-  remediation: "lanekeeper.remediation",
   pools: "lanekeeper.pools",
-  testClusters: "lanekeeper.testClusters",
   agentConfigs: "lanekeeper.agentConfigs",
 } as const;
 export const PANEL_TYPE = "lanekeeper.dashboard";
@@ -170,9 +160,6 @@ export const SETTINGS = {
   askServers: "observe.askServers",
   maxMembers: "observe.maxMembers",
   observeHistory: "observe.history",
-  dashboardDensity: "dashboard.theme.density",
-  dashboardUpdateRate: "dashboard.updateRate",
-  dashboardDefaultPage: "dashboard.defaultPage",
   lintEnable: "lint.enable",
   lintRun: "lint.run",
   lintFiles: "lint.files",

@@ -14,7 +14,7 @@ import { registerRecordingEditor } from "./recording/recordings.ts";
 import { registerLinks } from "./registerLinks.ts";
 import { createServices } from "./services.ts";
 import { registerStatusBar } from "./status/statusBar.ts";
-import { agentConfigsView, poolViews } from "./trees/views.ts";
+import { agentConfigsView, poolsView } from "./trees/views.ts";
 import type { LanekeeperApi } from "./types.d.ts";
 import { registerRuleLenses } from "./unmix/ruleSets.ts";
 import { registerRunbookNotices } from "./unmix/runbookNotices.ts";
@@ -28,14 +28,13 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
   const services = createServices(context);
   const { sessions, recordings, clusters, log } = services;
   const dashboards = new Dashboards(services, commands);
-  const [tree, ...extraViews] = poolViews(services);
+  const tree = poolsView(services);
 
   context.subscriptions.push(
     ...registerCommands(log, async () => (await commands()).addCommands(services, dashboards, tree)),
     dashboards,
     tree,
     agentConfigsView(services),
-    ...extraViews,
     registerLinting(services),
     registerRecordingEditor(recordings.open, (id, panel) => dashboards.fill(id, panel)),
     registerStatusBar(services),

@@ -26,16 +26,9 @@ export const PAGES = ["overview", "members", "timeline", "separate"] as const;
 export const ADVANCED_PAGES = ["health", "messages", "keys"] as const;
 export type Page = (typeof PAGES)[number] | (typeof ADVANCED_PAGES)[number];
 
-/** Names of earlier releases, which settings, key bindings and stored state may still have. */
-const FORMER_PAGES = new Map<unknown, Page>([
-  ["topology", "overview"],
-  ["suspicion", "timeline"],
-  ["remediate", "separate"],
-]);
-
-/** The page that has this name, or had it. */
+/** The page that has this name. */
 export function pageOf(name: unknown): Page | undefined {
-  return [...PAGES, ...ADVANCED_PAGES].find((page) => page === name) ?? FORMER_PAGES.get(name);
+  return [...PAGES, ...ADVANCED_PAGES].find((page) => page === name);
 }
 
 /** A page, and the runbook that the Separate page is to show. */
@@ -99,8 +92,7 @@ export type Push =
   | { readonly kind: "cluster"; readonly cluster: ShownCluster | undefined }
   | { readonly kind: "select"; readonly pool?: string; readonly members: readonly number[] }
   /** What was selected before the page was hidden. Unlike `select`, it opens no page. */
-  | { readonly kind: "selection"; readonly members: readonly number[] }
-  | { readonly kind: "settings"; readonly settings: DashboardSettings };
+  | { readonly kind: "selection"; readonly members: readonly number[] };
 
 export type ShownCluster = Pick<ClusterStatus, "name" | "state" | "speed" | "faults" | "scenario"> &
   TestMembers & {
@@ -127,7 +119,6 @@ interface WithSnapshot {
   readonly log: EventLog;
   /** Counts of gossip messages, one sample every few seconds. */
   readonly vitals: readonly VitalsSample[];
-  readonly settings: DashboardSettings;
   /** The past moment of a live pool that was asked for, ms since 1970. Absent if the view is live. */
   readonly pastMs?: number;
   /** The pool has a new reader, which numbers the members in its own way. */
@@ -143,11 +134,6 @@ export type PostedView = Omit<PoolView, "coordinates" | "strings" | "tagSets"> &
   readonly tagSets: PackedLists;
   readonly coordinates: PackedCoordinates;
 };
-
-export interface DashboardSettings {
-  readonly density: "comfortable" | "compact";
-  readonly defaultPage: Page;
-}
 
 /**
  * The two sides of firewall rules: those of an edge, these members against all others, or those that the user

@@ -12,6 +12,7 @@ import { ClusterRun } from "../simulate/testCluster/clusterRun.ts";
 import { listen, openParentPort } from "./parentPort.ts";
 import { startControlled } from "../simulate/testCluster/controlledRun.ts";
 import { RealRun } from "../simulate/testCluster/real/realRun.ts";
+import { UPDATE_EVERY_MS } from "../view/requests/poolProtocol.ts";
 
 /** How often the status is checked for changes. */
 const STATUS_MS = 500;
@@ -87,8 +88,7 @@ async function runBuiltIn(command: StartCommand): Promise<void> {
   const sendNews = (): void => {
     sendStatus();
     for (const pool of started.value.cluster.pools.values()) {
-      if (!followed.has(pool))
-        follow(pool, started.value.cluster.runtime, 1_000 / command.updatesPerSecondMax);
+      if (!followed.has(pool)) follow(pool, started.value.cluster.runtime, UPDATE_EVERY_MS);
       followed.add(pool);
     }
   };

@@ -15,11 +15,12 @@ import { isTransient } from "../observe/client/connection/problems.ts";
 import { contactable } from "../observe/client/connection/ranges.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
 import { NO_KEYRING } from "../view/requests/keyring.ts";
-import type {
-  AttachRequest,
-  PoolQuestions,
-  WorkerCommand,
-  WorkerReply,
+import {
+  UPDATE_EVERY_MS,
+  type AttachRequest,
+  type PoolQuestions,
+  type WorkerCommand,
+  type WorkerReply,
 } from "../view/requests/poolProtocol.ts";
 import { isFromRpcPort } from "../view/pool/raft.ts";
 import type { PoolProblem } from "../view/pool/poolView.ts";
@@ -130,7 +131,7 @@ async function attach(request: AttachRequest): Promise<void> {
   const attached = await attachPool(request, trace);
 
   // A pool that is down may come back. A wrong key won't fix itself, and each try leaves an error in a log.
-  if (attached.ok || !isTransient(attached.error)) return watch(attached, request);
+  if (attached.ok || !isTransient(attached.error)) return watch(attached);
 
   const advice = t`${attached.error.advice} Lanekeeper keeps trying.`;
   const isFirstFailure = retryTimer === undefined;
@@ -153,10 +154,10 @@ async function join(): Promise<void> {
   const onLeft = (isConfirmed: boolean): void => {
     if (isConfirmed) reply({ kind: "left" });
   };
-  watch(await attachMember(request, plan, onLeft), request);
+  watch(await attachMember(request, plan, onLeft));
 }
 
-function watch(attached: Result<PoolSource, PoolProblem>, request: AttachRequest): void {
+function watch(attached: Result<PoolSource, PoolProblem>): void {
   if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
   pool = attached.value;
   reply({ kind: "snapshot", view: pool.snapshot() });
@@ -165,7 +166,7 @@ function watch(attached: Result<PoolSource, PoolProblem>, request: AttachRequest
     flushTimer ??= setTimeout(() => {
       flushTimer = undefined;
       if (pool !== undefined) sendChanges(pool);
-    }, 1_000 / request.updatesPerSecondMax);
+    }, UPDATE_EVERY_MS);
   });
 }
 

@@ -4,6 +4,7 @@ import type { RecordingCommand, RecordingReply } from "../observe/recording/reco
 import { openLines, redactRecording, startRecording, type RunningRecording } from "../io/files/recordings.ts";
 import { PlayedRecording } from "../io/files/playedRecording.ts";
 import { openParentPort } from "./parentPort.ts";
+import { UPDATE_EVERY_MS } from "../view/requests/poolProtocol.ts";
 
 /** Time between two messages about the length of a recording, ms. */
 const PROGRESS_MS = 1_000;
@@ -33,7 +34,7 @@ function handleCommand(command: RecordingCommand): void {
       running?.stop(command.reason);
       return end(undefined);
     case "open":
-      return open(command.path, command.updatesPerSecondMax);
+      return open(command.path);
     case "moveTo":
       return shown?.moveTo(command.atMs);
     case "step":
@@ -71,8 +72,8 @@ function end(problem: string | undefined): void {
   port.close();
 }
 
-function open(path: string, updatesPerSecondMax: number): void {
+function open(path: string): void {
   const lines = openLines(path);
   if (!lines.ok) return reply({ kind: "failed", message: `${lines.error}.` });
-  shown = new PlayedRecording(lines.value, path, 1_000 / updatesPerSecondMax, reply);
+  shown = new PlayedRecording(lines.value, path, UPDATE_EVERY_MS, reply);
 }

@@ -29,7 +29,6 @@ import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
 import type { Services } from "../services.ts";
-import { readSettings } from "../workbench/settings.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
 import { pageHtml } from "./html.ts";
 import { inOneBuffer } from "./oneBuffer.ts";
@@ -306,7 +305,7 @@ export class DashboardPanel {
     const hasNewIds = session !== (this.sentSession ?? session);
     this.sentSession = session;
     this.feed = new PoolFeed(view, log);
-    return { kind: "snapshot", view, log, vitals, settings: readSettings().dashboard, hasNewIds, ...past };
+    return { kind: "snapshot", view, log, vitals, hasNewIds, ...past };
   }
 
   /** The latest view, or the one at the past moment that the page shows. */
@@ -334,10 +333,6 @@ export class DashboardPanel {
 
   sendCluster(): void {
     this.pushIfNew({ kind: "cluster", cluster: this.services.clusters.ofPool(this.poolId)?.shown });
-  }
-
-  sendSettings(): void {
-    this.push({ kind: "settings", settings: readSettings().dashboard });
   }
 
   sendRemediation(): void {

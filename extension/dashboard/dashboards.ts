@@ -8,7 +8,6 @@ import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, pageOf } from "../../webview/protocol.ts";
 import { PANEL_TYPE } from "../contributions.ts";
 import type { Services } from "../services.ts";
-import { onSettingsChange } from "../workbench/settings.ts";
 import type { DashboardPanel, DashboardTarget } from "./dashboardPanel.ts";
 
 export class Dashboards implements vscode.Disposable {
@@ -40,7 +39,6 @@ export class Dashboards implements vscode.Disposable {
       statuses.onChange(() => this.leaveUnansweredPool()),
       remediations.onChange(() => panels.forEach((panel) => panel.sendRemediation())),
       clusters.onChange(() => panels.forEach((panel) => panel.sendCluster())),
-      onSettingsChange(() => panels.forEach((panel) => panel.sendSettings())),
     );
   }
 
@@ -48,7 +46,7 @@ export class Dashboards implements vscode.Disposable {
    * Shows the one panel of this pool's cluster; `ALL_POOLS` stands for the page of all pools. Rules and runbooks act
    * on one pool, so for them a panel of that pool takes its place.
    */
-  async open(asked: string, target: DashboardTarget = {}, toSide = false): Promise<void> {
+  async open(asked: string, target: DashboardTarget = {}): Promise<void> {
     const { DashboardPanel } = await this.load();
     const mainOf = (id: string): string => this.services.statuses.get(id)?.partOf ?? id;
     const poolId = pageOf(target.page) === "separate" ? asked : mainOf(asked);
@@ -58,8 +56,7 @@ export class Dashboards implements vscode.Disposable {
 
     const create = (): vscode.WebviewPanel => {
       const name = poolId === ALL_POOLS ? t`All Pools` : (this.services.statuses.get(poolId)?.name ?? poolId);
-      const viewColumn = toSide ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
-      const column = { viewColumn, preserveFocus: target.keepsFocus === true };
+      const column = { viewColumn: vscode.ViewColumn.Active, preserveFocus: target.keepsFocus === true };
       return vscode.window.createWebviewPanel(
         PANEL_TYPE,
         `${name} — Lanekeeper`,

@@ -29,16 +29,6 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
     if (poolId !== undefined) await dashboards.open(poolId, row ?? {});
   });
 
-  onCommand(COMMANDS.openDashboardToSide, async (row?: TreeRow) => {
-    const pool = await chooseCluster(services, attachedPools(sessions), row);
-    if (pool !== undefined) await dashboards.open(pool.id, row ?? {}, true);
-  });
-
-  onCommand(COMMANDS.revealMember, async (row?: TreeRow) => {
-    if (row?.member === undefined) throw noMembers();
-    await dashboards.open(row.poolId, { member: row.member });
-  });
-
   onCommand(COMMANDS.turnPage, (page?: string) => turnPage(dashboards, page));
 
   onCommand(COMMANDS.setKey, (row?: TreeRow) => setKey(services, row));

@@ -80,10 +80,6 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     return show(isResumed ? about.poolId : await observeAgain(namedId(about.poolId)), { mayCoverFile: true });
   });
   onCommand(INCLUDE_MEMBERS, (about: RangesArgument) => includeMembers(services, about));
-  onCommand(COMMANDS.addPool, async () => show(await askAndObserve()));
-  onCommand(COMMANDS.checkPool, async (about?: PoolArgument) =>
-    show(await askAndObserve(stoppedPool(about?.poolId))),
-  );
 }
 
 interface RangesArgument extends PoolArgument {

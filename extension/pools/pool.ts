@@ -64,10 +64,7 @@ export interface AttachSecrets {
 export function createAttachRequest(
   pool: KnownPool,
   secrets: AttachSecrets,
-  pace: Pick<
-    AttachRequest,
-    "updatesPerSecondMax" | "intervalMs" | "bindIp" | "membersMax" | "isTraced" | "asksServers"
-  >,
+  pace: Pick<AttachRequest, "intervalMs" | "bindIp" | "membersMax" | "isTraced" | "asksServers">,
 ): AttachRequest {
   return {
     poolId: pool.id,
@@ -82,7 +79,6 @@ export function createAttachRequest(
     label: pool.label,
     keys: pool.api === undefined ? secrets.keys : [],
     confirmedCidrs: pool.confirmedCidrs,
-    updatesPerSecondMax: pace.updatesPerSecondMax,
     intervalMs: pace.intervalMs,
     asksServers: pace.asksServers,
     ...(pace.membersMax === undefined ? {} : { membersMax: pace.membersMax }),

@@ -5,7 +5,6 @@ import { t } from "../../webview/l10n.ts";
 import { CONTEXTS, RECORDING_EDITOR } from "../contributions.ts";
 import { setContext } from "../workbench/log.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
-import { readSettings } from "../workbench/settings.ts";
 import {
   RecordingInEditor,
   SessionRecording,
@@ -101,8 +100,7 @@ export class OpenRecordings implements vscode.Disposable {
     );
     this.open.set(id, recording);
 
-    const { updatesPerSecondMax } = readSettings();
-    if (isOnDisk) recording.send({ kind: "open", path: uri.fsPath, updatesPerSecondMax });
+    if (isOnDisk) recording.send({ kind: "open", path: uri.fsPath });
     else
       recording.fail({
         message: t`Recordings can be opened only from a disk of this machine, not from ${`${uri.scheme}:`}`,

@@ -9,7 +9,7 @@ import { cancellable, chooseOne, showStatusMessage, pickOne } from "../workbench
 import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import { commandOnAgents } from "./buttons.ts";
-import { askCluster, askFault, askScenario } from "./clusterQuestions.ts";
+import { askCluster, askFault } from "./clusterQuestions.ts";
 import { chooseConsul } from "./consulProgram.ts";
 import type { ClusterStart, TestCluster } from "./testCluster.ts";
 import type { TestClusters } from "./testClusters.ts";
@@ -33,16 +33,14 @@ export function registerClusterCommands(services: Services, dashboards: Dashboar
     const location = { viewId: VIEWS.pools };
     await show(await vscode.window.withProgress({ location }, () => clusters.start(start)));
   };
-  const startAfter = (ask: typeof askCluster) => async (): Promise<void> => {
-    const start = await ask(clusters.list().map(({ name }) => name));
-    if (start !== undefined) await startAndShow(start);
-  };
 
   onCommand(CHOOSE_CONSUL, async (start: ClusterStart) => {
     if (await chooseConsul(start)) await startAndShow(start);
   });
-  onCommand(CLUSTER_COMMANDS.start, startAfter(askCluster));
-  onCommand(CLUSTER_COMMANDS.scenario, startAfter(askScenario));
+  onCommand(CLUSTER_COMMANDS.start, async () => {
+    const start = await askCluster(clusters.list().map(({ name }) => name));
+    if (start !== undefined) await startAndShow(start);
+  });
   onCommand(CLUSTER_COMMANDS.dashboard, onOne(show, "running"));
   onCommand(
     CLUSTER_COMMANDS.stop,

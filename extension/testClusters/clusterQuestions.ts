@@ -76,7 +76,7 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
   return { spec: { name, ...defaults, ...members }, scenario: undefined, accident };
 }
 
-export async function askScenario(taken: readonly string[]): Promise<ClusterStart | undefined> {
+async function askScenario(taken: readonly string[]): Promise<ClusterStart | undefined> {
   const { SCENARIO_CHOICES } = await loadTools();
   const items = SCENARIO_CHOICES.map(({ id, title, teaches }) => ({
     label: textOf(title),

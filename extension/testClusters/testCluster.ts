@@ -103,7 +103,7 @@ export class TestCluster {
   }
 
   /** Starts the thread; resolves when there is a pool to show, or when the cluster has failed. */
-  run(scriptPath: string, updatesPerSecondMax: number, consulPath?: string): Promise<void> {
+  run(scriptPath: string, consulPath?: string): Promise<void> {
     const options = this.start.spec.runs === "simulated" ? { resourceLimits: ROOMY } : {};
     return new Promise((resolve) => {
       const handle = (reply: ClusterWorkerReply): void => {
@@ -117,7 +117,7 @@ export class TestCluster {
         resolve();
       };
       this.worker = new Thread(scriptPath, handle, end, options);
-      this.worker.send({ kind: "start", ...this.start, updatesPerSecondMax, consulPath });
+      this.worker.send({ kind: "start", ...this.start, consulPath });
     });
   }
 

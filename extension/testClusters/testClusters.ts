@@ -46,7 +46,7 @@ export class TestClusters implements vscode.Disposable {
   /** Starts a test cluster. Rejects with the reason if it fails to start; one that has never run isn't listed then. */
   async start(start: ClusterStart): Promise<TestCluster> {
     const { name, runs } = start.spec;
-    const { updatesPerSecondMax, consulPath } = readSettings();
+    const { consulPath } = readSettings();
     if (runs !== "simulated") requireNetwork();
     if (runs === "real") await requireConsul(consulPath, start);
 
@@ -54,7 +54,7 @@ export class TestClusters implements vscode.Disposable {
     if (earlier?.isRunning === true) throw new Error(t`The test cluster ${name} is already running.`);
 
     const cluster = this.add(start);
-    const started = cluster.run(this.workerPath, updatesPerSecondMax, consulPath);
+    const started = cluster.run(this.workerPath, consulPath);
     this.changed();
     await started;
 

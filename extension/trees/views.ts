@@ -20,8 +20,7 @@ import type { RowIcon, TreeRow } from "./treeRow.ts";
 
 export type PoolsView = Tree<TreeRow>;
 
-/** *Pools*, and the two views that repeat a part of it if the setting `extraViews` is on. */
-export function poolViews(services: Services): readonly [PoolsView, ...PoolsView[]] {
+export function poolsView(services: Services): PoolsView {
   const { sessions, statuses, recordings, clusters, runbooks, ruleSets } = services;
 
   const byName = (rows: TreeRow[]): TreeRow[] => rows.sort((a, b) => compareNames(a.label, b.label));
@@ -29,16 +28,11 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     statuses.clusters
       .filter(({ main }) => testClusterOf(main) === testCluster)
       .map((each) => observedRow(services, each));
-  const clusterRows = (): TreeRow[] =>
-    clusters.list().map((each) => clusterRow(each, poolRows(each.name)[0]));
-  const remedyRows = (): TreeRow[] => [
-    ...runbooks.list().map(runbookRow),
-    ...ruleSets.list().map((set) => ruleSetRow(set, runbooks.list(), Date.now())),
-  ];
   const rows = (): TreeRow[] => [
     ...byName(poolRows()).sort(outagesFirst),
-    ...clusterRows(),
-    ...remedyRows(),
+    ...clusters.list().map((each) => clusterRow(each, poolRows(each.name)[0])),
+    ...runbooks.list().map(runbookRow),
+    ...ruleSets.list().map((set) => ruleSetRow(set, runbooks.list(), Date.now())),
     ...byName(detachedRows(services)),
     ...recordings.open.list().map(recordingRow),
   ];
@@ -57,12 +51,8 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     ...[sessions.onListChange, clusters.onChange, onSettingsChange],
     ...[recordings.running.onChange, recordings.open.onChange, runbooks.onChange, ruleSets.onChange],
   ];
-  const source = { tooltip, changes, throttledChange: statuses.onChange, icons: POOL_ICONS };
-  const tree = new Tree(
-    VIEWS.pools,
-    { ...source, rows, renew },
-    { showCollapseAll: true, canSelectMany: true },
-  );
+  const source = { rows, renew, tooltip, changes, throttledChange: statuses.onChange, icons: POOL_ICONS };
+  const tree = new Tree(VIEWS.pools, source, { showCollapseAll: true, canSelectMany: true });
 
   tree.view.onDidChangeSelection(({ selection }) => {
     for (const session of sessions.list()) {
@@ -71,11 +61,7 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     }
   });
 
-  return [
-    tree,
-    new Tree(VIEWS.testClusters, { ...source, rows: clusterRows }),
-    new Tree(VIEWS.remediation, { ...source, rows: remedyRows }),
-  ];
+  return tree;
 }
 
 /** A cluster with one observed way has its row already, as after a reload, which resumes its ways one by one. */

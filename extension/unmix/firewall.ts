@@ -12,10 +12,9 @@ import {
   type RuleFile,
   type SidesRule,
 } from "../../engine/index.ts";
-import { RULE_SCOPES, type RuleScope } from "../../engine/view/separation/firewallRules.ts";
+import type { RuleScope } from "../../engine/view/separation/firewallRules.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import type { Handlers, Params } from "../../webview/protocol.ts";
-import { SCOPE_TEXTS } from "../../webview/words.ts";
 import { COMMANDS, REMEDY_COMMANDS } from "../contributions.ts";
 import { openDocument, saveFiles } from "../workbench/documents.ts";
 import { pickOne } from "../workbench/quickInput.ts";
@@ -39,13 +38,8 @@ export function registerFirewall(services: Services): void {
   onClick(REMEDY_COMMANDS.generateFirewall, async (click) => {
     // Config files have no dashboard that could show a preview.
     if (click.kind !== "lanes") await openPreview(services, click);
-    else if (await askFormat()) await writeUnseen(services, click, "document");
+    else if (await askFormat()) await writeForLanes(services, click);
   });
-  onClick(REMEDY_COMMANDS.generateFirewallAs, async (click) => {
-    const scope = (await askFormat()) && (await chooseScope());
-    if (scope !== undefined) await writeUnseen(services, click, "document", scope);
-  });
-  onClick(REMEDY_COMMANDS.saveRuleSet, (click) => writeUnseen(services, click, "folder"));
 }
 
 async function openPreview({ sessions, statuses }: Services, click: Click): Promise<void> {
@@ -134,14 +128,15 @@ export async function chooseFirewallFormat(
   return format;
 }
 
-type Destination = "document" | "folder" | "workspace" | "list";
+/** Writes rules for the agents of two lanes in the workspace, and asks what a preview would ask. */
+async function writeForLanes(services: Services, click: Extract<Click, { kind: "lanes" }>): Promise<void> {
+  const lanes = await services.linting.ask()?.isolation(click.lanes);
+  if (lanes === undefined)
+    throw new Error(t`One of the two pools is no longer in the configs. Lint the workspace again.`);
 
-/** Writes rules without a preview, and asks what the preview would ask. */
-async function writeUnseen(services: Services, click: Click, to: Destination, scope = usualScope()) {
-  const subject = await subjectOf(services, click);
-  const ports = (await loadTools()).portsOfScope(scope);
-  const policy = subject && (await buildPolicyAsking(subject, { ...(await policyOptions()), ports }));
-  if (subject !== undefined && policy !== undefined) await writePolicy(services, subject, policy, to);
+  const ports = (await loadTools()).portsOfScope(usualScope());
+  const policy = await buildPolicyAsking(lanes, { ...(await policyOptions()), ports });
+  if (policy !== undefined) await writePolicy(services, { poolId: "", ...lanes }, policy, "document");
 }
 
 /** The members that rules are written for. `poolId` is "" for the agents of config files. */
@@ -155,7 +150,7 @@ async function writePolicy(
   services: Services,
   subject: RulesSubject,
   policy: Policy,
-  to: Destination,
+  to: Params<"writeRules">["to"],
 ): Promise<void> {
   const format = await usualFirewallFormat(services.globalState);
   const readme: RuleFile = {
@@ -165,8 +160,8 @@ async function writePolicy(
   };
   const files = [...format.render(policy), readme];
 
-  const isSaved = to === "folder" || to === "workspace";
-  const folder = isSaved ? await saveFiles(`rules-${policy.id}`, files, to === "workspace") : undefined;
+  const isSaved = to === "workspace";
+  const folder = isSaved ? await saveFiles(`rules-${policy.id}`, files) : undefined;
   if (isSaved && folder === undefined) return;
   await services.ruleSets.add(subject.poolId, policy, format, files, folder?.fsPath);
 
@@ -204,26 +199,6 @@ async function leadOn(
   await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page: "separate", runbook });
 }
 
-/**
- * The members of an observed pool, or the agents of two lanes in the workspace. For lanes, `poolId` is "".
- */
-async function subjectOf({ sessions, statuses, linting }: Services, click: Click) {
-  if (click.kind === "lanes") {
-    const lanes = await linting.ask()?.isolation(click.lanes);
-    if (lanes === undefined)
-      throw new Error(t`One of the two pools is no longer in the configs. Lint the workspace again.`);
-    return { poolId: "", ...lanes };
-  }
-  const chosen = await chooseSides({ sessions, statuses }, click);
-  return (
-    chosen && {
-      poolId: chosen.view.info.id,
-      roster: rosterOfView(completed({ statuses }, chosen.view)),
-      sides: chosen.sides,
-    }
-  );
-}
-
 /** If the policy is refused, asks the user where an answer can help, or throws. Undefined if the user cancelled. */
 async function buildPolicyAsking(
   { roster, sides: rule }: { readonly roster: Roster; readonly sides: SidesRule },
@@ -254,11 +229,6 @@ async function buildPolicyAsking(
 
 function usualScope(): RuleScope {
   return readSettings().includeServerRpc ? "rpc" : "gossip";
-}
-
-async function chooseScope(): Promise<RuleScope | undefined> {
-  const items = RULE_SCOPES.map((scope) => ({ ...SCOPE_TEXTS[scope], scope }));
-  return (await pickOne(items, { placeHolder: t`What should be blocked between the two sides?` }))?.scope;
 }
 
 async function policyOptions(): Promise<PolicyOptions> {

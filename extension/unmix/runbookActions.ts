@@ -63,7 +63,7 @@ export class RunbookActions {
 
   async saveFiles(id: string, commands: string): Promise<void> {
     const step = (await this.find(id)).status.current?.id ?? "";
-    await saveFiles(`runbook-${id}-${step}`, await this.shownFiles(id, commands), true);
+    await saveFiles(`runbook-${id}-${step}`, await this.shownFiles(id, commands));
   }
 
   /** Adds pasted output as a current reading. It is attributed to `agent`, unless it names its servers itself. */

@@ -25,11 +25,10 @@ export function registerRunbookCommands(services: Services, dashboards: Dashboar
   });
 
   // The page begins with the next step.
-  for (const command of [UNMIX_COMMANDS.openRunbook, UNMIX_COMMANDS.next])
-    onClick(command, async (click) => {
-      const runbook = await pick(runbooks, click);
-      if (runbook !== undefined) await showPage(dashboards, runbook.poolId, runbook.journal.case.id);
-    });
+  onClick(UNMIX_COMMANDS.openRunbook, async (click) => {
+    const runbook = await pick(runbooks, click);
+    if (runbook !== undefined) await showPage(dashboards, runbook.poolId, runbook.journal.case.id);
+  });
 
   onClick(UNMIX_COMMANDS.rehearse, async (click) => {
     await runbooks.resumed;

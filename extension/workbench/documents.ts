@@ -49,15 +49,11 @@ async function open({ name, languageId, text }: MadeFile): Promise<void> {
 }
 
 /**
- * Saves the files in a new folder, so that nothing is overwritten: in the workspace if `isInWorkspace`, or
- * else where the user picks. Returns the folder; undefined if the user canceled.
+ * Saves the files in a new folder, so that nothing is overwritten: in the workspace, or without one,
+ * where the user picks. Returns the folder; undefined if the user canceled.
  */
-export async function saveFiles(
-  name: string,
-  files: readonly MadeFile[],
-  isInWorkspace = false,
-): Promise<vscode.Uri | undefined> {
-  const workspace = isInWorkspace ? vscode.workspace.workspaceFolders?.[0]?.uri : undefined;
+export async function saveFiles(name: string, files: readonly MadeFile[]): Promise<vscode.Uri | undefined> {
+  const workspace = vscode.workspace.workspaceFolders?.[0]?.uri;
   const parent = workspace ?? (await askForParent(name));
   if (parent === undefined) return undefined;
   let folder = vscode.Uri.joinPath(parent, name);

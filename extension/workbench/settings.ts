@@ -5,7 +5,6 @@
  */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
-import type { DashboardSettings } from "../../webview/protocol.ts";
 import { SETTINGS } from "../contributions.ts";
 import { NeedsFirst } from "./log.ts";
 
@@ -20,11 +19,6 @@ export function readSettings() {
     onStartup: section.get<"never" | "ask" | "lastSession">(SETTINGS.onStartup, "lastSession"),
     asksServers: section.get<boolean>(SETTINGS.askServers, true),
     allowsMember: section.get<boolean>(SETTINGS.allowMember, true),
-    updatesPerSecondMax: Math.min(10, Math.max(1, section.get(SETTINGS.dashboardUpdateRate, 4))),
-    dashboard: {
-      density: section.get<DashboardSettings["density"]>(SETTINGS.dashboardDensity, "comfortable"),
-      defaultPage: section.get<DashboardSettings["defaultPage"]>(SETTINGS.dashboardDefaultPage, "overview"),
-    },
     mergeNotices: section.get<"notify" | "badge" | "off">(SETTINGS.mergeNotices, "notify"),
     statusBarShow: section.get<"whenActive" | "always" | "never">(SETTINGS.statusBarShow, "whenActive"),
     defaultFirewallFormat: section.get(SETTINGS.firewallDefaultFormat, "nftables"),

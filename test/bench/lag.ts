@@ -42,7 +42,6 @@ const attached = await attachGuest({
   label: "",
   keys: [],
   confirmedCidrs: [`${NET}.0/24`],
-  updatesPerSecondMax: 10,
   intervalMs: 5_000,
 });
 if (!attached.ok) throw new Error(textOf(attached.error.message));

@@ -130,9 +130,8 @@ const pools = [
   statusOf("prod", "prod LAN", small, true),
   statusOf("stage", "stage LAN", small),
 ];
-const settings = { density: "comfortable", defaultPage: "overview" } as const;
 const snapshot = (view: typeof merged): Push => ({
-  ...{ kind: "snapshot", view, log: { ...NO_EVENTS, fromMs: now }, vitals: [], settings },
+  ...{ kind: "snapshot", view, log: { ...NO_EVENTS, fromMs: now }, vitals: [] },
 });
 
 describe.skipIf(isSkipped)("pages for whoever is on call", () => {

@@ -124,22 +124,6 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
     await workbench.choice("Include These Members").click();
     await workbench.run("Notifications: Clear All Notifications");
   });
-
-  it("asks for a folder when the rules are saved by the former command", async () => {
-    // The pool is being observed again, and has no members until its first answer.
-    await workbench.until(workbench.quickInput.getByText("Create the folder rules-"), () =>
-      workbench.run("Lanekeeper: Save Rules That Block Traffic…"),
-    );
-    const proposal = workbench.quickInput.locator("input.input").first();
-    await eventually("the workspace to be proposed", async () =>
-      (await proposal.inputValue()).startsWith(folder),
-    );
-    await workbench.quickInput.getByRole("button", { name: "Save Here" }).click();
-    await eventually("a second folder", () =>
-      Promise.resolve(readdirSync(folder).some((name) => /^rules-.*-2$/.test(name))),
-    );
-    await workbench.row("1 of 8: Isolate").waitFor();
-  });
 });
 
 describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
@@ -256,7 +240,7 @@ describe.skipIf(isSkipped)("the unmix runbook in the editor", () => {
   });
 
   it("needs a person's word only for what it cannot observe, and does the other steps by itself", async () => {
-    await workbench.run("Lanekeeper: Next Step of Runbook…");
+    await workbench.run("Lanekeeper: Open Runbook");
     await (await workbench.webview(".now")).getByText("Mark as Done").click();
     await workbench.row("4 of 9: Isolate").waitFor();
   });

@@ -6,7 +6,7 @@ import * as v from "valibot";
 import { expect, it } from "vitest";
 import { FIREWALL_FORMATS } from "../../engine/remediate/firewall/formats/index.ts";
 import * as contributions from "../../extension/contributions.ts";
-import { pageOf, PAGES } from "../../webview/protocol.ts";
+import { PAGES } from "../../webview/protocol.ts";
 
 const item = v.looseObject({ command: v.string(), when: v.optional(v.string(), "") });
 const manifest = v.parse(
@@ -114,20 +114,9 @@ it("offers in menus, keys, welcome texts and the walkthrough only commands that 
   expect(own.filter((id) => !commandIds.includes(id) && !focusing.includes(id))).toEqual([]);
 });
 
-/** Only the `when` of views reads this setting. */
-const EXTRA_VIEWS = "lanekeeper.extraViews";
-
-it("shows two views, and the others if a setting says so", () => {
-  expect(
-    Object.values(contributes.views)
-      .flat()
-      .map(({ id, when }) => [id, when]),
-  ).toEqual([
-    ["lanekeeper.pools", undefined],
-    ["lanekeeper.agentConfigs", undefined],
-    ["lanekeeper.testClusters", `config.${EXTRA_VIEWS}`],
-    ["lanekeeper.remediation", `config.${EXTRA_VIEWS}`],
-  ]);
+it("shows two views", () => {
+  const views = Object.values(contributes.views).flat();
+  expect(views.map(({ id }) => id)).toEqual(["lanekeeper.pools", "lanekeeper.agentConfigs"]);
 });
 
 const { commandPalette: paletteRules = [], ...menus } = contributes.menus;
@@ -190,29 +179,17 @@ it("says in every empty view why it is empty and what to do", () => {
 
 it("reads every setting that it offers, and offers every one that it reads", () => {
   const read = Object.entries(contributions.SETTINGS).map(([key, id]) => [key, `lanekeeper.${id}`] as const);
-  expect(settingKeys.sort()).toEqual([...read.map(([, id]) => id), EXTRA_VIEWS].sort());
+  expect(settingKeys.sort()).toEqual(read.map(([, id]) => id).sort());
   const unread = read.filter(([key]) => !new RegExp(`SETTINGS\\.${key}\\b`).test(code));
   expect(unread).toEqual([]);
 });
 
-it("keeps what hardly anybody needs out of the settings and the palette", () => {
-  const settings = contributes.configuration.flatMap(({ properties }) => Object.entries(properties));
-  expect(settings.flatMap(([key, { deprecationMessage }]) => (deprecationMessage ? [key] : []))).toEqual([
-    EXTRA_VIEWS,
-    "lanekeeper.dashboard.theme.density",
-    "lanekeeper.dashboard.updateRate",
-    "lanekeeper.dashboard.defaultPage",
-  ]);
+it("keeps what hardly anybody needs out of the palette", () => {
   for (const id of [contributions.COMMANDS.lintWorkspace, contributions.REMEDY_COMMANDS.verifyIsolation])
     expect([inPalette.includes(id), inMenus.includes(id)], id).toEqual([false, true]);
 });
 
-it("lets a dashboard open on any of its pages", () => {
-  const settings = contributes.configuration.flatMap(({ properties }) => Object.entries(properties));
-  const page = `lanekeeper.${contributions.SETTINGS.dashboardDefaultPage}`;
-  const choices = settings.find(([key]) => key === page)?.[1].enum ?? [];
-  expect(choices.slice(0, PAGES.length)).toEqual(PAGES);
-  expect(choices.filter((choice) => pageOf(choice) === undefined)).toEqual([]);
+it("has a key for each tab of the dashboard", () => {
   const keys = contributes.keybindings.filter(({ command }) => command === contributions.COMMANDS.turnPage);
   expect(keys.map(({ key, args }) => [key, args])).toEqual(PAGES.map((each, at) => [`alt+${at + 1}`, each]));
 });
@@ -253,9 +230,7 @@ it("sends nothing from an untrusted or a virtual workspace", () => {
   expect(capabilities.virtualWorkspaces.supported).toBe("limited");
   const sending = [
     "pool.observe",
-    "pool.add",
     "pool.join",
-    "pool.preflight",
     "pool.checkHealth",
     "member.ping",
     "member.pingFrom",

@@ -31,7 +31,7 @@ it("a test cluster takes commands and questions about its pools, until it is sto
   if (scenario === undefined) throw new Error("there is no scenario");
   const spec = { ...scenarioSpec(scenario, 1), runs: "simulated" } as const;
   const cluster = new TestCluster({ spec, scenario: undefined }, ignore, ignore);
-  await cluster.run("./dist/clusterWorker.mjs", 10);
+  await cluster.run("./dist/clusterWorker.mjs");
   const [session] = cluster.sessions.values();
   if (session?.view === undefined) throw new Error(cluster.failure);
   expect(await cluster.send({ kind: "status" })).toMatchObject({ isDone: true });

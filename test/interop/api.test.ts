@@ -381,7 +381,6 @@ function request(plane: Plane, seed: AttachRequest["seed"], api: ApiAccess): Att
     label: "",
     keys: [],
     confirmedCidrs: [],
-    updatesPerSecondMax: 10,
     intervalMs: 1_000,
   };
 }

@@ -22,7 +22,6 @@ async function firstReading(): Promise<Readonly<Record<string, { state: string; 
     label: "",
     keys: [],
     confirmedCidrs: [],
-    updatesPerSecondMax: 4,
     intervalMs: 5_000,
     seed: { host: `${LOOPBACK}.51.1`, port: 7946 },
   });

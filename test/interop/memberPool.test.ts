@@ -191,7 +191,6 @@ function requestOf(host: string, port: number): AttachRequest {
     label: "",
     keys: [],
     confirmedCidrs: [],
-    updatesPerSecondMax: 4,
     intervalMs: 5_000,
   };
 }

@@ -73,7 +73,6 @@ export class Watch {
       label: "",
       keys: options.key === undefined ? [] : [options.key],
       confirmedCidrs: options.cidrs ?? [],
-      updatesPerSecondMax: 10,
       intervalMs: options.intervalMs ?? 1_000,
     });
     if (!attached.ok) throw new Error(textOf(attached.error.message));

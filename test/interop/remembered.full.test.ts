@@ -20,7 +20,7 @@ const RANGES = [`${LOOPBACK}.1.0/24`];
 async function again(memory: PoolMemory, confirmedCidrs = RANGES): Promise<PoolView | undefined> {
   const pool = { ...KNOWN_POOL, kind: "serf", host, port: 7946, confirmedCidrs } as const;
   const secrets = { keys: [], token: undefined, tls: {} };
-  const request = createAttachRequest(pool, secrets, { updatesPerSecondMax: 1, intervalMs: 5_000 });
+  const request = createAttachRequest(pool, secrets, { intervalMs: 5_000 });
   const attached = await attachPool({ ...request, memory });
   if (!attached.ok) return undefined;
   const view = attached.value.snapshot();

@@ -47,7 +47,6 @@ export function attachRequest({ host, port, plane, key, cidrs }: Place): AttachR
     label: "",
     keys: key === undefined ? [] : [key],
     confirmedCidrs: cidrs,
-    updatesPerSecondMax: 10,
     intervalMs: 5_000,
   };
 }

@@ -46,10 +46,10 @@ function open(...words: ConstructorParameters<typeof Editor>): Editor {
 it("shows the pools, runbooks and rule sets of before", async () => {
   const editor = open(demo, { workspace: unasked, global, secrets });
   await expect
-    .poll(() => editor.rows("lanekeeper.remediation"), { timeout: 10_000 })
+    .poll(() => editor.rows("lanekeeper.pools"), { timeout: 10_000 })
     .toContainEqual(expect.stringContaining("1 of 10: Remove what rejoins the pools"));
-  const rows = await editor.rows("lanekeeper.remediation");
-  expect(await editor.rows("lanekeeper.pools")).toEqual([...rows, "dc1 LAN: not observed"]);
+  const rows = await editor.rows("lanekeeper.pools");
+  expect(rows.at(-1)).toBe("dc1 LAN: not observed");
   expect(await editor.tooltips("lanekeeper.pools")).toContain("Click to observe dc1 LAN at 127.93.1.1:7946.");
   expect(rows).toContainEqual(expect.stringContaining("nftables"));
   for (const name of ["dc1-client-1", "dc2-client-3", "rules.sh"]) expect(rows.join("\n")).toContain(name);
@@ -119,7 +119,7 @@ it("goes on with the block of a stored merge", async () => {
     workspace: { ...storedIn("vscode-merge.json"), "lanekeeper.attachedPools": [] },
   });
   await expect
-    .poll(() => editor.rows("lanekeeper.remediation"), { timeout: 10_000 })
+    .poll(() => editor.rows("lanekeeper.pools"), { timeout: 10_000 })
     .toEqual(
       expect.arrayContaining([
         "Separate east | west: pool not observed · 1 of 8: Isolate",
@@ -155,7 +155,7 @@ it("remembers which pools were observed last", async () => {
 it("writes rules in the format that was chosen last", async () => {
   const editor = open(demo, { global });
   await generateRules(editor);
-  expect(await editor.rows("lanekeeper.remediation")).toContainEqual(expect.stringContaining("iptables"));
+  expect(await editor.rows("lanekeeper.pools")).toContainEqual(expect.stringContaining("iptables"));
 });
 
 it("reads the secrets of before, and stores their version from now on", async () => {
@@ -232,7 +232,7 @@ it("works beside what a newer release stored, and changes none of it", async () 
   const editor = open(demo, { workspace: before });
   expect(editor.said).toEqual([expect.stringContaining("remembered pools")]);
   await generateRules(editor);
-  expect(await editor.rows("lanekeeper.remediation")).toContainEqual(expect.stringContaining("nftables"));
+  expect(await editor.rows("lanekeeper.pools")).toContainEqual(expect.stringContaining("nftables"));
   for (const [entry, value] of Object.entries(before))
     expect(editor.workspaceState.get(entry)).toEqual(value);
 });
@@ -242,8 +242,8 @@ it("leaves a runbook of a newer release alone beside one that it can read", asyn
   const newer = { ...one, journal: { ...one?.journal, version: 2, somethingNew: true } };
   const editor = open(demo, { workspace: { ...unasked, "lanekeeper.runbooks": [newer, one] } });
   await expect.poll(() => editor.said).toEqual([expect.stringContaining("runbooks of dc1 LAN")]);
-  const runbook = (await editor.children("lanekeeper.remediation"))[0];
-  expect(await editor.rows("lanekeeper.remediation")).toContainEqual(
+  const runbook = (await editor.children("lanekeeper.pools"))[0];
+  expect(await editor.rows("lanekeeper.pools")).toContainEqual(
     expect.stringContaining("1 of 10: Remove what rejoins the pools"),
   );
   await editor.run("lanekeeper.unmix.remove", runbook);

@@ -19,8 +19,6 @@ import {
 import { worded } from "../support/worded.ts";
 import { samplePool } from "./samplePool.ts";
 
-const settings = { density: "comfortable", defaultPage: "overview" } as const;
-
 const OWN = "http://127.0.0.1:2";
 const deliver = (channel: PageChannel, data: unknown): void => channel.receive({ data, origin: "" }, OWN);
 
@@ -103,7 +101,7 @@ it("carries a view with its coordinates over a channel that knows no maps", () =
   );
   deliver(channel, {
     kind: "push",
-    push: encodePush({ kind: "snapshot", view, log: NO_EVENTS, vitals: [], settings }),
+    push: encodePush({ kind: "snapshot", view, log: NO_EVENTS, vitals: [] }),
   });
   const [push] = pushes;
   expect(push?.kind === "snapshot" && decodeView(push.view)).toEqual(view);
@@ -111,7 +109,7 @@ it("carries a view with its coordinates over a channel that knows no maps", () =
 
 it("cuts columns with spare capacity to the rows in use", () => {
   const view = { ...samplePool(10), count: 4 };
-  const push = encodePush({ kind: "snapshot", view, log: NO_EVENTS, vitals: [], settings });
+  const push = encodePush({ kind: "snapshot", view, log: NO_EVENTS, vitals: [] });
   expect(
     push.kind === "snapshot" && [push.view.columns.name.length, push.view.columns.versions.length],
   ).toEqual([4, 24]);

@@ -19,7 +19,6 @@ export function samplePush(view: PoolView): Extract<Push, { kind: "snapshot" }> 
     view: last === undefined ? view : { ...view, vitals: last },
     log: sampleLog(view),
     vitals,
-    settings: { density: "comfortable", defaultPage: "overview" },
   };
 }
 

@@ -12,11 +12,10 @@
   interface Props {
     lines: readonly MessageLine[];
     chosen: MessageLine | undefined;
-    isCompact: boolean;
     onchoose: (line: MessageLine | undefined) => void;
     onpause: () => void;
   }
-  let { lines, chosen, isCompact, onchoose, onpause }: Props = $props();
+  let { lines, chosen, onchoose, onpause }: Props = $props();
 
   const COLUMNS = [
     { label: t`Time`, minPx: 116, share: 0 },
@@ -29,7 +28,7 @@
 
   let scroller: HTMLElement | undefined = $state();
   // svelte-ignore state_referenced_locally
-  const rowHeightPx = isCompact ? 22 : 26;
+  const rowHeightPx = 26;
   const rows = new RowWindow(() => scroller, rowHeightPx);
   const grid = gridOf(COLUMNS);
   let focus = $state<number | undefined>();

@@ -133,15 +133,12 @@
           </p>
         </div>
       {:else}
-        {#key pool.settings.density}
-          <MessageTable
-            lines={shown}
-            {chosen}
-            isCompact={pool.settings.density === "compact"}
-            onchoose={(line: MessageLine | undefined) => (chosen = line)}
-            onpause={() => (isPaused = !isPaused)}
-          />
-        {/key}
+        <MessageTable
+          lines={shown}
+          {chosen}
+          onchoose={(line: MessageLine | undefined) => (chosen = line)}
+          onpause={() => (isPaused = !isPaused)}
+        />
       {/if}
       {#if chosen !== undefined}
         <MessageDetails line={chosen} onclose={() => (chosen = undefined)} />

@@ -46,7 +46,6 @@
   );
   /** The same height as in `adapt.css`. */
   const low = new MediaQuery("max-height: 480px");
-  const isCompact = $derived(low.current || pool.settings.density === "compact");
 
   function toggleColumn(key: ColumnKey): void {
     columnKeys = columnKeys.includes(key) ? columnKeys.filter((each) => each !== key) : [...columnKeys, key];
@@ -67,8 +66,8 @@
     </div>
   {:else}
     <Later>
-      {#key `${isCompact} ${fitted.nameLines}`}
-        <MemberTable {ids} count={shown.length} {view} {...fitted} {sorts} {onsort} {isCompact} />
+      {#key `${low.current} ${fitted.nameLines}`}
+        <MemberTable {ids} count={shown.length} {view} {...fitted} {sorts} {onsort} isCompact={low.current} />
       {/key}
     </Later>
   {/if}

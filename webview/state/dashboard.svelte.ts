@@ -36,6 +36,18 @@ import { MomentState, PoolState } from "./pool.svelte.ts";
 /** A report also changes with the age of its view. */
 const JUDGED_EVERY_MS = 5_000;
 
+/** Names that a panel's saved state may have from an earlier release. */
+const FORMER_PAGES = new Map<unknown, Page>([
+  ["topology", "overview"],
+  ["suspicion", "timeline"],
+  ["remediate", "separate"],
+]);
+
+function keptPage(): Page | undefined {
+  const { page } = keptState();
+  return pageOf(page) ?? FORMER_PAGES.get(page);
+}
+
 class Dashboard {
   private readonly channel = new PageChannel(
     postMessage,
@@ -63,8 +75,8 @@ class Dashboard {
   );
   readonly remedy = new RemedyState();
   readonly announcer = new Announcer();
-  /** Undefined until the user or the settings have chosen one. */
-  page = $state(pageOf(keptState().page));
+  /** Undefined until the user has chosen one, or the first snapshot has come. */
+  page = $state(keptPage());
   /** Moves each second. */
   nowMs = $state(Date.now());
   /** The runbook of a simulated cluster keeps that cluster's time. */
@@ -262,7 +274,7 @@ class Dashboard {
     if (push.kind === "snapshot") {
       // For a recording, the `playback` push below carries the moment.
       if (pool.playback === undefined) moment.finishRequest();
-      this.page ??= pageOf(push.settings.defaultPage) ?? "overview";
+      this.page ??= "overview";
     } else if (push.kind === "playback" || push.kind === "detached") moment.finishRequest();
     else if (push.kind === "page") {
       if (push.runbook !== undefined) remedy.choose(push.runbook);

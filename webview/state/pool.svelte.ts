@@ -5,7 +5,7 @@ import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import type { PoolView } from "../../engine/view/pool/poolView.ts";
 import type { VitalsSample } from "../../engine/view/pool/vitals.ts";
 import { decodeView } from "../channel.ts";
-import type { DashboardSettings, PostedPush } from "../protocol.ts";
+import type { PostedPush } from "../protocol.ts";
 import { MomentQueue, unknownOf, withLater } from "../recording/playback.ts";
 
 /** An update that is this much later than others no longer shows the present. */
@@ -17,7 +17,6 @@ export class PoolState {
   log = $state.raw<EventLog>(NO_EVENTS);
   /** Counts of gossip messages, one sample every few seconds. */
   vitals = $state.raw<readonly VitalsSample[]>([]);
-  settings = $state.raw<DashboardSettings>({ density: "comfortable", defaultPage: "overview" });
   /** For a recording: the moment that is shown. */
   playback = $state.raw<Playback | undefined>();
   /** For a live pool: the past moment that is shown, ms since 1970; undefined while it is live. */
@@ -39,7 +38,6 @@ export class PoolState {
 
   handle(push: PostedPush): void {
     if (push.kind === "snapshot") {
-      this.settings = push.settings;
       this.pastMs = push.pastMs;
       this.leastDelayMs = undefined;
       this.isBehind = false;
@@ -57,7 +55,6 @@ export class PoolState {
       this.log = this.mirror.events.log();
     } else if (push.kind === "detached" || push.kind === "waiting") this.lack = push;
     else if (push.kind === "playback") this.playback = push.playback;
-    else if (push.kind === "settings") this.settings = push.settings;
   }
 
   /** How far this browser's clock is ahead of the observer's, which may run on another machine, ms. */

@@ -25,7 +25,7 @@ export type RecordingCommand =
   | { readonly kind: "update"; readonly entry: RecordedUpdate }
   | { readonly kind: "stop"; readonly reason: string }
   /** Answered by `reading`, then by `jump` and `playback`, or by `failed`. */
-  | { readonly kind: "open"; readonly path: string; readonly updatesPerSecondMax: number }
+  | { readonly kind: "open"; readonly path: string }
   | { readonly kind: "moveTo"; readonly atMs: number }
   /** Goes to the next event or the one before. */
   | { readonly kind: "step"; readonly by: 1 | -1 }

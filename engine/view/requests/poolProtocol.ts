@@ -230,8 +230,6 @@ export interface AttachRequest {
    * clients: it only mentions them (`named`), or treats them as problems (`counted`).
    */
   readonly otherClients?: "named" | "counted" | undefined;
-  /** The most deltas per second, 1 to 10. */
-  readonly updatesPerSecondMax: number;
   /** Time between two push/pulls, ms; at least 5,000 for the same member. */
   readonly intervalMs: number;
   /** The most members that are shown; 20,000 if absent. Further ones are counted and reported as left out. */
@@ -355,3 +353,6 @@ export type ProbeAnswer =
   /** Nobody answered in time: nothing is known. */
   | { readonly kind: "silent" }
   | { readonly kind: "notAsked"; readonly reason: string };
+
+/** A thread sends the changes of a pool at most this often. */
+export const UPDATE_EVERY_MS = 250;

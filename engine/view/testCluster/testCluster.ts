@@ -236,7 +236,6 @@ export type ClusterWorkerCommand =
       readonly kind: "start";
       readonly spec: ClusterSpec;
       readonly scenario: string | undefined;
-      readonly updatesPerSecondMax: number;
       readonly consulPath?: string | undefined;
     }
   /** Asks for a whole snapshot of a pool. */

@@ -14,7 +14,6 @@ const MEMBERS = 10_000;
 const ROUNDS = 20;
 /** Rounds before measuring. A snapshot comes once, but deltas come four times a second, so their code is fully compiled. */
 const [SNAPSHOTS_BEFORE, DELTAS_BEFORE] = [5, 100];
-const SETTINGS = { density: "comfortable", defaultPage: "overview" } as const;
 
 export function transportRows(): void {
   const view = samplePool(MEMBERS);
@@ -22,9 +21,7 @@ export function transportRows(): void {
   const jsonMs = median(rounds(() => JSON.parse(JSON.stringify(plain))));
   let bytes = 0;
   const ours = rounds(() => {
-    const posted = posts(
-      encodePush({ kind: "snapshot", view, log: NO_EVENTS, vitals: [], settings: SETTINGS }),
-    );
+    const posted = posts(encodePush({ kind: "snapshot", view, log: NO_EVENTS, vitals: [] }));
     bytes = posted.bytes;
     if (posted.push.kind === "snapshot") decodeView(posted.push.view);
   });

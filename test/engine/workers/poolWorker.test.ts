@@ -59,7 +59,6 @@ it("detaches a pool that is still being attached, once it is", async () => {
     label: "",
     keys: [],
     confirmedCidrs: [],
-    updatesPerSecondMax: 10,
     intervalMs: 5_000,
   };
   tell({ kind: "attach", request });

@@ -17,7 +17,7 @@ function poolAt(apiAddress: string, kind = "consul"): KnownPool {
 
 async function accessOf(pool: KnownPool, variables: NodeJS.ProcessEnv, token?: Uint8Array) {
   const secrets = { keys: [], tls: {}, token, inherited: await environmentAccess(pool, variables) };
-  return createAttachRequest(pool, secrets, { updatesPerSecondMax: 1, intervalMs: 1_000 }).api;
+  return createAttachRequest(pool, secrets, { intervalMs: 1_000 }).api;
 }
 
 it("gives each product's address its own secret", async () => {

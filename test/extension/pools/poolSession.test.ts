@@ -144,7 +144,7 @@ it("gives the same id to the same address, plane and label only", () => {
 
 it("sends a token to the API it belongs to, and gossip keys nowhere near it", () => {
   const api = { kind: "consulHttp", url: "http://10.1.0.1:8500" } as const;
-  const pace = { updatesPerSecondMax: 4, intervalMs: 5_000 };
+  const pace = { intervalMs: 5_000 };
   const secrets = { keys: [Uint8Array.of(1)], token: Uint8Array.of(2), tls: {} };
   expect(createAttachRequest({ ...pool, api }, secrets, pace)).toMatchObject({
     keys: [],

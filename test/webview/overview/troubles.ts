@@ -7,8 +7,6 @@ import { eventsOf } from "../../engine/view/toldEvents.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 import { numbered, poolOf, withFinding } from "./scenes.ts";
 
-const settings = { density: "comfortable", defaultPage: "overview" } as const;
-
 /**
  * At rest, then a suspicion, many at once, a lost quorum, a datacenter that is cut off, and no answer at all. The first
  * datacenter is fra, and each has three servers.
@@ -47,7 +45,7 @@ export function troublesIn(datacenters: readonly string[], clients: number, nowM
       samples: [],
     }));
     return [
-      { kind: "snapshot", view: own, log, vitals: [], settings },
+      { kind: "snapshot", view: own, log, vitals: [] },
       { kind: "federation", ids: changed.map(({ id }) => id), changed },
     ];
   }

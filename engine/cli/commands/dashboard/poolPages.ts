@@ -23,7 +23,6 @@ import { servePages, type PageServer } from "./pageServer.ts";
 
 /** How often the other pools and the statuses are sent, ms. */
 const CLUSTER_MS = 1_000;
-const SETTINGS = { density: "comfortable", defaultPage: "overview" } as const;
 
 export class PoolPages {
   private readonly mirror = new PoolMirror();
@@ -103,7 +102,7 @@ export class PoolPages {
   private sendSnapshot(): void {
     const { events, vitals } = this.mirror;
     const view = { ...this.poolOf().view, info: this.info };
-    this.push({ kind: "snapshot", view, log: events.log(), vitals, settings: SETTINGS });
+    this.push({ kind: "snapshot", view, log: events.log(), vitals });
 
     this.federation = new FederationFeed();
     this.statusFeed = new StatusFeed();

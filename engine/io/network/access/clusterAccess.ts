@@ -280,7 +280,6 @@ function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachReque
     keys: [],
     confirmedCidrs: ranges,
     asksServers: isInVain ? false : asksServers,
-    updatesPerSecondMax: 4,
     intervalMs: READ_INTERVAL_MS_DEFAULT,
     ...(via && { via }),
     ...(way.testCluster && accessTo(way.testCluster)),

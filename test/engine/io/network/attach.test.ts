@@ -42,7 +42,6 @@ async function attachTo(
     label: "",
     keys: [],
     confirmedCidrs: [],
-    updatesPerSecondMax: 10,
     intervalMs: 5_000,
   });
   if (attached.ok) await attached.value.detach();

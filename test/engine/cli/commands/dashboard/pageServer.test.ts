@@ -64,8 +64,7 @@ describe("the pages that a browser gets", () => {
 
   it("read a snapshot as VS Code's webview does, typed arrays included", () => {
     const log = { fromMs: 1, dropped: 0, events: [], before: [] };
-    const settings = { density: "comfortable", defaultPage: "overview" } as const;
-    const push = encodePush({ kind: "snapshot", view, log, vitals: [], settings });
+    const push = encodePush({ kind: "snapshot", view, log, vitals: [] });
     const read = readTypedJson(typedJson({ kind: "push", push }));
     expect(read).toEqual({ kind: "push", push });
   });
