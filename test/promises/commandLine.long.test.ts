@@ -1,6 +1,6 @@
 /**
- * The command line as scripts use it: exit codes, environment variables, and whole programs that read its output, the
- * dashboard's routes and the metrics. Runs beside two test clusters of its own.
+ * The command line as scripts use it: exit codes, environment variables, and whole programs that read its output and
+ * the metrics. Runs beside two test clusters of its own.
  */
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
@@ -78,7 +78,7 @@ afterAll(async () => {
 });
 
 /** Programs of users; what they say on the way is shown if one fails. */
-describe("a program that was written for an earlier release", () => {
+describe("a program that was written from the manual", () => {
   it.each([
     ["reads exit codes and JSON in a shell", 'sh "$programs/watch.sh"'],
     ["lints in CI, with SARIF and a baseline", 'sh "$programs/ci.sh"'],

@@ -1,4 +1,4 @@
-/** Reads `offered.txt`: what releases offered to users' programs and files, one thing a line, its kind first. */
+/** Reads `offered.txt`: what the last release's manual, help and schema show, one thing a line, its kind first. */
 import { readFileSync } from "node:fs";
 
 export const OFFERED = "test/promises/offered.txt";

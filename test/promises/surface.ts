@@ -1,5 +1,5 @@
-/** What the build offers to users' programs and files, one thing a line, as `offered.txt` has it. */
-import { readFileSync } from "node:fs";
+/** What the build's manual, help and schema show, one thing a line, as `offered.txt` has it. */
+import { readdirSync, readFileSync } from "node:fs";
 import * as v from "valibot";
 import { parse } from "yaml";
 import { TOOLS } from "../../engine/cli/commands/mcp/tools.ts";
@@ -66,20 +66,34 @@ function fieldLines(place: string, schema: unknown): string[] {
   ];
 }
 
-const named = v.array(v.object({ id: v.string() }));
 const manifest = v.object({
   contributes: v.object({
-    commands: v.array(v.object({ command: v.string() })),
-    views: v.record(v.string(), named),
-    languages: named,
-    colors: named,
+    commands: v.array(v.object({ command: v.string(), title: v.string() })),
+    views: v.record(v.string(), v.array(v.object({ id: v.string() }))),
     configuration: v.array(v.object({ properties: v.record(v.string(), field) })),
   }),
 });
 
 function manifestLines(): string[] {
   const { contributes } = v.parse(manifest, JSON.parse(readFileSync("package.json", "utf8")));
-  const { commands, views, languages, colors, configuration } = contributes;
+  const { commands, views, configuration } = contributes;
+  const texts = v.parse(
+    v.record(v.string(), v.unknown()),
+    JSON.parse(readFileSync("package.nls.json", "utf8")),
+  );
+  const manual = [
+    "README.md",
+    ...readdirSync("extension/docs")
+      .filter((name) => name.endsWith(".md"))
+      .map((name) => `extension/docs/${name}`),
+  ]
+    .map((page) => readFileSync(page, "utf8"))
+    .join("")
+    .replaceAll(/\s+/g, " ");
+  // The manual leaves out the end of “Observe Pool (Consul, Serf, Nomad, Loki)…”.
+  const isNamed = (key: string): boolean =>
+    new RegExp(`${String(texts[key.slice(1, -1)]).replace(/( \(.*)?…$/, "")}…?[*_]`).test(manual);
+
   const settings = configuration.flatMap(({ properties }) => Object.entries(properties));
   return [
     ...settings.flatMap(([id, { enum: values, items }]) => [
@@ -87,10 +101,8 @@ function manifestLines(): string[] {
       ...values.map((value) => `setting ${id}=${String(value)}`),
       ...Object.keys(v.parse(field, items ?? {}).properties).map((name) => `setting ${id}[].${name}`),
     ]),
-    ...commands.map(({ command }) => `command ${command}`),
+    ...commands.filter(({ title }) => isNamed(title)).map(({ command }) => `command ${command}`),
     ...Object.values(views).flatMap((group) => group.map(({ id }) => `view ${id}`)),
-    ...languages.map(({ id }) => `language ${id}`),
-    ...colors.map(({ id }) => `color ${id}`),
   ];
 }
 
