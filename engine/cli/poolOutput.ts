@@ -18,7 +18,7 @@ import { datacenterLine } from "../view/members/datacenters.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
 import { hasTwoSides, isMerge } from "../view/kinds/findingKinds.ts";
 import { isSeenWhole } from "../view/members/poolFacts.ts";
-import { toPublicKind, toPublicFields } from "../view/kinds/publicNames.ts";
+import { toPublicKind } from "../view/kinds/publicNames.ts";
 import { censusJson } from "../view/pool/census.ts";
 import type { Hints } from "../view/report/inputs.ts";
 import { verdictJson } from "../view/report/verdicts.ts";
@@ -69,7 +69,7 @@ export function poolJson(view: PoolView, report: Report): unknown {
     },
     ...verdictJson(shareOf(report, view)),
     problems: view.problems,
-    raft: view.raft?.map(toPublicFields) ?? [],
+    raft: view.raft ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
     census: view.census === undefined ? null : censusJson(view.census),
     edges: view.edges.map((edge) => ({ ...edge, members: namesOf(view, edge.members) })),

@@ -6,8 +6,8 @@
  *     - setting trace: "messages"
  *     - pool 1: guest, no answer yet; stopped by timeout
  *
- * "guest" means that Lanekeeper reads the gossip pool without joining it. "vantages" (`reporters` in the code) are the
- * agents that it asks for their member lists.
+ * "guest" means that Lanekeeper reads the gossip pool without joining it. "reporters" are the agents
+ * that it asks for their member lists.
  *
  * No VS Code here: this file doesn't import `vscode`, so plain unit tests can load it.
  */
@@ -50,7 +50,7 @@ function poolLine({ view, problemKind, isMember }: DiagnosedPool, index: number)
   const answered = reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
   return [
     `- pool ${index + 1}: ${info.kind} ${info.plane}, ${info.attach}, ${count} rows, revision ${revision}`,
-    `${answered} of ${reporters.length} vantages answered`,
+    `${answered} of ${reporters.length} reporters answered`,
     `findings ${kinds(findings)}, problems ${kinds(problems)}${problemText(problemKind)}`,
     `${traffic.packetsOut} packets out, ${traffic.packetsIn} in, ${traffic.packetsUnasked} unasked`,
   ].join("; ");

@@ -65,7 +65,7 @@ describe("all outputs follow a report that contradicts the readings", () => {
   });
 });
 
-it("exit codes, JSON and metrics keep their released values", async () => {
+it("exit codes, JSON and metrics keep their values", async () => {
   const lines = [...LEGEND];
   for (const situation of SITUATIONS)
     for (const { name, outputs, isSettled } of await answersIn(situation))

@@ -1,6 +1,6 @@
 /**
- * Maps names in the code to the public names in JSON output, metrics, settings and stored files. For example, the field
- * `reporter` is written as `vantage`, and the kind of merge `pools` as `P`.
+ * The few names that differ outside the code. Stored files have `vantage` for `reporter` and `dialect` for
+ * `firewallFormat`. JSON, metrics and stored files have a letter for each kind of merge, such as `P` for `pools`.
  *
  * A "merge" is a finding that two separate gossip pools have joined.
  */
@@ -10,7 +10,6 @@ import { MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
 const PUBLIC_FIELDS = {
   firewallFormat: "dialect",
   reporter: "vantage",
-  reporters: "vantages",
 } as const;
 
 type PublicFields = typeof PUBLIC_FIELDS;

@@ -3,7 +3,7 @@
  * input is the report's `Survey`, the record of what was read. The result is a list of keys, such as `["probes",
  * "logs"]`, and a sentence: "Not checked: blocked ports and the logs."
  *
- * The keys are a released part of the JSON output (`verdicts.ts`), and must not change. People mostly learn the same
+ * The keys are in the JSON output (`verdicts.ts`), and its schema lists them. People mostly learn the same
  * from the report's rows.
  */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
