@@ -394,7 +394,7 @@ export const FIRST = {
     say(msg`If you planned it, ${CLI.acceptId}.`),
     detail(
       program === "nomad"
-        ? msg`The ID also changes once all earlier keys have been rotated out.`
+        ? msg`It can also be a rotation of all keys, if servers were replaced too since the last reading.`
         : msg`A datacenter that becomes a secondary also gets another ID, that of its primary.`,
     ),
   ],

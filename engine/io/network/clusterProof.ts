@@ -141,7 +141,7 @@ async function compare(home: ConsulHttp, destination: Destination): Promise<WhyU
 async function marksOf(http: ConsulHttp, product: RaftKind): Promise<Result<Marks, PoolProblem>> {
   const [id, status] = await Promise.all([http.clusterId(product), http.status(ASIDE_TIMEOUT_MS)]);
   if (!id.ok && !status.ok) return status;
-  return ok({ id: id.ok ? id.value : undefined, peers: status.ok ? status.value.peers : [] });
+  return ok({ id: id.ok ? id.value.id : undefined, peers: status.ok ? status.value.peers : [] });
 }
 
 /** Each connection may go to another address of a name, so all of them must be listed. */

@@ -4,7 +4,8 @@
  * them. For example, web-7 was seen in staging, and now runs in production.
  *
  * Invariants: a remembered ID or member changes its cluster only by `accept`. Nothing is added to a cluster while its
- * pool has a surprise or looks merged. Datacenters and regions are never compared with each other.
+ * pool has a surprise or looks merged. Nomad's rotated keys are no surprise, but keys that were one never pass as
+ * rotated later. Datacenters and regions are never compared with each other.
  */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { hasRaft, isWanPool } from "../../base/products.ts";
@@ -22,6 +23,8 @@ export interface KnownCluster {
   /** The product and the datacenter or region, such as `consul/dc1`. */
   readonly place: string;
   readonly id: ClusterId;
+  /** Only in Nomad: the Raft index at which its keys last changed. Absent once it has shown another ID, until that is settled. */
+  readonly keysIndex?: number | undefined;
   /** The ids of the pools through which it was last read. */
   readonly pools: readonly string[];
   /** Node IDs, the latest last. Members that are gone stay, since they may turn up elsewhere. */
@@ -37,7 +40,7 @@ export interface SeenPool {
 }
 
 /** The running members of one datacenter or region in a pool, and its ID if that has just been read. */
-interface CurrentCluster extends Pick<KnownCluster, "name" | "place" | "servers" | "clients"> {
+interface CurrentCluster extends Pick<KnownCluster, "name" | "place" | "keysIndex" | "servers" | "clients"> {
   readonly poolId: string;
   readonly cluster: string;
   readonly id: ClusterId | undefined;
@@ -48,6 +51,8 @@ const MEMBERS_MAX = 20_000;
 /** Of Nomad's keys. The older ones let us recognize a restore of an old snapshot. */
 const KEYS_MAX = 32;
 const POOLS_MAX = 20;
+/** To replace all of Nomad's keys takes at least two entries in Raft: one adds a key, and one removes the old one. */
+const ROTATION_ENTRIES = 2;
 
 export class KnownClusters {
   /** By pool and place: the last reading that had an ID. */
@@ -67,7 +72,9 @@ export class KnownClusters {
     return seenIn(pool).flatMap((seen) => {
       if (seen.id !== undefined) this.lastRead.set(keyOf(seen), seen);
       if (mayLearn) this.learn(seen);
-      return this.surpriseOf(seen) ?? [];
+      const surprise = this.surpriseOf(seen);
+      if (surprise?.changed) this.ruleOutRotation(seen);
+      return surprise ?? [];
     });
   }
 
@@ -102,7 +109,7 @@ export class KnownClusters {
   }
 
   private learn(seen: CurrentCluster): void {
-    const { id, poolId } = seen;
+    const { id, poolId, keysIndex } = seen;
     if (id === undefined || seen.servers.length === 0) return;
 
     const own = this.ownOf(seen);
@@ -115,9 +122,31 @@ export class KnownClusters {
     const isNews =
       !own.pools.includes(poolId) ||
       id.some((key) => !own.id.includes(key)) ||
+      keysIndex !== own.keysIndex ||
       membersOf(seen).some((nodeId) => !has(own, nodeId));
-    if (isNews && this.surpriseOf(seen) === undefined)
-      this.put(withMembers({ ...own, id: latest(own.id, id, KEYS_MAX) }, seen), seen, own);
+    if (isNews && (this.surpriseOf(seen) === undefined || this.isRotated(own, seen, id)))
+      this.put(withMembers({ ...own, id: latest(own.id, id, KEYS_MAX), keysIndex }, seen), seen, own);
+  }
+
+  /**
+   * Whether Nomad has rotated all its keys out, which it does within a month: only remembered servers run, no
+   * remembered cluster has these keys, and Raft's log has gone on. A server with empty data has a new node ID. If only
+   * Raft's folder was emptied, it keeps that, but its log begins again.
+   */
+  private isRotated(own: KnownCluster, seen: CurrentCluster, id: ClusterId): boolean {
+    return (
+      (seen.keysIndex ?? 0) >= (own.keysIndex ?? Infinity) + ROTATION_ENTRIES &&
+      seen.servers.every((nodeId) => own.servers.includes(nodeId)) &&
+      !this.inPlace(seen).some((each) => isSameId(each.id, id))
+    );
+  }
+
+  /** Replaced data would look rotated once its log has grown, or once the servers that brought it are gone. */
+  private ruleOutRotation(seen: CurrentCluster): void {
+    const own = this.ownOf(seen);
+    if (own?.keysIndex === undefined) return;
+    this.known = this.known.map((each) => (each === own ? { ...own, keysIndex: undefined } : each));
+    this.save(this.known);
   }
 
   private surpriseOf(seen: CurrentCluster): Surprise | undefined {
@@ -208,6 +237,7 @@ function seenIn({ poolId, view, nameFor }: SeenPool): CurrentCluster[] {
     name: nameFor(cluster),
     place: `${kind}/${cluster}`,
     id: reading?.cluster === cluster ? reading.own : undefined,
+    keysIndex: reading?.cluster === cluster ? reading.keysIndex : undefined,
     servers: members.flatMap(({ nodeId, isServer }) => (isServer ? nodeId : [])),
     clients: members.flatMap(({ nodeId, isServer }) => (isServer ? [] : nodeId)),
   }));
@@ -251,8 +281,8 @@ function sharesMembers(known: KnownCluster, seen: CurrentCluster): boolean {
   return membersOf(seen).some((nodeId) => has(known, nodeId));
 }
 
-function emptyCluster({ name, place }: CurrentCluster, id: ClusterId): KnownCluster {
-  return { name, place, id, pools: [], servers: [], clients: [] };
+function emptyCluster({ name, place, keysIndex }: CurrentCluster, id: ClusterId): KnownCluster {
+  return { name, place, id, keysIndex, pools: [], servers: [], clients: [] };
 }
 
 function withMembers(known: KnownCluster, { servers, clients }: Members): KnownCluster {

@@ -15,6 +15,8 @@ export interface IdReading {
   readonly cluster: string;
   /** What the agent itself answers. A client gives that of one of its servers. */
   readonly own: ClusterId | undefined;
+  /** Only in Nomad: the Raft index at which the keys in `own` last changed. */
+  readonly keysIndex?: number | undefined;
   /** The running servers. `id` is undefined for a server whose ID wasn't read. */
   readonly servers: readonly { readonly name: string; readonly id: ClusterId | undefined }[];
 }

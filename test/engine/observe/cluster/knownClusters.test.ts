@@ -12,9 +12,9 @@ import type { PoolMemory } from "../../../../engine/view/requests/poolProtocol.t
 import { reportOn } from "../../view/judged.ts";
 
 /** Members are numbers, and all are called node-N in one network. Those from 100 on are clients. */
-function member(number: number, dc: string): ListedMember {
-  const role =
-    number < 100 ? { role: "consul", port: "8300", expect: "3", wan_join_port: "8302" } : { role: "node" };
+function member(number: number, dc: string, kind: string): ListedMember {
+  const server = kind === "nomad" ? { role: "nomad", region: dc } : { role: "consul", wan_join_port: "8302" };
+  const role = number < 100 ? { ...server, port: "8300", expect: "3" } : { role: "node" };
   const tags = {
     dc,
     id: `00000000-0000-0000-0000-${String(number).padStart(12, "0")}`,
@@ -52,7 +52,7 @@ class Watch {
     this.observers = new Map();
   }
 
-  /** The pool's findings about merges and IDs, once it has answered with this ID and these members. */
+  /** The pool's findings about merges and IDs, once it has answered with this ID and these members. `a+b@9` is two keys at Raft index 9. */
   read(pool: string, id: string | undefined, numbers: readonly number[], dc = "dc1"): string[] {
     const info = {
       id: pool,
@@ -68,12 +68,13 @@ class Watch {
     this.observers.set(pool, observer);
 
     const peers = numbers.filter((number) => number < 100).map((number) => `10.1.0.${number}:8300`);
+    const [keys, index] = id?.split("@") ?? [];
     observer.handleReading((this.nowMs += this.intervalMs), {
       reporter: pool,
       self: `node-${numbers[0]}`,
-      members: numbers.map((number) => member(number, dc)),
+      members: numbers.map((number) => member(number, dc, this.info.kind ?? info.kind)),
       status: { leader: peers[0] ?? "", peers },
-      ids: { cluster: dc, own: id?.split("+"), servers: [] },
+      ids: { cluster: dc, own: keys?.split("+"), keysIndex: index ? Number(index) : undefined, servers: [] },
       partial: undefined,
       isEncrypted: false,
       problems: [],
@@ -277,6 +278,59 @@ describe("a cluster's own ID", () => {
     expect(watch.read("clone", "cccc", PROD)).toEqual([REPLACED]);
     watch.accept("clone");
     expect([watch.read("clone", "cccc", PROD), watch.read("prod", "aaaa", PROD)]).toEqual([[], []]);
+  });
+});
+
+describe("all new keys in Nomad", () => {
+  const SERVERS = [1, 3, 5];
+  const REPLACED = [expect.stringMatching(/^replacedData: /)];
+
+  function closedAfterBoth(): Watch {
+    const watch = new Watch({ kind: "nomad" });
+    watch.read("prod", "aaaa@7", SERVERS);
+    watch.read("prod", "aaaa+dddd@500", SERVERS);
+    watch.read("stage", "bbbb@900", [2, 4, 6]);
+    watch.reload();
+    return watch;
+  }
+
+  it("are learned on the same servers, again and again, and with one of them down", () => {
+    const watch = closedAfterBoth();
+    expect(watch.read("prod", "cccc@502", SERVERS)).toEqual([]);
+    watch.reload();
+    expect(watch.read("prod", "eeee+ffff@8000", [1, 3])).toEqual([]);
+    expect(watch.read("stage", "eeee@8000", [2, 4, 6])).toEqual([
+      "replacedData: The data of stage was replaced: it now has the ID of prod.",
+    ]);
+  });
+
+  it.each([
+    ["Raft's log has begun again", "cccc@9", SERVERS],
+    ["the log is too short for a rotation", "cccc@501", SERVERS],
+    ["the index isn't told", "cccc", SERVERS],
+    ["the servers have new node IDs", "cccc@900", [7, 8, 9]],
+    ["unknown servers have come with them", "cccc@900", [...SERVERS, 7]],
+    ["they are another remembered cluster's", "bbbb@900", SERVERS],
+  ])(
+    "are replaced data if %s, also when that no longer shows, until the user accepts them",
+    (_, id, servers) => {
+      const watch = closedAfterBoth();
+      expect(watch.read("prod", id, servers)).toEqual(REPLACED);
+      watch.reload();
+      expect(watch.read("prod", "cccc@2000", SERVERS)).toEqual(REPLACED);
+
+      watch.accept("prod");
+      expect(watch.read("prod", "cccc@2000", SERVERS)).toEqual([]);
+      expect(watch.read("prod", "eeee@3000", SERVERS)).toEqual([]);
+    },
+  );
+
+  it("are learned for a cluster that was stored without an index, once its old keys have been read again", () => {
+    const watch = closedAfterBoth();
+    watch.stored = watch.stored.map((known) => ({ ...known, keysIndex: undefined }));
+    watch.reload();
+    expect(watch.read("prod", "dddd@600", SERVERS)).toEqual([]);
+    expect(watch.read("prod", "cccc@700", SERVERS)).toEqual([]);
   });
 });
 

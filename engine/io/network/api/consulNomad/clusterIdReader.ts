@@ -113,11 +113,12 @@ export class ClusterIdReader {
     const own = answer?.ok ? answer.value : undefined;
     const idOf = (server: ListedServer): ClusterId | undefined => {
       const its = server.name === self ? answer : ofOthers.get(server)?.id;
-      return its?.ok ? its.value : undefined;
+      return its?.ok ? its.value.id : undefined;
     };
     return {
       cluster,
-      own,
+      own: own?.id,
+      keysIndex: own?.keysIndex,
       servers: servers.map((server) => ({ name: server.name, id: idOf(server) })),
     };
   }

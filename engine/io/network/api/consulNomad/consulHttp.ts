@@ -55,7 +55,7 @@ import {
 import { isWellFormed, type RaftStatus } from "../../../../protocol/products/statusCalls.ts";
 import type { VivaldiCoordinate } from "../../../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../../../protocol/serf/tags.ts";
-import type { ClusterId } from "../../../../view/pool/clusterIds.ts";
+import type { ClusterId, IdReading } from "../../../../view/pool/clusterIds.ts";
 import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
 import { KEYRING_IN_CLEAR, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { Plane, PoolProblem } from "../../../../view/pool/poolView.ts";
@@ -99,6 +99,10 @@ export interface ConsulMemberList {
    * already open then. Undefined if the client doesn't identify its connections.
    */
   readonly hasAgentRun: boolean | undefined;
+}
+
+interface IdAnswer extends Pick<IdReading, "keysIndex"> {
+  readonly id: ClusterId;
 }
 
 /** The nodes whose `serfHealth` check is critical in the catalog, because the leader's gossip has them as failed. */
@@ -392,15 +396,13 @@ export class ConsulHttp {
    * The cluster's ID, as the asked server has it. It needs no token, and a server of another cluster wouldn't know
    * ours. So the token is added only if a proxy turns the request away.
    */
-  async clusterId(product: RaftKind): Promise<Result<ClusterId, PoolProblem>> {
-    const path = product === "nomad" ? this.inRegion(KEYS_PATH) : ROOTS_PATH;
-    const reader = product === "nomad" ? readKeyIds : readTrustDomain;
+  async clusterId(product: RaftKind): Promise<Result<IdAnswer, PoolProblem>> {
     if (!this.idNeedsToken) {
-      const id = await this.read(path, reader, ASIDE_TIMEOUT_MS, this.proxyHeaders());
+      const id = await this.readId(product, this.proxyHeaders());
       if (id.ok || id.error.kind !== "forbidden" || this.token === undefined) return id;
     }
 
-    const id = await this.read(path, reader, ASIDE_TIMEOUT_MS);
+    const id = await this.readId(product);
     this.idNeedsToken ||= id.ok;
     return id;
   }
@@ -492,6 +494,20 @@ export class ConsulHttp {
 
     const read = reader(answer.value.body.toString("utf8"));
     return read.ok ? read.value : undefined;
+  }
+
+  private async readId(
+    product: RaftKind,
+    login?: Record<string, string>,
+  ): Promise<Result<IdAnswer, PoolProblem>> {
+    const path = product === "nomad" ? this.inRegion(KEYS_PATH) : ROOTS_PATH;
+    const answer = await this.ask(path, ASIDE_TIMEOUT_MS, login);
+    if (!answer.ok) return answer;
+    const id = this.parse(path, answer.value, product === "nomad" ? readKeyIds : readTrustDomain);
+    if (!id.ok) return id;
+
+    const index = Number(answer.value.headers["x-nomad-index"]);
+    return ok({ id: id.value, keysIndex: Number.isSafeInteger(index) && index > 0 ? index : undefined });
   }
 
   private async readFailedNodes(

@@ -103,7 +103,7 @@ export class MeshReader implements Home {
 
   private async readId(now: Instant): Promise<void> {
     const id = await this.failed.ask("clusterId", now, () => this.http.clusterId("consul"));
-    if (id.ok) [this.clusterId] = id.value;
+    if (id.ok) [this.clusterId] = id.value.id;
   }
 
   private async readPeerings(now: Instant): Promise<void> {
