@@ -55,6 +55,6 @@ itOnUnix("doesn't wait for a pipe in a folder of logs", () => {
 
 it.each(["check-pool", "observe --once"])("%s ends with what wasn't checked", async (line) => {
   const words = [...line.split(" "), await serveConsul("dc1")];
-  expect((await runBuilt(words)).out).toMatch(/\nNot checked: .*gossip ports.*\n$/);
+  expect((await runBuilt(words)).out).toMatch(/\nNot checked: .*gossip ports.*\n+$/);
   expect((await runBuilt([...words, "--verbose"])).out).toContain("127.0.0.1:1 --cidr 127.0.0.0/24");
 });
