@@ -13,6 +13,7 @@
  */
 import { countedKind, isMerge } from "../view/kinds/findingKinds.ts";
 import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
+import { isUrgent } from "../view/kinds/reportParts.ts";
 import type { Gap, PlainFinding } from "../view/report/inputs.ts";
 import type { Problem } from "../view/report/report.ts";
 import type { DownMember, Survey } from "../view/cluster/survey.ts";
@@ -118,9 +119,15 @@ export function isAbout({ subject }: Pick<Reason, "subject">, datacenter: string
 
 /**
  * Whether the reason only suspects that two pools have merged. It takes the pool's owners, or more evidence, to settle
- * that.
+ * that. What is left of a merge that has paged asks for no answer, but for its sides to be cleaned.
  */
-export function isMergeInDoubt({ kind, finding }: Reason): boolean {
+export function isMergeInDoubt({ kind, finding, merge }: Reason): boolean {
+  if (kind === "pastMerge" && merge !== undefined) return false;
   if (finding === undefined) return kind === "question";
   return isMerge(finding) && (finding.certainty === "possible" || finding.isByLooks === true);
+}
+
+/** Whether the reason was diagnosed, and its advice can't wait, as when Raft's data is at risk. */
+export function isUrgentFinding({ finding, step = [] }: Reason): boolean {
+  return finding !== undefined && step.some(isUrgent);
 }

@@ -24,7 +24,7 @@ import type { Step } from "../../view/kinds/reportParts.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { datacentersIn, distinctDatacenters } from "../../view/kinds/subject.ts";
 import { LISTED_MS } from "../../view/members/timings.ts";
-import { idsByName, type PoolView } from "../../view/pool/poolView.ts";
+import { idsByName, type PoolView, type RaftPeer } from "../../view/pool/poolView.ts";
 import { isCompared } from "../../view/report/places.ts";
 import {
   areOneMerge,
@@ -34,12 +34,13 @@ import {
   separationOf,
   type Cure,
   type KnownMerge,
+  type KnownSide,
   type Separation,
 } from "../../view/separation/knownMerge.ts";
 import { sidesOfFinding } from "../../view/separation/sides.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { mergeLabel } from "../../view/text/formatting.ts";
-import { ofFinding, type Reason } from "../reason.ts";
+import { isUrgentFinding, ofFinding, type Reason } from "../reason.ts";
 import { surveyPool } from "./surveyPools.ts";
 
 const HOUR_MS = 3_600_000;
@@ -65,7 +66,7 @@ export function withKnownMerges(
     }),
   );
 
-  // Start with the remembered merges that still apply, and add the new ones that are at least likely.
+  // Start with the remembered merges that still apply, and add the new ones that page.
   const merges = known.filter((merge) => merge.cure !== undefined || isStillOpen(merge, cluster, nowMs));
   for (const [reason, merge] of found)
     if (isAlarm(reason) && merges.length < MERGES_MAX && !merges.some((each) => areOneMerge(each, merge)))
@@ -106,7 +107,12 @@ function mergeIn({ live, subject }: Reason, nowMs: number): KnownMerge | undefin
   );
 }
 
-function isAlarm({ finding }: Reason): boolean {
+/** Whether the merge pages. A merely possible one does if its advice can't wait. */
+function isAlarm(reason: Reason): boolean {
+  return isLikely(reason) || isUrgentFinding(reason);
+}
+
+function isLikely({ finding }: Reason | KnownMerge): boolean {
   return finding !== undefined && finding.certainty !== "possible";
 }
 
@@ -121,7 +127,7 @@ function isStillOpen({ untilMs, finding }: KnownMerge, { pools }: WholeCluster, 
  * rules would harm Raft (`forbidsCut`) is always taken over.
  */
 function updated(before: KnownMerge, now: KnownMerge, live: Reason): KnownMerge {
-  if (!isAlarm(live) || live.pool === undefined) return before;
+  if (!isAlarm(live) || live.pool === undefined || (isLikely(before) && !isLikely(now))) return before;
 
   const isGraver = now.finding !== undefined && forbidsCut(now.finding);
   if (before.cure?.isApplied === true || hasLostMembers(before, live.pool))
@@ -171,7 +177,9 @@ function reasonFor(
   };
 
   // Servers that are only down still have the other side's Raft, and share it again when they start.
-  const mayShareRaft = finding !== undefined && forbidsCut(finding) && near.stillLists.length > 0;
+  const current = views.filter((view) => !stale.includes(view));
+  const mayShareRaft =
+    finding !== undefined && forbidsCut(finding) && near.stillLists.length > 0 && !isRaftFreeOf(far, current);
   if (finding === undefined || !(isMixed || isRaftShown || mayShareRaft))
     return { ...pastMerge(merge, separation, common.pool), ...common };
 
@@ -179,6 +187,20 @@ function reasonFor(
   const isCurrent = live !== undefined && live.live?.finding.sentence === finding.sentence;
   if (isCurrent && hasNature(live, "merge")) return { ...live, ...common };
   return { ...ofFinding({ ...finding, members: far.members }), ...common };
+}
+
+/** Whether we have read Raft's peers outside of this side, and none of them is of this side. */
+function isRaftFreeOf({ members, addresses = [] }: KnownSide, views: readonly PoolView[]): boolean {
+  const peers = views
+    .flatMap(({ raftAnswers = [] }) => raftAnswers)
+    .filter(({ member = "", forwardedTo }) => forwardedTo === undefined && !members.includes(member))
+    .flatMap((answer) => answer.peers);
+  // Raft and gossip use different ports of one host.
+  const isOfSide = ({ node, address }: RaftPeer): boolean => {
+    const host = address.replace(/\d+$/, "");
+    return members.includes(node) || addresses.some((each) => each.startsWith(host));
+  };
+  return peers.length > 0 && !peers.some(isOfSide);
 }
 
 /** The reason for sides that no longer gossip, or that a runbook is about to separate. */
@@ -196,7 +218,7 @@ function pastMerge(
     label: isMixed ? msg`being separated` : mergeLabel(undefined, far.name),
     sentence: whatRemains(separation, cure),
     names,
-    step: toFinish(separation, pool),
+    step: toFinish(separation, pool, finding !== undefined && forbidsCut(finding)),
     ...(finding && {
       finding: { ...finding, members: names, sentence: whatRemains(separation, cure) },
     }),
@@ -217,7 +239,7 @@ function whatRemains({ isMixed, near, far }: Separation, cure: Cure | undefined)
     : msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} isn't known to be clean, and may still try to reconnect.`;
 }
 
-function toFinish({ near, far }: Separation, pool: PoolView): Step {
+function toFinish({ near, far }: Separation, pool: PoolView, wasRaftAtRisk: boolean): Step {
   const forceLeave = PRODUCTS[surveyPool(pool).kind].commands?.forceLeave ?? "force-leave";
   const open = [near, far].filter((side) => !isClean(side)).map(({ name }) => name);
   if (open.length === 0)
@@ -226,7 +248,9 @@ function toFinish({ near, far }: Separation, pool: PoolView): Step {
   const isUpToUser = isClean(near) && !far.isRead;
   return [
     {
-      text: msg`If a firewall blocks the two sides, keep its rules until both are clean. Otherwise the pools merge again.`,
+      text: wasRaftAtRisk
+        ? msg`Keep any firewall rules until both sides are clean. Without them, start no server of ${far.name}: it could overwrite Raft's data.`
+        : msg`If a firewall blocks the two sides, keep its rules until both are clean. Otherwise the pools merge again.`,
       caution: "always",
     },
     {

@@ -15,13 +15,12 @@
 import type { Mark } from "../../base/document.ts";
 import { hasForceLeave } from "../../base/products.ts";
 import { hasNature, isDoubt, PROBLEMS } from "../../view/kinds/problemKinds.ts";
-import { isUrgent } from "../../view/kinds/reportParts.ts";
 import { rowFor } from "../../view/report/places.ts";
 import type { Problem, Report, Tone } from "../../view/report/report.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { labelOf } from "./labels.ts";
 import { inOrder } from "./order.ts";
-import { isAbout, isMergeInDoubt, type Gathered, type Reason } from "../reason.ts";
+import { isAbout, isMergeInDoubt, isUrgentFinding, type Gathered, type Reason } from "../reason.ts";
 import { leaderStatus } from "../gather/servers.ts";
 
 /**
@@ -75,15 +74,14 @@ function toProblem(reason: Reason, survey: Survey): Problem {
 }
 
 function statusOf(reason: Reason, survey: Survey): Mark {
-  const { kind, finding, step = [], effect } = reason;
+  const { kind, finding, effect } = reason;
   if (effect !== undefined) return effect.status;
 
   // This machine can't reach a member that the others were seen to reach, so nothing is wrong with the pool.
   if (kind === "thisMachine" && finding?.certainty === "certain") return "ok";
 
-  // A suspected merge is an error if its advice (`step`) is urgent, as when Raft's data is at risk. A script must not wait
-  // for certainty then.
-  if (isMergeInDoubt(reason)) return finding !== undefined && step.some(isUrgent) ? "error" : "warning";
+  // A script must not wait for certainty while Raft's data is at risk.
+  if (isMergeInDoubt(reason)) return isUrgentFinding(reason) ? "error" : "warning";
 
   // An outage or a cut is an error even if its finding is uncertain, as long as the servers there say that they have no
   // leader.
