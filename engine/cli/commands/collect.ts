@@ -4,14 +4,14 @@
  * lists.
  */
 import type { Command } from "commander";
-import { SED_SCRIPT } from "../../base/hideSecretsSed.ts";
+import { AWK_SCRIPT, SED_SCRIPT } from "../../base/hideSecretsInShell.ts";
 import { generatedFile } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
 import { exitWith } from "../terminal.ts";
 import { verbatim } from "../secretGuard.ts";
 
 /**
- * POSIX `sh`, tested with busybox too. GNU, busybox and the BSDs all have `timeout` and `sed -E` with `I`.
+ * POSIX `sh`, tested with busybox too. GNU, busybox and the BSDs all have `timeout`, `awk`, and `sed -E` with `I`.
  */
 export const COLLECT_SCRIPT = String.raw`#!/bin/sh
 # Gathers what "lanekeeper diagnose" can use on a host of Consul, Nomad, Serf, Loki, Tempo, Mimir or Alertmanager, in one
@@ -116,15 +116,25 @@ gather() {
   done
 }
 
-secret_rules() {
+secrets_below_names() {
+  cat <<'AWK'
+${AWK_SCRIPT}
+AWK
+}
+
+secrets_in_lines() {
   cat <<'SED'
 ${SED_SCRIPT}
 SED
 }
 
-hide_secrets() { LC_ALL=C sed -E "$(secret_rules)"; }
+hide_secrets() { LC_ALL=C awk "$(secrets_below_names)" | LC_ALL=C sed -E "$(secrets_in_lines)"; }
 
 main() {
+  if ! has awk; then
+    echo 'Nothing was read, because awk is needed to hide keys and tokens. Install it, and run this again.' >&2
+    return 1
+  fi
   if [ "$1" = - ]; then
     shift
     gather "$@" | hide_secrets

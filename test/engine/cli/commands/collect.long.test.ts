@@ -45,8 +45,37 @@ oak-1  10.1.0.4:8301   alive   dc=oak,id=6b1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d,ro
 elm-1  10.2.0.4:8301   alive   dc=elm,id=7c1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d,role=consul,expect=1`;
 
 const SECRETS = ["nT2mB8Qe0yHq5o1rKX3uJA==", "6b1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d", "correct-horse"];
-/** The script reads logs, and sees one line at a time. */
 const PLACES = SECRET_PLACES.filter((place) => !place.includes("\n"));
+const PLACES_BELOW = [
+  ...SECRET_PLACES.filter((place) => place.includes("\n")),
+  "The bootstrap token is:\nSECRET",
+  "SecretID:\n\n  SECRET",
+  "TOKEN\nSECRET",
+  '"encrypt":\r\n  "SECRET",\r',
+  '"name": "NOMAD_TOKEN",\n"value": "SECRET"',
+  "args:\n- -token\n- SECRET",
+  '[\n  "-rpc-auth",\n  "SECRET"\n]',
+  "  consul members -token \\\nSECRET -detailed",
+  "password: >-\n  two words\n  and SECRET",
+  "tokens:\n- a-first-one\n- SECRET",
+  "tokens:\n  # For the agents\n  dns:\n    first: a\n  other: SECRET",
+  'tokens = {\nfirst = "a"\nsecond = "SECRET"\n}',
+  '"passwords": [\n  "a",\n  "SECRET"\n]',
+  "-----BEGIN EC PRIVATE KEY-----\nabcd\nSECRET\n-----END EC PRIVATE KEY-----",
+];
+/** What stands before each line of a log. */
+const SOURCES = [
+  "",
+  "2026-11-23T01:38:28+00:00 oak-1 deploy[412]: ",
+  "Nov  3 01:38:28 oak-1 cloud-init: ",
+  "2026-11-23T01:38:28.257Z stdout F ",
+  "consul-1  | ",
+];
+
+function collected(log: string): string {
+  writeFileSync(path.join(folder, "a.log"), log);
+  return collect(["-", "a.log"]).out.split("a.log\n")[1] ?? "";
+}
 
 describe("the script of `lanekeeper collect`", () => {
   it.each(SHELLS)(
@@ -109,6 +138,34 @@ describe("the script of `lanekeeper collect`", () => {
     expect(shown).toHaveLength(lines.length);
     expect(shown.filter((line) => !line.includes("•••"))).toEqual([]);
     expect(shown.filter((line) => SECRETS.some((secret) => line.includes(secret.slice(0, 12))))).toEqual([]);
+  });
+
+  it.each(SOURCES)("hides a value below its secret name, in lines that begin with '%s'", (source) => {
+    const next = "2026-11-23T01:38:28.257Z [INFO]  agent: Synced node info";
+    const places = PLACES_BELOW.flatMap((place) => SECRETS.map((secret) => place.replace("SECRET", secret)));
+    const log = places.map((place) => `${place}\n${next}\n`.replace(/^(?=.)/gm, source)).join("");
+
+    const shown = collected(log).split(next);
+
+    expect(shown).toHaveLength(places.length + 1);
+    expect(shown.filter((part) => SECRETS.some((secret) => part.includes(secret.slice(0, 12))))).toEqual([]);
+  });
+
+  it.each([
+    "Error: no token:\n    2026-11-23T01:38:28.257Z [INFO]  agent: joined: id=ID",
+    "token:\nNode ID: 'ID'",
+    "token:\nnode_id: ID",
+    "token:\noak-1  ID  10.1.0.4:8300  leader  true",
+    "secrets:\n  node_id: ID",
+    'tokens {\n}\nleader = "ID"',
+    "token = <<EOT\na\nEOT\nID",
+    "args:\n- -token\n- a\n- -node-id\n- ID",
+    "Servers:\n   a\n      Name: token-server\n   ID",
+    'Meta\n         "token": ""\n   ID',
+    "vault\n  token_expire_time =\nID",
+  ])("keeps the ID of a node or a Raft peer in %j", (place) => {
+    const id = "7c1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d";
+    expect(collected(place.replace(/ID(?!:)/, id))).toContain(id);
   });
 
   it("hides tokens without a name, and licenses", () => {
