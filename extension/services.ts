@@ -9,6 +9,7 @@ import { Sessions } from "./pools/sessions.ts";
 import { Stories } from "./pools/stories.ts";
 import { recordingThreads } from "./recording/recording.ts";
 import { OpenRecordings, RunningRecordings } from "./recording/recordings.ts";
+import { messageOf } from "./workbench/log.ts";
 import { readSettings } from "./workbench/settings.ts";
 import { showWarning } from "./workbench/showMessage.ts";
 import { StoredState } from "./workbench/storedState.ts";
@@ -29,12 +30,17 @@ export function createServices(context: vscode.ExtensionContext) {
 
   const workspaceState = new StoredState(context.workspaceState, warn);
   const log = own(vscode.window.createOutputChannel("Lanekeeper", { log: true }));
-  const secrets = new PoolSecrets(context.secrets);
+  const { workspaceFile, workspaceFolders } = vscode.workspace;
+  const workspace = workspaceFile ?? workspaceFolders?.[0]?.uri;
+  const secrets = new PoolSecrets(context.secrets, workspaceState, workspace?.toString() ?? "");
   const reports = own(new ReportPages());
   const sessions = own(new Sessions(script("poolWorker.mjs"), workspaceState, secrets, log));
   const startThread = recordingThreads(script("recordingWorker.mjs"));
   const linting = own(new Linting(script("lintWorker.mjs"), log));
   const runbooks = own(new Runbooks(workspaceState, sessions, secrets));
+  secrets
+    .migrate(() => [...sessions.listedIds(), ...runbooks.tokenIds()])
+    .catch((cause: unknown) => log.error(`Keys and tokens couldn't be read: ${messageOf(cause)}`));
   const ruleSets = own(new RuleSets(workspaceState));
   const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
   const statuses = own(new PoolStatuses(sessions, new Stories(workspaceState), runbooks));

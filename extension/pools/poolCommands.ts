@@ -108,7 +108,7 @@ async function removePool(sessions: Sessions, secrets: PoolSecrets, pool: KnownP
   const origin = sessions.originOf(pool.id);
   if (origin !== undefined) return openOrigin(pool, origin);
   const label = t`Remove ${name}`;
-  const detail = t`Deletes its address, key, and token from this machine. The pool itself doesn't change.`;
+  const detail = t`Deletes its address, key, and token from this workspace. The pool itself doesn't change.`;
   const items = [{ label, detail }, { label: t`Keep Pool` }];
   const chosen = await pickOne(items, { placeHolder: pool.id });
   if (chosen !== items[0]) return;

@@ -14,6 +14,10 @@ export class PoolMemories {
     return new Map(this.all()).get(poolId);
   }
 
+  poolIds(): string[] {
+    return this.all().map(([id]) => namedId(id));
+  }
+
   update({ pool, view, role }: PoolSession): void {
     if (view === undefined || role === "followed" || pool.testCluster !== undefined) return;
     const memory =

@@ -1,8 +1,13 @@
 /**
- * Stores gossip keys and tokens in VS Code's SecretStorage, by pool id. Only that pool's worker gets them. A
+ * Stores gossip keys and tokens in VS Code's SecretStorage, by workspace and pool id. Only that pool's worker gets them. A
  * key is never shown, logged or sent to a page; users see its fingerprint. Each secret's format version is
  * stored next to it, and defaults to 1.
+ *
+ * All windows share one SecretStorage, but one address may lead to another cluster in each of them. So the names of a
+ * workspace's secrets have a random prefix, which is kept beside its pools. A path wouldn't do: a window may have no
+ * folder, and two remote hosts may have the same one.
  */
+import { randomUUID } from "node:crypto";
 import type * as vscode from "vscode";
 import { fail, keysIn, ok, type Result } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -10,9 +15,43 @@ import { newerText } from "../workbench/storedState.ts";
 
 const VERSION = 1;
 type Kind = "gossipKey" | "token";
+const FIELDS = ["gossipKey", "gossipKeyVersion", "token", "tokenVersion", "tokenChoice"] as const;
+type Field = (typeof FIELDS)[number];
+
+/** Workspace state entry with the `Owner`. */
+const OWNER = "lanekeeper.secretOwner";
+/** The prefix of the secrets that releases up to 0.5.0 stored for all workspaces. */
+const SHARED = "";
+
+interface Owner {
+  readonly prefix: string;
+  /** The URI of the workspace's file or folder; "" for none. VS Code copies the state when a workspace is saved as another. */
+  readonly workspace: string;
+}
 
 export class PoolSecrets {
-  constructor(private readonly storage: vscode.SecretStorage) {}
+  private readonly before: Owner | undefined;
+  private readonly owner: Owner;
+  private migrated = Promise.resolve();
+
+  constructor(
+    private readonly storage: vscode.SecretStorage,
+    private readonly memento: vscode.Memento,
+    workspace: string,
+  ) {
+    this.before = memento.get<Owner>(OWNER);
+    this.owner =
+      this.before?.workspace === workspace ? this.before : { prefix: `${randomUUID()}/`, workspace };
+  }
+
+  /**
+   * When a workspace is first opened, copies the secrets of the pools that it already lists. The originals stay, because
+   * workspaces that haven't been opened yet may list them too. All other methods wait for this.
+   */
+  migrate(listedIds: () => readonly string[]): Promise<void> {
+    if (this.owner !== this.before) this.migrated = this.copy(new Set(listedIds()));
+    return this.migrated;
+  }
 
   /** The keys of a pool, the primary first; empty when there is none. */
   async keys(poolId: string): Promise<Uint8Array[]> {
@@ -25,7 +64,7 @@ export class PoolSecrets {
    * Whether the user was asked for this pool's secrets before; the answer may have been that there are none.
    */
   async isSettled(poolId: string): Promise<boolean> {
-    const stored = await Promise.all(KINDS.map((kind) => this.storage.get(entryOf(kind, poolId))));
+    const stored = await Promise.all(KINDS.map((kind) => this.get(kind, poolId)));
     return stored.some((secret) => secret !== undefined);
   }
 
@@ -42,39 +81,61 @@ export class PoolSecrets {
 
   async storeToken(poolId: string, token: string): Promise<void> {
     await this.write("token", poolId, token.trim());
-    await this.storage.delete(choiceEntryOf(poolId));
+    await this.storage.delete(await this.entry("tokenChoice", poolId));
   }
 
   /** Puts the environment's token first, until another is stored. The stored one stays for windows without variables. */
   async preferEnvironment(poolId: string): Promise<void> {
-    await this.storage.store(choiceEntryOf(poolId), "environment");
+    await this.storage.store(await this.entry("tokenChoice", poolId), "environment");
   }
 
   async prefersEnvironment(poolId: string): Promise<boolean> {
-    return (await this.storage.get(choiceEntryOf(poolId))) !== undefined;
+    return (await this.get("tokenChoice", poolId)) !== undefined;
   }
 
-  /** Deletes secrets of any version, because the user wants them gone. */
+  /** Deletes this workspace's secrets of any version, because the user wants them gone. */
   async forget(poolId: string): Promise<void> {
-    await this.storage.delete(choiceEntryOf(poolId));
-    for (const kind of KINDS) {
-      await this.storage.delete(entryOf(kind, poolId));
-      await this.storage.delete(versionEntryOf(kind, poolId));
-    }
+    for (const field of FIELDS) await this.storage.delete(await this.entry(field, poolId));
+  }
+
+  /** Also deletes the originals that `migrate` has left. Only for an id that no other workspace has, such as a runbook's. */
+  async forgetWithOriginals(id: string): Promise<void> {
+    await this.forget(id);
+    for (const field of FIELDS) await this.storage.delete(entryOf(field, SHARED, id));
   }
 
   /** Throws if a newer release stored the secret. */
   private async read(kind: Kind, poolId: string): Promise<string | undefined> {
-    const version = await this.storage.get(versionEntryOf(kind, poolId));
+    const version = await this.get(`${kind}Version`, poolId);
     if (Number(version ?? VERSION) > VERSION) throw new Error(newerText(TITLES[kind]));
-    return this.storage.get(entryOf(kind, poolId));
+    return this.get(kind, poolId);
   }
 
   private async write(kind: Kind, poolId: string, secret: string): Promise<void> {
     // Throws rather than overwrite the secret of a newer release.
     await this.read(kind, poolId);
-    await this.storage.store(entryOf(kind, poolId), secret);
-    await this.storage.store(versionEntryOf(kind, poolId), String(VERSION));
+    await this.storage.store(await this.entry(kind, poolId), secret);
+    await this.storage.store(await this.entry(`${kind}Version`, poolId), String(VERSION));
+  }
+
+  private async get(field: Field, poolId: string): Promise<string | undefined> {
+    return this.storage.get(await this.entry(field, poolId));
+  }
+
+  private async entry(field: Field, poolId: string): Promise<string> {
+    await this.migrated;
+    return entryOf(field, this.owner.prefix, poolId);
+  }
+
+  private async copy(poolIds: ReadonlySet<string>): Promise<void> {
+    for (const poolId of poolIds)
+      for (const field of FIELDS) {
+        const value = await this.storage.get(entryOf(field, this.before?.prefix ?? SHARED, poolId));
+        if (value !== undefined) await this.storage.store(entryOf(field, this.owner.prefix, poolId), value);
+      }
+
+    // Last, so that a copy which fails is repeated in the next window.
+    await this.memento.update(OWNER, this.owner);
   }
 }
 
@@ -84,16 +145,8 @@ const TITLES: Readonly<Record<Kind, string>> = {
   token: t`the pool's token`,
 };
 
-function entryOf(kind: Kind, poolId: string): string {
-  return `lanekeeper.${kind}.${poolId}`;
-}
-
-function choiceEntryOf(poolId: string): string {
-  return `lanekeeper.tokenChoice.${poolId}`;
-}
-
-function versionEntryOf(kind: Kind, poolId: string): string {
-  return `lanekeeper.${kind}Version.${poolId}`;
+function entryOf(field: Field, prefix: string, poolId: string): string {
+  return `lanekeeper.${field}.${prefix}${poolId}`;
 }
 
 /** Sizes of AES-128, 192 and 256 keys, bytes. */

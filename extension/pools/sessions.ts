@@ -126,6 +126,15 @@ export class Sessions implements vscode.Disposable {
     return this.knownPools().filter((pool) => !this.attached.has(pool.id));
   }
 
+  /**
+   * The pools that this workspace had before this window opened. Those of other extensions aren't listed yet, but have
+   * a memory once they were observed. The setting doesn't count in a new workspace: it may be the user's, or just cloned.
+   */
+  listedIds(): readonly string[] {
+    if (this.memento.keys().length === 0) return [];
+    return [...this.knownPools().map(({ id }) => id), ...this.memories.poolIds()];
+  }
+
   /** One of `detachedPools` for each cluster. */
   detachedClusters(): readonly KnownPool[] {
     const pools = this.detachedPools();

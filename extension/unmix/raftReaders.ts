@@ -24,7 +24,7 @@ export interface ServerApi {
 }
 
 /** Each side has its own token, so that no cluster receives the token of the other. */
-export function tokenId({ id }: RunbookCase, side: SideKey): string {
+export function tokenId({ id }: Pick<RunbookCase, "id">, side: SideKey): string {
   return `runbook/${id}/${side}`;
 }
 

@@ -110,6 +110,12 @@ export class Runbooks implements vscode.Disposable {
     return this.checked.find(({ journal }) => journal.case.id === id);
   }
 
+  /** The ids under which the stored runbooks may have tokens, also those that this version can't read. */
+  tokenIds(): string[] {
+    const stored = this.memento.get<readonly StoredEntry[]>(STATE_KEY, []);
+    return stored.flatMap((entry) => (entry?.journal?.case ? tokenIdsOf(entry.journal.case) : []));
+  }
+
   /**
    * The time of this pool's runbooks. A simulated test cluster has its own, so a wait of 20 s takes 1 s at 20×, and
    * doesn't pass while the cluster is paused.
@@ -250,7 +256,7 @@ export class Runbooks implements vscode.Disposable {
     this.transients.get(id)?.farSide?.dispose();
     this.transients.delete(id);
     if (removed?.api !== undefined)
-      for (const side of ["a", "b"] as const) await this.secrets.forget(tokenId(removed.journal.case, side));
+      for (const each of tokenIdsOf(removed.journal.case)) await this.secrets.forgetWithOriginals(each);
     this.publish(await loadTools());
   }
 
@@ -440,6 +446,10 @@ export class Runbooks implements vscode.Disposable {
       this.timer = undefined;
     } else this.timer ??= setInterval(() => void this.check(), CHECK_INTERVAL_MS);
   }
+}
+
+function tokenIdsOf(runbookCase: Pick<RunbookCase, "id">): string[] {
+  return [tokenId(runbookCase, "a"), tokenId(runbookCase, "b")];
 }
 
 /** Records the API's URL and certificates in `access`, for the generated commands. The editor never contacts it. */

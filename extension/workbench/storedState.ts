@@ -23,6 +23,7 @@ const VERSIONS = "lanekeeper.versions";
 /** A description of each entry, for the warning "A newer version of Lanekeeper saved remembered pools. …" */
 export const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.knownPools": t`remembered pools`,
+  "lanekeeper.secretOwner": t`which keys and tokens belong to this workspace`,
   "lanekeeper.clusters": t`remembered clusters`,
   "lanekeeper.clusterIds": t`the IDs of clusters`,
   "lanekeeper.federations": t`the names of federations`,

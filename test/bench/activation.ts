@@ -27,7 +27,11 @@ function cost(work: () => void): number {
 function activate(): number {
   const stub = standIn();
   // As in a new window. A stand-in would pass for stored runbooks, and the engine would be loaded to resume them.
-  const state = { get: (_name: string, otherwise: unknown) => otherwise };
+  const state = {
+    keys: () => [],
+    get: (_name: string, otherwise: unknown) => otherwise,
+    update: () => undefined,
+  };
   const context: unknown = Object.create(stub as object, {
     workspaceState: { value: state },
     globalState: { value: state },

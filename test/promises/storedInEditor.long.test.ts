@@ -16,6 +16,7 @@ import { listening, STORED, User } from "./user.ts";
 
 const POOL = "lan/127.93.1.1:7946";
 const KEY = "MDEyMzQ1Njc4OWFiY2RlZg==";
+const TOKEN = new TextEncoder().encode("a-token");
 const sample = storedIn("vscode-workspace-state.json");
 const federation = storedIn("vscode-federation.json");
 const cluster = storedIn("vscode-cluster.json");
@@ -43,6 +44,13 @@ function open(...words: ConstructorParameters<typeof Editor>): Editor {
   return editor;
 }
 
+/** The secrets that the editor's workspace has after its migration. */
+async function secretsOf({ secrets: storage, workspaceState }: Editor): Promise<PoolSecrets> {
+  const owner = () => workspaceState.get("lanekeeper.secretOwner") as { workspace: string };
+  await expect.poll(owner).toBeDefined();
+  return new PoolSecrets(storage, workspaceState, owner().workspace);
+}
+
 it("shows the pools, runbooks and rule sets of before", async () => {
   const editor = open(demo, { workspace: unasked, global, secrets });
   await expect
@@ -61,9 +69,12 @@ it("shows a cluster with two ways in as one row, and removes both with their sec
   const editor = open(demo, { workspace: cluster, secrets: { [token]: "a-token" } });
   expect(await editor.rows("lanekeeper.pools")).toEqual(["dc1 LAN: not observed"]);
   expect(await editor.tooltips("lanekeeper.pools")).toContain("Click to observe dc1 LAN at 127.93.1.1:8301.");
+  expect(await (await secretsOf(editor)).token("api/lan/http://127.93.1.1:8500")).toEqual(TOKEN);
 
   await editor.run("lanekeeper.pool.remove");
-  expect([await editor.rows("lanekeeper.pools"), await editor.secrets.get(token)]).toEqual([[], undefined]);
+  expect(await editor.rows("lanekeeper.pools")).toEqual([]);
+  // Only the original is left, for workspaces that haven't been opened yet.
+  expect(editor.secrets.keys()).toEqual([token]);
 });
 
 it("calls a federation by its name of before", async () => {
@@ -159,14 +170,51 @@ it("writes rules in the format that was chosen last", async () => {
 });
 
 it("reads the secrets of before, and stores their version from now on", async () => {
-  const storage = new Secrets(secrets);
-  const pools = new PoolSecrets(storage);
+  const editor = open(demo, { workspace: unasked, secrets });
+  const pools = await secretsOf(editor);
   expect(await pools.keys(POOL)).toEqual([new TextEncoder().encode("0123456789abcdef")]);
-  expect(await pools.token(POOL)).toEqual(new TextEncoder().encode("a-token"));
+  expect(await pools.token(POOL)).toEqual(TOKEN);
   expect(await pools.isSettled(POOL)).toBe(true);
   await pools.storeToken(POOL, "another");
-  expect(await storage.get(`lanekeeper.token.${POOL}`)).toBe("another");
-  expect(await storage.get(`lanekeeper.tokenVersion.${POOL}`)).toBe("1");
+  const { prefix } = editor.workspaceState.get("lanekeeper.secretOwner") as { prefix: string };
+  expect(await editor.secrets.get(`lanekeeper.token.${prefix}${POOL}`)).toBe("another");
+  expect(await editor.secrets.get(`lanekeeper.tokenVersion.${prefix}${POOL}`)).toBe("1");
+});
+
+it("finds a workspace's own secrets by its stored prefix", async () => {
+  const state = new Memento(storedIn("vscode-secret-owner.json"));
+  const storage = new Secrets({
+    [`lanekeeper.token.5d0c1f6e-3b7a-4c29-9e41-8a2f6b0d7c13/${POOL}`]: "a-token",
+  });
+  expect(await new PoolSecrets(storage, state, "file:///srv/ops").token(POOL)).toEqual(TOKEN);
+});
+
+const declared = { "lanekeeper.pools": [{ name: "dc1", kind: "serf", seed: "127.93.1.1:7946" }] };
+const memories = { "lanekeeper.poolMemories": [[POOL, {}]] };
+
+it.each([
+  ["lists the pool in its settings", true, { "lanekeeper.attachedPools": [] }, declared],
+  ["has observed the pool of another extension", true, memories, {}],
+  ["lists other pools", false, cluster, {}],
+  ["is new, and lists the pool in its settings", false, {}, declared],
+])("gives the secrets of before to a workspace that %s: %s", async (_what, gets, state, settings) => {
+  const pools = await secretsOf(open(demo, { workspace: state, secrets }, settings));
+  expect(await pools.token(POOL)).toEqual(gets ? TOKEN : undefined);
+});
+
+it("keeps the tokens of a runbook's sides until it is removed", async () => {
+  const [one] = sample["lanekeeper.runbooks"] as readonly { journal: { case: { id: string } } }[];
+  const ids = ["a", "b"].map((side) => `runbook/${one?.journal.case.id}/${side}`);
+  const editor = open(demo, {
+    workspace: { "lanekeeper.runbooks": [{ ...one, api: { scheme: "http", port: 8500, tls: {} } }] },
+    secrets: Object.fromEntries(ids.map((id) => [`lanekeeper.token.${id}`, "a-token"])),
+  });
+  const pools = await secretsOf(editor);
+  expect(await Promise.all(ids.map((id) => pools.token(id)))).toEqual([TOKEN, TOKEN]);
+
+  await expect.poll(() => editor.children("lanekeeper.remediation"), { timeout: 10_000 }).toHaveLength(1);
+  await editor.run("lanekeeper.unmix.remove", (await editor.children("lanekeeper.remediation"))[0]);
+  expect(editor.secrets.keys()).toEqual([]);
 });
 
 it("leaves secrets of a newer release alone, and says why the pool cannot be read", async () => {
@@ -177,7 +225,8 @@ it("leaves secrets of a newer release alone, and says why the pool cannot be rea
     [`lanekeeper.tokenVersion.${POOL}`]: "2",
   };
   const storage = new Secrets(newer);
-  const pools = new PoolSecrets(storage);
+  const pools = new PoolSecrets(storage, new Memento(), "");
+  await pools.migrate(() => [POOL]);
   const says = /^A newer version of Lanekeeper saved the pool's \w+/;
   await expect(pools.keys(POOL)).rejects.toThrow(says);
   await expect(pools.token(POOL)).rejects.toThrow(says);
@@ -185,7 +234,7 @@ it("leaves secrets of a newer release alone, and says why the pool cannot be rea
   await expect(pools.storeToken(POOL, "another")).rejects.toThrow(says);
   for (const [entry, value] of Object.entries(newer)) expect(await storage.get(entry)).toBe(value);
   await pools.forget(POOL);
-  expect(await storage.get(`lanekeeper.token.${POOL}`)).toBeUndefined();
+  expect(await pools.token(POOL)).toBeUndefined();
 });
 
 const everything = {
@@ -195,6 +244,7 @@ const everything = {
   ...federation,
   ...global,
   ...storedIn("vscode-cluster-ids.json"),
+  ...storedIn("vscode-secret-owner.json"),
 };
 
 it("has a sample of everything that the extension stores", () => {
@@ -224,7 +274,7 @@ it.each(Object.entries(everything))("keeps %s with a version", async (entry, val
 });
 
 it("works beside what a newer release stored, and changes none of it", async () => {
-  const entries = Object.keys(workspace);
+  const entries = Object.keys({ ...workspace, ...storedIn("vscode-secret-owner.json") });
   const before = {
     ...Object.fromEntries(entries.map((entry) => [entry, { format: "new" }])),
     "lanekeeper.versions": Object.fromEntries(entries.map((entry) => [entry, 2])),

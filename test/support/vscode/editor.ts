@@ -175,7 +175,9 @@ export class Editor {
       }),
       window: withRest({
         showInformationMessage: say,
-        showWarningMessage: say,
+        // The user agrees to what a dialog asks.
+        showWarningMessage: (text: string, options?: vscode.MessageOptions, yes?: string) =>
+          options?.modal === true ? say(text).then(() => yes) : say(text),
         showErrorMessage: say,
         withProgress: (_where: unknown, work: () => unknown) => work(),
         // The user takes what is offered first.
@@ -189,6 +191,7 @@ export class Editor {
       }),
       workspace: withRest({
         isTrusted: true,
+        workspaceFile: undefined,
         workspaceFolders,
         textDocuments: this.documents,
         getWorkspaceFolder: ({ path: file }: Uri) =>
@@ -251,6 +254,7 @@ export class Secrets {
     this.values = new Map(Object.entries(values));
   }
 
+  readonly keys = (): string[] => [...this.values.keys()];
   readonly get = (key: string): Promise<string | undefined> => Promise.resolve(this.values.get(key));
   readonly store = (key: string, value: string): Promise<void> =>
     Promise.resolve(void this.values.set(key, value));
