@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { eventually, skip } from "../support/agents/agents.ts";
+import { skip } from "../support/agents/agents.ts";
 import { serveApi } from "../support/standInApi.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
@@ -50,22 +50,17 @@ it.skipIf(isSkipped)("sends each workspace's token only from there", { timeout: 
       await workbench.quickInput.locator('input[type="password"]').fill(`token-of-${cluster}`);
       await workbench.answer();
     }
-    await workbench.webview(`.head h1:has-text('${cluster}')`);
+    const dashboard = await workbench.webview(`.head h1:has-text('${cluster}')`);
     await workbench.run("Lanekeeper: Detach from Pool");
-    await eventually(
-      "the pool to be detached",
-      async () => (await workbench.row("not observed").count()) > 0,
-    );
+    await dashboard.getByText("Stopped observing").first().waitFor();
+    await workbench.run("View: Close All Editors");
   };
 
   await open("production", { folder: production });
-  await workbench.showViews();
   await observeAndDetach(true);
   await open("staging", { folder: staging });
-  await workbench.showViews();
   await observeAndDetach(true);
   await open("lab", { ew: "true" });
-  await workbench.showViews();
   await observeAndDetach(true);
   await open("production", { folder: production });
   await observeAndDetach(false);

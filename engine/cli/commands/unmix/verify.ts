@@ -9,7 +9,7 @@ import { quoteIfNeeded } from "../../../base/shell.ts";
 import { formatVia, type Via } from "../../../base/via.ts";
 import { needsUdp } from "../../../observe/client/connection/tunnels.ts";
 import { agentsToRead } from "../../../remediate/runbook/readings/listChecks.ts";
-import { ruleFileName } from "../../../remediate/runbook/commands/ruleSet.ts";
+import { scriptOfStep } from "../../../remediate/runbook/commands/ruleSet.ts";
 import { hasRuleScripts } from "../../../remediate/runbook/steps/productText.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
@@ -140,8 +140,7 @@ function onEachHost(journal: Journal | undefined, via?: Via): Message {
   if (journal !== undefined && !hasRuleScripts(journal.case))
     return t`Run this command on a host that reaches the members.`;
   const ips = journal === undefined ? [] : agentsToRead(journal).flatMap(({ ip }) => (ip === "" ? [] : [ip]));
-  const isRpcStep = journal !== undefined && currentStep(journal)?.id === "cutRpc";
-  const script = ruleFileName("rules.sh", isRpcStep ? "gossipAndRpc" : "gossip");
+  const script = scriptOfStep(journal && currentStep(journal)?.id);
   const jump = via?.kind === "ssh" ? formatVia(via).replace("ssh://", "") : "BASTION";
   const hosts = journal === undefined ? "HOSTS" : [...new Set(ips)].map(quoteIfNeeded).join(" ");
   const loop = `for host in ${hosts}; do ssh -J ${quoteIfNeeded(jump)} "$host" sudo sh ${script} verify || echo "FAILED: $host"; done`;

@@ -73,6 +73,9 @@ export const firewalld: FirewallFormat = {
         '  "$program" -w 5 -t raw -L "$chain" -v -n -x 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"',
         "done",
       ],
+      loaded: [
+        `for program in iptables ip6tables; do "$program" -w 5 -t raw -S "$chain" 2>/dev/null | sed -n '/^-A/p'; done`,
+      ],
       dropped: ["list_rules | awk '{ sum += $1 } END { print sum + 0 }'"],
       rulesOn: (target) => countMatches(policy, target),
     }),

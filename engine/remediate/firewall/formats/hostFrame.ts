@@ -1,7 +1,7 @@
 /**
- * The part of a script that every format shares: finding the side, the rollback timer, the five tasks. It
- * calls these functions, defined before it: `dry_run`, `load`, `unload`, `list_rules`, `dropped`, `expected`,
- * `flush_flows`.
+ * The part of a script that every format shares: finding the side, the guard, the rollback timer, the five tasks. It
+ * calls these functions, defined before it: `dry_run`, `load`, `unload`, `list_rules`, `loaded_rules`, `dropped`,
+ * `own_ports`, `expected`, `flush_flows`.
  */
 import { shellWord } from "../../../base/shell.ts";
 import { lineText } from "../plainText.ts";
@@ -20,6 +20,7 @@ export function hostFrame(policy: Policy, needs: readonly string[], isRouter: bo
       '[ "$(id -u)" = 0 ] || refuse "must run as root"',
     ]),
     ...fn("in_place", ['[ "$(list_rules | wc -l)" -eq "$(expected)" ]']),
+    ...GUARD,
     ...rollbackTimer(isRouter),
     ...TASKS,
     "",
@@ -62,6 +63,39 @@ const FINDING_A_ROUTER = fn("find_side", [
 ]);
 
 /**
+ * Refuses to open a port that the loaded revision blocks. It reads the firewall itself, so it also knows rules that were
+ * loaded by hand or by an earlier release, or that have outlasted a reboot.
+ */
+const GUARD = [
+  ...fn("loaded_ports", [
+    `loaded_rules | awk '{ sub(/comment .*/, "") }`,
+    `  !match($0, /dports? [{ ]*[0-9][0-9, ]*/) { print "all"; next }`,
+    `  { ports = substr($0, RSTART, RLENGTH); gsub(/[^0-9]+/, "\\n", ports); print ports }' | sort -u`,
+  ]),
+  "# script_of REVISION: prints the path of a script that loads it, if there is one.",
+  ...fn("script_of", [
+    'for script in "$(cat "$applied" 2>/dev/null)" "$(dirname "$0")"/*.sh; do',
+    '  if grep -qs "^# Lanekeeper rule set $set_id, revision $1," "$script"; then echo "$script"; return 0; fi',
+    "done",
+  ]),
+  ...fn("guard", [
+    "# The timer may go back to the revision that was confirmed.",
+    'if [ -n "$open_ports" ] || [ "$0" = "$kept" ]; then return 0; fi',
+    "opened=''",
+    "for port in $(loaded_ports); do",
+    '  case " $(own_ports) " in " all " | *" $port "*) ;; *) opened="${opened:+$opened, }$port" ;; esac',
+    "done",
+    '[ -n "$opened" ] || return 0',
+    'case "$opened" in all) opened="all other ports" ;; *,*) opened="ports $opened" ;; *) opened="port $opened" ;; esac',
+    `stricter=$(loaded_rules | sed -n 's/.* rev=\\([0-9a-f]*\\).*/\\1/p' | sed -n 1p)`,
+    'script=$(script_of "$stricter")',
+    'say "$here: this script would open $opened, which the loaded rules block; nothing was changed"',
+    'say "use ${script:-the script that has these rules}${stricter:+ (revision $stricter)} instead"',
+    'refuse "only if you mean to open $opened, add --open-ports"',
+  ]),
+];
+
+/**
  * The timer restores the last confirmed revision from a saved copy of its script, or removes the rules if no revision
  * was confirmed. `undo` doesn't need that copy.
  */
@@ -101,6 +135,7 @@ const PASTED_WITHIN_SECONDS = 3;
 const TASKS = [
   ...fn("check", [
     "find_side",
+    "guard",
     'dry_run || refuse "the rules do not pass the dry run"',
     'if in_place; then say "$here: the rules pass the dry run; this revision is in place already"',
     'else say "$here: the rules pass the dry run; $(expected) rules would be loaded"; fi',
@@ -109,12 +144,14 @@ const TASKS = [
     "find_side",
     "# Run again by whatever keeps hosts as they should be, it must not start a timer over rules that were confirmed.",
     'if in_place && [ ! -e "$pending" ]; then say "$here: this revision is in place and confirmed; nothing was changed"; return 0; fi',
+    "guard",
     'dry_run || refuse "the rules do not pass the dry run; nothing was changed"',
     "# In case loading drops the connection to this host. The time starts again when loading is done.",
     'if [ "$within" -gt 0 ]; then arm "$within"; fi',
     'load || back_out "loading failed"',
     "flush_flows",
     'in_place || back_out "loading left out rules"',
+    'if [ "$0" != "$kept" ]; then readlink -f "$0" >"$applied" || :; fi',
     'if [ "$within" -gt 0 ]; then arm "$within"; fi',
     'say "$here: $(expected) rules in place"',
     'if [ "$within" -eq 0 ]; then keep; return 0; fi',
@@ -139,17 +176,23 @@ const TASKS = [
     'if [ "$(dropped)" = 0 ]; then say "no packet was dropped yet. If the other side still gossips with this host, its packets come from other addresses (IPv6, NAT)"; fi',
     'if [ -e "$pending" ]; then say "the rollback timer is running: run confirm to keep the rules"; fi',
   ]),
-  ...fn("undo", ['rm -f "$pending" "$kept"', "unload", 'say "set $set_id is removed from this host"']),
+  ...fn("undo", [
+    'rm -f "$pending" "$kept" "$applied"',
+    "unload",
+    'say "set $set_id is removed from this host"',
+  ]),
   ...fn("usage", [`sed -n '2,/^set -eu/{s/^# \\{0,1\\}//p;}' "$0" >&2`, "exit 2"]),
 ];
 
 function readingOfArguments(isRouter: boolean): string[] {
   return [
     "task=${1:-}",
+    "open_ports=''",
     "[ $# -eq 0 ] || shift",
     "while [ $# -gt 0 ]; do",
     '  case "$1" in',
     "    --confirm-within) within=${2:-}; shift ;;",
+    "    --open-ports) open_ports=yes ;;",
     ...(isRouter ? [] : ["    --side) side=${2:-}; shift ;;"]),
     "    *) usage ;;",
     "  esac",

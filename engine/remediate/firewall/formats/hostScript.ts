@@ -10,7 +10,7 @@ import { familyOf } from "../cidrs.ts";
 import type { RuleFile } from "../format.ts";
 import { shellWord } from "../../../base/shell.ts";
 import { comments, lineText } from "../plainText.ts";
-import type { Policy, DropRule, RuleTarget } from "../policy.ts";
+import { closedPorts, type Policy, type DropRule, type RuleTarget } from "../policy.ts";
 import { caseOf, fn, header, wordList } from "./header.ts";
 import { hostFrame } from "./hostFrame.ts";
 
@@ -46,6 +46,8 @@ export interface HostParts {
   readonly unload: readonly string[];
   /** Prints each rule of this set that is in place, with its counters; nothing when there is none. */
   readonly list: readonly string[];
+  /** Prints the rules that `load` would replace, of any revision, one per line, as `nft list` or `iptables -S` does. */
+  readonly loaded: readonly string[];
   /** Prints the packets that were dropped so far, as one number. */
   readonly dropped: readonly string[];
   /** How many lines `list` prints on a target when all rules are in place. */
@@ -116,6 +118,7 @@ function rulesScript(policy: Policy, parts: HostParts): string {
     "#   sh rules.sh confirm                      keeps the rules",
     "#   sh rules.sh verify                       shows whether the rules are in place, and how much they dropped",
     "#   sh rules.sh undo                         removes the rules",
+    "#   … --open-ports                           also replaces a revision that blocks more ports, which opens them",
     ...(isRouter
       ? []
       : [
@@ -133,6 +136,7 @@ function rulesScript(policy: Policy, parts: HostParts): string {
     "# ---- The rest checks, loads and removes them",
     `pending="\${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.pending"`,
     `kept="\${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.kept"`,
+    `applied="\${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.applied"`,
     ...(isRouter
       ? ["side=R"]
       : [...wordList("addresses_A", policy.a.ips), ...wordList("addresses_B", policy.b.ips), "side=''"]),
@@ -141,11 +145,19 @@ function rulesScript(policy: Policy, parts: HostParts): string {
     ...fn("load", parts.load),
     ...fn("unload", parts.unload),
     ...fn("list_rules", parts.list),
+    ...fn("loaded_rules", parts.loaded),
     ...fn("dropped", parts.dropped),
+    ...fn("own_ports", caseOf(parts.targets.map((target) => [target.key, `echo '${portWords(target)}'`]))),
     ...fn("expected", caseOf(parts.targets.map((target) => [target.key, `echo ${parts.rulesOn(target)}`]))),
     ...flushFlows(parts.targets),
     ...hostFrame(policy, parts.needs, isRouter),
   ]);
+}
+
+/** `8300 8301`, or `all`. */
+function portWords({ statements }: RuleTarget): string {
+  const closed = closedPorts(statements);
+  return closed === "all" ? closed : [...new Set([...closed.tcp, ...closed.udp])].join(" ");
 }
 
 function undoScript(policy: Policy, parts: HostParts): string {
@@ -160,7 +172,7 @@ function undoScript(policy: Policy, parts: HostParts): string {
     `set_id=${shellWord(policy.id)}`,
     ...parts.names,
     ...fn("unload", parts.unload),
-    'rm -f "${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.pending" "${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.kept"',
+    'for note in pending kept applied; do rm -f "${LANEKEEPER_RUN:-/run}/lanekeeper-$set_id.$note"; done',
     "unload",
     `echo ${shellWord(`lanekeeper: set ${policy.id} is removed from this host`)}`,
   ]);

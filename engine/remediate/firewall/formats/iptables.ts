@@ -91,6 +91,9 @@ function files(policy: Policy, title: string, targets: readonly RuleTarget[]): R
       '  "$program" -w 5 -t raw -L "$chain" -v -n -x 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"',
       "done",
     ],
+    loaded: [
+      `for program in "$ipv4" "$ipv6"; do "$program" -w 5 -t raw -S "$chain" 2>/dev/null | sed -n '/^-A/p'; done`,
+    ],
     dropped: ["list_rules | awk '{ sum += $1 } END { print sum + 0 }'"],
     rulesOn: (target) => countMatches(policy, target),
   });

@@ -52,6 +52,7 @@ function files(policy: Policy, title: string, targets: readonly RuleTarget[]): R
     load: ['"rules_$side" | nft -f -'],
     unload: ['if nft -t list table inet "$table" >/dev/null 2>&1; then nft delete table inet "$table"; fi'],
     list: [`nft -t list table inet "$table" 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"`],
+    loaded: [`nft -t list table inet "$table" 2>/dev/null | sed -n '/ saddr /p'`],
     dropped: [
       `list_rules | awk '{ for (i = 1; i < NF; i++) if ($i == "packets") sum += $(i + 1) } END { print sum + 0 }'`,
     ],

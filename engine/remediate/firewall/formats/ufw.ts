@@ -73,6 +73,8 @@ export const ufw: FirewallFormat = {
         'iptables -w 5 -L ufw-before-input -v -n -x 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"',
         'ip6tables -w 5 -L ufw6-before-input -v -n -x 2>/dev/null | sed -n "/rev=$revision/s/^[[:space:]]*//p"',
       ],
+      // In the kernel, nothing tells this set's rules from those of another.
+      loaded: [`sed -n "/^$begin\\$/,/^$end\\$/{/^-A/p;}" "$etc/before.rules" "$etc/before6.rules"`],
       dropped: ["list_rules | awk '{ sum += $1 } END { print sum + 0 }'"],
       rulesOn: (target) => countMatches(policy, target),
     }),

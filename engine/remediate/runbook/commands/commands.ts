@@ -36,7 +36,15 @@ import {
   saveAgainCommands,
   saveCommands,
 } from "./raftCommands.ts";
-import { blocksRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
+import {
+  blocksRpc,
+  isRpcBlocked,
+  REOPEN_RPC,
+  ruleSetOf,
+  scriptOfStep,
+  withSetNames,
+  type BlockedPorts,
+} from "./ruleSet.ts";
 import { cureCommands } from "../shortCure/commands.ts";
 import {
   actionKey,
@@ -130,17 +138,20 @@ function make(context: RunbookContext, action: Action): Result<ActionCommands, s
   }
 }
 
-function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionCommands, string> {
+function blockCommands(journal: Journal, asked: BlockedPorts): Result<ActionCommands, string> {
+  // A host that has lost its rules sends the runbook back to the first ones, which would leave its RPC port open.
+  const ports = isRpcBlocked(journal) ? "gossipAndRpc" : asked;
   const set = ruleSetOf(journal.case, ports);
   if (!set.ok) return set;
 
   const { format, policy, files } = set.value;
   const hasRpc = blocksRpc(journal.case, ports);
-  const run = (...tasks: string[]): string[] =>
-    tasks.map((task) => `sh ${ruleFileName("rules.sh", ports)} ${task}`);
+  const isSecondSet = ports === "gossipAndRpc";
+  const script = scriptOfStep(isSecondSet ? "cutRpc" : "isolate");
+  const run = (...tasks: string[]): string[] => tasks.map((task) => `sh ${script} ${task}`);
   const afterwards = {
     check: t`Within ${policy.confirmWithinSeconds} s, check on each that you can still log in, and that its agent shows its own side as alive. If not, wait: the timer takes the new rules back. If so, keep them:`,
-    lines: run("confirm", "verify"),
+    lines: [...(isSecondSet ? [`cp ${script} rules.sh`] : []), ...run("confirm", "verify")],
   };
 
   return ok({
@@ -148,7 +159,13 @@ function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionComm
       ? t`Block ${policy.a.name} from ${policy.b.name}: gossip and RPC`
       : t`Block ${policy.a.name} from ${policy.b.name}: gossip`,
     where: appliedWhere(format),
-    files: [...files, ...(ports === "gossip" ? [] : firstRuleFiles(journal))],
+    files: isSecondSet
+      ? [
+          ...withSetNames(files, ports),
+          ...files.filter(({ name }) => name !== "undo.sh"),
+          ...firstRuleFiles(journal),
+        ]
+      : files,
     ...(format.isScript ? { lines: run("check", "apply"), afterwards } : { lines: [] }),
     notes: [
       ...(format.isTested ? [] : [t`${format.title} was not tested on real clusters. Verify the isolation.`]),
@@ -163,14 +180,10 @@ function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionComm
  */
 function firstRuleFiles(journal: Journal): RuleFile[] {
   const set = ruleSetOf(journal.case, "gossip");
-  return set.ok ? set.value.files.filter(({ name }) => name !== "undo.sh" && name !== "README.md") : [];
-}
-
-/** Whether the rules that were shown last block the RPC port too. */
-function isRpcBlocked(journal: Journal): boolean {
-  const shownAtMs = (ports: BlockedPorts): number =>
-    offeredAt(journal, actionKey({ kind: "block", ports })) ?? 0;
-  return shownAtMs("gossipAndRpc") > shownAtMs("gossip");
+  const files = set.ok
+    ? set.value.files.filter(({ name }) => name !== "undo.sh" && name !== "README.md")
+    : [];
+  return withSetNames(files, "gossip");
 }
 
 /** Goes back from the rules for gossip and RPC to those for gossip only. Removing all rules would merge the pools again. */
@@ -182,7 +195,7 @@ function reopenRpcCommands(journal: Journal): Result<ActionCommands, string> {
     title: t`Open the RPC port again, and keep gossip blocked`,
     where: appliedWhere(format),
     files: firstRuleFiles(journal),
-    lines: format.isScript ? ["sh rules.sh apply --confirm-within 0"] : [],
+    lines: format.isScript ? [REOPEN_RPC] : [],
     notes: [t`These are the first rules again. They replace the second ones.`],
   });
 }

@@ -5,7 +5,7 @@
  * `setReadme` writes.
  *
  * Most runbooks have one rule set, for gossip. The one for a shared Raft later applies a second set that blocks the
- * servers' RPC port too (`rules-rpc.sh`).
+ * servers' RPC port too (`rules-rpc.sh`). From then on, `rules.sh` is of that set, for a host that has rebooted.
  */
 import {
   code,
@@ -31,6 +31,8 @@ import { trafficText } from "../../firewall/ports.ts";
 import { sideOfMembers, type SidesRule } from "../../../diagnose/census/sides.ts";
 import { agentCount } from "../../firewall/roster.ts";
 import { addressesOf, caseRoster, type CaseMember, type RunbookCase } from "../state/case.ts";
+import { offeredAt, type Journal, type StepId } from "../state/journal.ts";
+import { actionKey } from "../state/step.ts";
 import { failureWindow, waitText } from "../../waitTimes.ts";
 
 export type BlockedPorts = "gossip" | "gossipAndRpc";
@@ -74,20 +76,42 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
     languageId: "markdown",
     text: setReadme(policy.value, format),
   } as const;
-  const files = [...format.render(policy.value), readme].map((file) => ({
+  return ok({ policy: policy.value, format, files: [...format.render(policy.value), readme] });
+}
+
+/** The names that say which set a file is of, once there are two. `rules.sh` is always of the set that is to be in force. */
+const SUFFIXES: Readonly<Record<BlockedPorts, string>> = { gossip: "-gossip", gossipAndRpc: "-rpc" };
+
+/** Such as `rules-rpc.sh`. One undo.sh removes either set. */
+export function ruleFileName(name: string, ports: BlockedPorts): string {
+  return name === "undo.sh" ? name : name.replace(/(?=\.\w+$)/, SUFFIXES[ports]);
+}
+
+export function withSetNames(files: readonly RuleFile[], ports: BlockedPorts): RuleFile[] {
+  return files.map((file) => ({
     ...file,
     name: ruleFileName(file.name, ports),
     text: file.text.replaceAll("sh rules.sh ", `sh ${ruleFileName("rules.sh", ports)} `),
   }));
-  return ok({ policy: policy.value, format, files });
 }
 
-/**
- * Gives the second rule set its own file names, because rolling it back needs the first set's files. One undo.sh
- * removes either set.
- */
-export function ruleFileName(name: string, ports: BlockedPorts): string {
-  return ports === "gossip" || name === "undo.sh" ? name : name.replace(/(?=\.\w+$)/, "-rpc");
+/** The script that a step applies. The second set has its own, so that an old copy of `rules.sh` can't pass for it. */
+export function scriptOfStep(step: StepId | undefined): string {
+  return step === "cutRpc" ? ruleFileName("rules.sh", "gossipAndRpc") : "rules.sh";
+}
+
+/** Goes back from the second set to the first. */
+export const REOPEN_RPC = `sh ${ruleFileName("rules.sh", "gossip")} apply --open-ports --confirm-within 0`;
+
+/** Whether the second set may be in force: it was shown, and the rules weren't lifted since. */
+export function isRpcBlocked(journal: Journal): boolean {
+  const blockedAtMs = offeredAt(journal, actionKey({ kind: "block", ports: "gossipAndRpc" }));
+  if (blockedAtMs === undefined) return false;
+  const liftedAtMs = offeredAt(journal, actionKey({ kind: "lift" })) ?? -Infinity;
+  const wereKept = journal.said.some(
+    ({ step, what, atMs }) => step === "lift" && what === "kept" && atMs >= liftedAtMs,
+  );
+  return blockedAtMs > liftedAtMs || wereKept;
 }
 
 /**

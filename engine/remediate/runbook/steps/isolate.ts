@@ -5,7 +5,7 @@ import { takesPart } from "../../../view/members/memberStates.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
 import { otherSideSightings, memberNames, ownSideSightings, sightingText } from "../readings/listChecks.ts";
 import { hasStatement, offeredAt, type Journal } from "../state/journal.ts";
-import { ruleFileName } from "../commands/ruleSet.ts";
+import { scriptOfStep } from "../commands/ruleSet.ts";
 import {
   actionKey,
   type Action,
@@ -53,7 +53,7 @@ function blockSeen(context: RunbookContext): Message | undefined {
 }
 
 function confirmRulesText(runbookCase: RunbookCase, step: "isolate" | "cutRpc"): Message {
-  const script = ruleFileName("rules.sh", step === "isolate" ? "gossip" : "gossipAndRpc");
+  const script = scriptOfStep(step);
   return hasRuleScripts(runbookCase)
     ? msg`Confirm that \`sh ${script} verify\` passed on every host. Pings don't show whether TCP is blocked, or whether only one side drops packets.`
     : msg`Confirm that the rules are in place for both sides. Pings don't show whether TCP is blocked, or whether only one side drops packets.`;

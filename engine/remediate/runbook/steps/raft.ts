@@ -22,6 +22,7 @@ import {
   serversOf,
 } from "../readings/raftChecks.ts";
 import { reviewAfterRestore, undoRestoreCommand } from "../commands/raftCommands.ts";
+import { REOPEN_RPC } from "../commands/ruleSet.ts";
 import { mayGainFromSaving } from "../shortCure/sideData.ts";
 import {
   actionKey,
@@ -190,7 +191,7 @@ const blockRpc = (runbookCase: RunbookCase): RunbookStep => ({
   doneWhen: msg`you confirm that the second rules are in place for good on both sides, and the side that keeps Raft still has its leader.`,
   otherwise: msg`If the side that keeps Raft loses its leader, go back at once. Don't remove all rules, because the pools would merge again.`,
   goBack: hasRuleScripts(runbookCase)
-    ? msg`Run \`sh rules.sh apply --confirm-within 0\` wherever you applied the rules. That opens the RPC port and keeps gossip blocked.`
+    ? msg`Run \`${REOPEN_RPC}\` wherever you applied the rules. That opens the RPC port and keeps gossip blocked.`
     : msg`Replace the second set of rules with the first. That opens the RPC port and keeps gossip blocked.`,
   actions: (context) =>
     ownPeersOnly(context, context.journal.survivor ?? "a", freshSince(context)).isDone

@@ -169,7 +169,7 @@ describe("ufw's files", () => {
     };
     const read = (name: string): string[] => readFileSync(path.join(etc, name), "utf8").split("\n");
     const apply = (script: RuleFile | undefined): string =>
-      run(script, "apply", "--confirm-within", "0").stderr;
+      run(script, "apply", "--open-ports", "--confirm-within", "0").stderr;
     for (const times of [1, 2]) {
       expect(apply(rules), `${times}`).toContain("side A: 4 rules in place");
       expect(apply(rules)).toContain("in place and confirmed; nothing was changed");

@@ -86,24 +86,40 @@ describe("a cut", () => {
     expect(setId(worded(all.notes[0]))).toBe(setId(worded(gossip.notes[0])));
   });
 
-  it("of the RPC port leaves the first rules as they are, and goes back to them", () => {
+  const rpcScripts = ({ files }: ActionCommands): string[] =>
+    files.filter(({ name, text }) => name.endsWith(".sh") && /\b8300\b/.test(text)).map(({ name }) => name);
+
+  it("of the RPC port replaces rules.sh, and goes back to the first rules under another name", () => {
     const first = withOffer(journalOf("raft"), "cut gossip", NOW);
     const [rules] = made(first, { kind: "block", ports: "gossip" }).files;
     const second = made(first, { kind: "block", ports: "gossipAndRpc" });
     expect(second.files.map(({ name }) => name)).toEqual([
-      "rules-rpc.sh",
-      "undo.sh",
-      "rules-rpc.txt",
-      "README-rpc.md",
-      "rules.sh",
-      "rules.txt",
+      ...["rules-rpc.sh", "undo.sh", "rules-rpc.txt", "README-rpc.md"],
+      ...["rules.sh", "rules.txt", "README.md", "rules-gossip.sh", "rules-gossip.txt"],
     ]);
-    expect(second.files.at(-2)).toEqual(rules);
-    expect(jsonText([second.lines, second.afterwards, second.files.slice(0, -2)])).not.toContain("rules.sh");
+    expect(rpcScripts(second)).toEqual(["rules-rpc.sh", "rules.sh"]);
+    expect(jsonText([second.lines, second.files.slice(0, 4)])).not.toContain("rules.sh");
     expect(made(withOffer(first, "cut gossipAndRpc", LATER), { kind: "rollBack" })).toMatchObject({
-      files: [rules, { name: "rules.txt" }],
-      lines: ["sh rules.sh apply --confirm-within 0"],
+      files: [
+        { name: "rules-gossip.sh", text: rules?.text.replaceAll("sh rules.sh", "sh rules-gossip.sh") },
+        { name: "rules-gossip.txt" },
+      ],
+      lines: ["sh rules-gossip.sh apply --open-ports --confirm-within 0"],
     });
+  });
+
+  it("keeps the RPC port blocked if the runbook returns to the first rules, until all rules were lifted", () => {
+    const again = (journal: Journal): string[] =>
+      rpcScripts(made(journal, { kind: "block", ports: "gossip" }));
+    const blocked = withOffer(withOffer(journalOf("raft"), "cut gossipAndRpc", NOW), "cut gossip", NOW + 1);
+    const lifted = withOffer(blocked, "lift", LATER);
+    const kept: Journal = { ...lifted, said: [{ step: "lift", what: "kept", atMs: LATER }] };
+
+    expect([blocked, lifted, kept].map((journal) => again(journal).includes("rules.sh"))).toEqual([
+      true,
+      false,
+      true,
+    ]);
   });
 
   it("is undone by the script that needs nothing else", () => {

@@ -2,6 +2,7 @@
 import { SeededRandom } from "../../../../../engine/base/random.ts";
 import { member } from "../../firewall/rosters.ts";
 import type { SideKey } from "../../../../../engine/diagnose/census/sides.ts";
+import { isRpcBlocked } from "../../../../../engine/remediate/runbook/commands/ruleSet.ts";
 import type { CaseMember, RunbookCase } from "../../../../../engine/remediate/runbook/state/case.ts";
 import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import type { IsolationRow, Observation } from "../../../../../engine/remediate/runbook/state/observation.ts";
@@ -124,7 +125,9 @@ export class Play {
     const { world } = this;
     switch (action.kind) {
       case "block":
-        for (const agent of world.agents) if (this.random.below(24) > 0) agent.cut = action.ports;
+        for (const agent of world.agents)
+          if (this.random.below(24) > 0)
+            agent.cut = isRpcBlocked(this.journal) ? "gossipAndRpc" : action.ports;
         return;
       case "forceLeave":
         return this.forceLeave(action.on, action.members, action.prune);
