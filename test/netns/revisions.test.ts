@@ -23,7 +23,10 @@ const REBOOTS: Readonly<Record<string, string>> = {
   ufw: "ufw reload",
 };
 
-for (const format of FIREWALL_FORMATS.filter(({ isScript }) => isScript)) {
+/** These take minutes. */
+const LEFT_OUT = process.env["LK_FULL"] === "1" ? [] : ["ufw", "firewalld"];
+
+for (const format of FIREWALL_FORMATS.filter(({ id, isScript }) => isScript && !LEFT_OUT.includes(id))) {
   const tool = format.id.replace("-router", "");
   const host = format.group === "Router" ? "rt" : "a1";
   const obstacle =
