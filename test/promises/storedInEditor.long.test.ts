@@ -212,8 +212,8 @@ it("keeps the tokens of a runbook's sides until it is removed", async () => {
   const pools = await secretsOf(editor);
   expect(await Promise.all(ids.map((id) => pools.token(id)))).toEqual([TOKEN, TOKEN]);
 
-  await expect.poll(() => editor.children("lanekeeper.remediation"), { timeout: 10_000 }).toHaveLength(1);
-  await editor.run("lanekeeper.unmix.remove", (await editor.children("lanekeeper.remediation"))[0]);
+  await expect.poll(() => editor.children("lanekeeper.pools"), { timeout: 10_000 }).toHaveLength(1);
+  await editor.run("lanekeeper.unmix.remove", (await editor.children("lanekeeper.pools"))[0]);
   expect(editor.secrets.keys()).toEqual([]);
 });
 

@@ -22,10 +22,7 @@ export const firewalld: FirewallFormat = {
       isTested: true,
       targets: hostTargets(policy),
       needs: ["firewall-cmd", "iptables", "ip6tables", "ip"],
-      notes: [
-        "The rules are lost after `firewall-cmd --reload` and after a reboot. Then apply them again. They are direct rules of the running firewalld, in their own chain in table raw.",
-        "They are loaded one by one, which is slow for many ranges. Newer versions of firewalld call the direct interface deprecated.",
-      ],
+      notes: NOTES,
       names: [
         `chain='${chainName(policy)}'`,
         'direct() { firewall-cmd -q --direct "$@"; }',
@@ -80,6 +77,11 @@ export const firewalld: FirewallFormat = {
       rulesOn: (target) => countMatches(policy, target),
     }),
 };
+
+const NOTES = [
+  "The rules are lost after `firewall-cmd --reload` and after a reboot. Then apply them again. They are direct rules of the running firewalld, in their own chain in table raw.",
+  "They are loaded one by one, which is slow for many ranges. Newer versions of firewalld call the direct interface deprecated.",
+];
 
 function direct(task: string, family: 4 | 6, words: string): string {
   return `firewall-cmd --direct --${task} ipv${family} raw ${words}`;

@@ -23,18 +23,7 @@ export const ufw: FirewallFormat = {
       targets: hostTargets(policy),
       needs: ["ufw", "iptables", "ip6tables", "ip"],
       notes: NOTES,
-      names: [
-        "etc=${UFW_ETC:-/etc/ufw}",
-        `begin="# BEGIN lanekeeper $set_id"`,
-        `end="# END lanekeeper $set_id"`,
-        "# Prints a rules file without Lanekeeper's block.",
-        'without_block() { awk -v begin="$begin" -v end="$end" \'$0 == begin { skip = 1 } !skip { print } $0 == end { skip = 0 }\' "$1"; }',
-        "# ufw speaks the language of its user.",
-        "is_active() { LANGUAGE=C LC_ALL=C ufw status | grep -q '^Status: active'; }",
-        "reload() { if is_active; then ufw reload >/dev/null; fi; }",
-        "# Replaces a file by standard input, keeping its mode and owner.",
-        'put() { cat >"$1.lanekeeper" && cat "$1.lanekeeper" >"$1" && rm -f "$1.lanekeeper"; }',
-      ],
+      names: NAMES,
       rules: [
         ...hostTargets(policy).flatMap((target) =>
           ([4, 6] as const).flatMap((family) =>
@@ -84,6 +73,19 @@ const NOTES = [
   "If agents run in containers with published ports, use nftables or iptables instead. ufw filters only what the host itself receives.",
   "The rules are a marked block in before.rules and before6.rules, before ufw's stateful accept. A plain `ufw deny` comes after it and doesn't end existing connections.",
   "The rules stay after a reboot, but the rollback timer doesn't. To remove them, run undo.",
+];
+
+const NAMES = [
+  "etc=${UFW_ETC:-/etc/ufw}",
+  `begin="# BEGIN lanekeeper $set_id"`,
+  `end="# END lanekeeper $set_id"`,
+  "# Prints a rules file without Lanekeeper's block.",
+  'without_block() { awk -v begin="$begin" -v end="$end" \'$0 == begin { skip = 1 } !skip { print } $0 == end { skip = 0 }\' "$1"; }',
+  "# ufw speaks the language of its user.",
+  "is_active() { LANGUAGE=C LC_ALL=C ufw status | grep -q '^Status: active'; }",
+  "reload() { if is_active; then ufw reload >/dev/null; fi; }",
+  "# Replaces a file by standard input, keeping its mode and owner.",
+  'put() { cat >"$1.lanekeeper" && cat "$1.lanekeeper" >"$1" && rm -f "$1.lanekeeper"; }',
 ];
 
 const FILES = { 4: "before.rules", 6: "before6.rules" } as const;
