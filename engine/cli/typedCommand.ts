@@ -16,23 +16,37 @@ export function noteTypedCommand(words: readonly string[]): void {
 /** Adds that command to the problem of an API that didn't prove to be of its secret's cluster. */
 export function withTypedCommand(problem: PoolProblem): PoolProblem {
   if (problem.unprovedApi === undefined) return problem;
-  return { ...problem, advice: msg`Give it its own: \`${commandWithSecretFor(problem.unprovedApi)}\`` };
+  const { url, isHomeUnread } = problem.unprovedApi;
+  const command = commandWithSecretFor(url, isHomeUnread);
+  return {
+    ...problem,
+    advice: isHomeUnread
+      ? msg`If both are of one cluster, run \`${command}\`.`
+      : msg`Give it its own: \`${command}\``,
+  };
 }
 
-/** A file's secret belongs to the command's first API, so the other APIs are left out. */
-export function commandWithSecretFor(url: string): string {
+/**
+ * A file's secret belongs to the command's first API. So this one moves to the front if the others may be of its cluster
+ * (`isOneCluster`), and otherwise they are left out.
+ */
+export function commandWithSecretFor(url: string, isOneCluster = false): string {
   const option = url.startsWith("rpc:") ? "--auth-file" : "--token-file";
+  const typedFile = argumentsOf(typed).find(([name]) => name === option)?.[1];
   const all = argumentsOf(typed).filter(([name]) => name !== option);
 
   // The target of a join has an option of its own.
   const apis = typed.includes("check-join") ? [] : all.filter(isApi);
   const { host, hostname } = new URL(url);
-  const own = [url, host, hostname].flatMap((part) =>
-    apis.filter((words) => words.at(-1)?.includes(part)),
-  )[0];
+  const [own] = [url, host, hostname].flatMap((part) => apis.filter((words) => words.at(-1)?.includes(part)));
 
-  const kept = all.filter((words) => own === undefined || words === own || !apis.includes(words));
-  return ["lanekeeper", ...kept.flatMap(withoutSecrets).map(quoteIfNeeded), option, "FILE"].join(" ");
+  const others = apis.filter((words) => words !== own && isOneCluster);
+  const kept = all.flatMap((words) => {
+    if (own === undefined || !apis.includes(words)) return [words];
+    return words === apis[0] ? [own, ...others] : [];
+  });
+  const file = (isOneCluster && typedFile) || "FILE";
+  return ["lanekeeper", ...kept.flatMap(withoutSecrets), option, file].map(quoteIfNeeded).join(" ");
 }
 
 /** A webhook's whole URL is a secret. */

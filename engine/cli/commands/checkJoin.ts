@@ -6,7 +6,8 @@ import { Option, type Command } from "commander";
 import { formatAddress, parseHostPort } from "../../base/address.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { jsonText } from "../../base/json.ts";
-import { joinMessages, textOf } from "../../base/message.ts";
+import { withoutLogin } from "../../protocol/products/apiUrl.ts";
+import { joinMessages, msg, textOf } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { NOMAD, SERF } from "../../base/products.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/examine/joinCheck.ts";
@@ -70,6 +71,7 @@ export async function runCheckJoin(from: string, to: string, options: CheckJoinO
       withPort(to, from),
       joinAccess(options, { keyFile: toKeyFile, label: toLabel, tokenFile: toTokenFile }),
       withoutCredentials(process.env),
+      msg`The option for the token of ${withoutLogin(to)} is --to-token-file.`,
     ),
   ]);
   const misuse = [own, other].find((side) => !side.ok && side.error.isMisuse);

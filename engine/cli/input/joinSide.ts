@@ -30,13 +30,17 @@ export async function readJoinSide(
   place: string,
   access: JoinAccess,
   environment: Environment,
+  tokenHint?: Message,
 ): Promise<Result<JoinSide, SideProblem>> {
   const request = await attachRequest(place, access, environment);
   if (!request.ok) return fail({ isMisuse: true, message: request.error, advice: "" });
   const attached = await attachWithFallback(request.value);
   if (!attached.ok) {
     const isMisuse = attached.error.unprovedApi !== undefined;
-    return fail({ isMisuse, ...describeProblem(attached.error, { tls: TLS_HINT }) });
+    return fail({
+      isMisuse,
+      ...describeProblem(attached.error, { tls: TLS_HINT, ...(tokenHint && { forbidden: tokenHint }) }),
+    });
   }
   const { pool, label } = attached.value;
   try {

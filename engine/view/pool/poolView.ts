@@ -257,7 +257,7 @@ export interface PoolProblem {
    */
   readonly cause?: "absent" | "rpc" | "ownKey" | "disabled" | "noServers" | "noLeader" | "withheld";
   /** The API that got no secret because it didn't prove to be of the secret's cluster. A terminal adds the command. */
-  readonly unprovedApi?: string;
+  readonly unprovedApi?: { readonly url: string; readonly isHomeUnread: boolean };
   /** Set with the cause `rpc`. */
   readonly fault?: PathFault;
   /** What a TLS connection lacked, so that the editor can ask for just that. */

@@ -89,6 +89,8 @@ const ROWS: Readonly<Record<string, Row>> = {
     fra: OF_FRA,
   },
   "the target of a join": {
+    says: "--to-token-file",
+    code: 1,
     line: `CONSUL_HTTP_TOKEN=${OF_FRA} lanekeeper check-join $FRA $AMS --token-file fra.token`,
     fra: OF_FRA,
   },
@@ -152,7 +154,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   "a first URL that is down": {
     line: "lanekeeper check-pool http://$DOWN $AMS --token-file fra.token",
-    says: /`lanekeeper check-pool http:\S+ --token-file FILE`/,
+    says: /If both are of one cluster, run `lanekeeper check-pool http:\S+ http:\/\/127.0.0.1:\d+ --token-file fra.token`/,
     code: 2,
   },
   "a first URL whose gateway may hide an agent": {
@@ -347,6 +349,15 @@ it("another region of Nomad gets no token, and the report says how to read its A
     }[pathname];
     response.writeHead(page === undefined ? 403 : 200).end(JSON.stringify(page));
   });
+
+  // The shell is set up for lab, and the file is prod's.
+  await newUser().run(
+    `echo token-of-prod >prod.token; lanekeeper check-pool ${url} --token-file prod.token`,
+    {
+      NOMAD_ADDR: "http://127.0.0.2:1",
+      NOMAD_REGION: "lab",
+    },
+  );
 
   const variables = { NOMAD_ADDR: url, NOMAD_TOKEN: "token-of-prod" };
   const { out } = await newUser().run("lanekeeper check-pool", variables);

@@ -12,3 +12,10 @@ it.each([
   noteTypedCommand(typed.split(" "));
   expect(commandWithSecretFor("http://b:8500")).toBe(`lanekeeper ${kept} --token-file FILE`);
 });
+
+it("keeps the other URLs and the file if they may be of one cluster", () => {
+  noteTypedCommand("check-pool http://a:8500 http://b:8500 http://c:8500 --token-file a.txt".split(" "));
+  expect(commandWithSecretFor("http://b:8500", true)).toBe(
+    "lanekeeper check-pool http://b:8500 http://a:8500 http://c:8500 --token-file a.txt",
+  );
+});

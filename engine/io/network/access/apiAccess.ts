@@ -158,6 +158,8 @@ async function consulTarget(
   const askFirst = { mayBeGateway: given !== true && flags.isUnpaired !== true };
   const { url, seed, tls, basicAuth } = api;
   const { CONSUL_PARTITION: partition = "", NOMAD_REGION: region = "" } = environment;
+  // The agent would take the file's token to the region that is meant for the address and token in the variables.
+  const isOtherNomad = inFile.value !== undefined && owner !== "nomad" && Boolean(environment["NOMAD_ADDR"]);
   return ok({
     address: url,
     kind: "consul",
@@ -172,7 +174,7 @@ async function consulTarget(
       ...(own.token && exactOwner === undefined && { askFirst }),
       ...(basicAuth && { basicAuth }),
       ...(partition === "" || owner === "nomad" ? {} : { partition }),
-      ...(region === "" ? {} : { region }),
+      ...(region === "" || isOtherNomad ? {} : { region }),
     },
   });
 }

@@ -144,5 +144,9 @@ export function unprovedProblem(url: string, home: HomeApi, login: HttpLogin, wh
 
   return login.token === undefined
     ? { ...problem("forbidden", message, msg`Put \`name:password@\` into its URL.`), cause: "withheld" }
-    : { ...problem("forbidden", message, msg`Give it its own.`), cause: "withheld", unprovedApi: url };
+    : {
+        ...problem("forbidden", message, ""),
+        cause: "withheld",
+        unprovedApi: { url, isHomeUnread: typeof why !== "string" },
+      };
 }

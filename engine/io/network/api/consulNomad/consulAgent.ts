@@ -107,28 +107,20 @@ export class ConsulAgent implements ApiAgent {
 
     const { members } = list.value;
     const name = self.ok ? this.memberName(self.value) : undefined;
-    const ownPeers = self.ok ? namedPeers(self.value, members) : [];
-    const hasNoId = self.ok && self.value.disabled.connect;
+    const own = {
+      ownPeers: self.ok ? namedPeers(self.value, members) : [],
+      hasNoId: self.ok && self.value.disabled.connect,
+      areOthersListed: this.otherClients !== undefined && self.ok && self.value.wan !== undefined,
+    };
     const federated = (more: readonly string[]) => this.otherDatacenters(now, self, members, more);
     const lost = () => this.lostDatacenters(now);
-    const areOthersListed = this.otherClients !== undefined && self.ok && self.value.wan !== undefined;
     const leftGracefully = this.plane === "lan" ? await this.leftGracefully(now, members) : undefined;
     this.mesh.learn(self.ok ? self.value : undefined, members);
     const raft: RaftFacts =
       this.scope === "listOnly"
         ? { problems: [] }
         : await this.withMesh(
-            await this.raft.read({
-              now,
-              status,
-              members,
-              self: name,
-              ownPeers,
-              hasNoId,
-              federated,
-              lost,
-              areOthersListed,
-            }),
+            await this.raft.read({ now, status, members, self: name, federated, lost, ...own }),
             now,
           );
     const catalog = await this.catalog?.read(now, raft);
