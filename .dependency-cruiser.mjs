@@ -51,7 +51,7 @@ const INNER_LAYERS = {
     "explain",
   ],
   "diagnose/input": ["text", "cleanup", "lists", "logs"],
-  observe: ["client", "cluster", "check", "recording", "metrics"],
+  observe: ["client", "cluster", "monitor", "check", "recording", "metrics"],
   remediate: ["firewall", "forceLeave", "runbook"],
   "remediate/runbook": ["state", "readings", "isolation", "commands|lostQuorum|steps|shortCure", "screens"],
   "io/network": ["access", "transport", "http", "gossip", "api"],

@@ -76,14 +76,13 @@ export default defineConfig({
   test: {
     sequence: { sequencer: SlowestFirst },
     maxWorkers: 2,
-    projects: projects.map(({ exclude = [], env = {}, ...project }, index) => ({
+    projects: projects.map(({ exclude = [], env = {}, setupFiles = [], ...project }, index) => ({
       test: {
         ...project,
         exclude: isFull ? exclude : [...exclude, "**/*.full.test.ts"],
+        setupFiles: ["test/support/ownState.ts", ...setupFiles],
         env: {
           ...env,
-          // What a test confirms stays out of the developer's home.
-          XDG_STATE_HOME: path.resolve("out/state"),
           // No test asks the developer's own agents.
           ...Object.fromEntries(
             ["CONSUL_HTTP_ADDR", "NOMAD_ADDR", "SERF_RPC_ADDR"].map((name) => [name, ""]),

@@ -41,7 +41,6 @@ export type {
 } from "./observe/recording/recordingProtocol.ts";
 export { MEMBER_NAME, refusalOfPool } from "./observe/client/connection/admission.ts";
 export { coveringRanges, missingRanges } from "./observe/client/connection/ranges.ts";
-export { memoryOf, memoryOfApi } from "./observe/client/connection/poolMemory.ts";
 export type { Diagnosis } from "./diagnose/answer/diagnosis.ts";
 export type { RunbookCase } from "./remediate/runbook/state/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation/isolation.ts";
@@ -75,8 +74,16 @@ export { canPractice } from "./remediate/runbook/commands/practiceCommands.ts";
 export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/testCluster/testCluster.ts";
 export { expectedOf, faultText } from "./view/testCluster/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/cluster/sameCluster.ts";
-export { KnownClusters } from "./observe/cluster/knownClusters.ts";
-export { ClusterWatch, type ObservedCluster } from "./observe/cluster/clusterWatch.ts";
+export { statementsFor, topicOf, type Answer, type Statement } from "./observe/monitor/answers.ts";
+export { Memory } from "./observe/monitor/memory.ts";
+export {
+  Monitor,
+  type ClusterEvent,
+  type JudgedCluster,
+  type MonitorHost,
+} from "./observe/monitor/monitor.ts";
+export type { Store, StoredParts } from "./observe/monitor/store.ts";
+export type { ObservedCluster } from "./observe/cluster/clusterWatch.ts";
 export {
   isNamed,
   namedId,

@@ -6,7 +6,6 @@ import { Linting } from "./linting/linting.ts";
 import { PoolStatuses } from "./pools/poolStatuses.ts";
 import { PoolSecrets } from "./pools/secrets.ts";
 import { Sessions } from "./pools/sessions.ts";
-import { Stories } from "./pools/stories.ts";
 import { recordingThreads } from "./recording/recording.ts";
 import { OpenRecordings, RunningRecordings } from "./recording/recordings.ts";
 import { messageOf } from "./workbench/log.ts";
@@ -43,7 +42,7 @@ export function createServices(context: vscode.ExtensionContext) {
     .catch((cause: unknown) => log.error(`Keys and tokens couldn't be read: ${messageOf(cause)}`));
   const ruleSets = own(new RuleSets(workspaceState));
   const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
-  const statuses = own(new PoolStatuses(sessions, new Stories(workspaceState), runbooks));
+  const statuses = own(new PoolStatuses(sessions, runbooks));
 
   return {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks },

@@ -2,14 +2,12 @@
 import { Command } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { HELP } from "./help.ts";
-import { exitWith, warn } from "./terminal.ts";
+import { exitWith, setCommandWords, warn } from "./terminal.ts";
 import { noteTypedCommand } from "./typedCommand.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
 import { startProgress } from "./progress.ts";
 import { refuseLostValues } from "./options.ts";
 import { VERSION } from "../base/version.ts";
-import { setBundle } from "../base/message.ts";
-import { editorWords } from "../view/text/commandWords.ts";
 import { guardSecrets } from "./secretGuard.ts";
 import { hintAtOptions, withMeantCommand } from "./guesses.ts";
 import { secretFiles } from "../io/files/secretFiles.ts";
@@ -27,6 +25,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
     ],
     observe: ["show the members of a pool without joining it", () => import("./commands/observe/index.ts")],
     dashboard: ["show a pool in a browser", () => import("./commands/dashboard/index.ts")],
+    accept: ["tell a cluster's watcher what you already know", () => import("./commands/accept.ts")],
   },
   "check configs and joins": {
     lint: ["check that agents will start and join the right pool", () => import("./commands/lint/index.ts")],
@@ -68,8 +67,6 @@ const COMMANDS: Readonly<Record<string, Group>> = {
 
 /** Runs the process. A bug or a promise that never settles exits with 2, where Node would use 1 ("found") or 0. */
 export async function lanekeeper(): Promise<void> {
-  if (process.env["LANEKEEPER_IN_EDITOR"] === "1") setBundle(editorWords());
-
   watchOutputStreams();
   process.on("uncaughtException", (error) => {
     process.stderr.write(`${error.stack ?? String(error)}\n`);
@@ -88,6 +85,7 @@ function exitUnfinished(): never {
 
 /** Runs one command line and returns its exit code. It can be called again once it has returned. */
 export function runCommand(words: readonly string[]): Promise<number> {
+  setCommandWords();
   return guardSecrets(words, () => parseAndRun(withMeantCommand(words)));
 }
 

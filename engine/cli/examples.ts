@@ -16,6 +16,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper dashboard http://127.0.0.1:8500 10.1.0.4:8301 --federation --cidr 10.0.0.0/14",
     "lanekeeper dashboard --cluster",
   ],
+  accept: [
+    "lanekeeper accept prod web-2 --for 4h --why 'disk swap'",
+    "lanekeeper accept https://10.1.0.4:8501 new-id",
+    "lanekeeper accept prod",
+  ],
   "check-pool": [
     "lanekeeper check-pool http://127.0.0.1:8500",
     "lanekeeper check-pool https://10.1.0.1:8501 --ok-to-stop --wait 5m",

@@ -234,6 +234,13 @@ export function acceptOption(): Option {
   ]);
 }
 
+export function stateDirOption(): Option {
+  return new Option(
+    "--state-dir <folder>",
+    "where watchers remember their clusters (default: lanekeeper in XDG_STATE_HOME, or in ~/.local/state)",
+  );
+}
+
 function readCondition(text: string): Condition {
   const condition = parseCondition(text.trim());
   if (!condition.ok) throw new InvalidArgumentError(condition.error);

@@ -2,10 +2,10 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Readable, Writable } from "node:stream";
 import { hideSecrets } from "../base/hideSecrets.ts";
-import { joinMessages, msg, t, textOf, type Message } from "../base/message.ts";
+import { joinMessages, msg, setBundle, t, textOf, type Bundle, type Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
-import { adviceWithFlags } from "../view/text/commandWords.ts";
+import { adviceWithFlags, editorWords } from "../view/text/commandWords.ts";
 import type { PoolProblem } from "../view/pool/poolView.ts";
 import { withTypedCommand } from "./typedCommand.ts";
 
@@ -20,6 +20,11 @@ export const redirectedStreams = new AsyncLocalStorage<StandardStreams>();
 
 export function streams(): StandardStreams {
   return redirectedStreams.getStore() ?? process;
+}
+
+/** Sets how advice names commands. In the editor's terminal, it names the editor's own. */
+export function setCommandWords(words: Bundle = {}): void {
+  setBundle(process.env["LANEKEEPER_IN_EDITOR"] === "1" ? editorWords() : words);
 }
 
 /** Prints to stderr, with secrets hidden and control characters escaped. */

@@ -43,20 +43,13 @@ export function withoutLapsed(
 }
 
 /**
- * Adds or removes conditions. `leftovers=20` accepts up to 20 clients that failed long ago; there is only one such
- * limit, so a new one replaces the old.
+ * The conditions, each with what is `known` of its return. `leftovers=20` accepts up to 20 clients that failed long ago;
+ * there is only one such limit, so a later one replaces an earlier.
  */
-export function withConditions(
-  known: readonly Acceptance[],
-  conditions: readonly Condition[],
-  isAccepted = true,
-): Acceptance[] {
+export function withProgress(conditions: readonly Condition[], known: readonly Acceptance[]): Acceptance[] {
   const keyOf = (condition: Condition): string =>
     condition.kind === "leftovers" ? "" : conditionText(condition);
-  const all = new Map(known.map((each) => [keyOf(each.condition), each]));
-
-  for (const condition of conditions)
-    if (isAccepted) all.set(keyOf(condition), { condition });
-    else all.delete(keyOf(condition));
-  return [...all.values()];
+  const progress = new Map(known.map((each) => [keyOf(each.condition), each]));
+  const all = new Map(conditions.map((condition) => [keyOf(condition), condition]));
+  return [...all].map(([key, condition]) => ({ ...progress.get(key), condition }));
 }

@@ -68,6 +68,8 @@ export interface Tracked extends Symptom, Headcount {
    * complete, healthy cluster, such as three of formerly five. After ten minutes of that, the symptom ends.
    */
   readonly fullSinceMs?: number | undefined;
+  /** Its members were seen to be removed on purpose. */
+  readonly wasRemoved?: boolean | undefined;
   /** The symptom was restored from an earlier run of Lanekeeper, and no report of this run has shown it yet. */
   readonly isInherited?: boolean;
 }

@@ -82,8 +82,13 @@ export function isGivenUp(
   return before.some(({ untilMs }) => untilMs <= nowMs);
 }
 
-/** Ends the merge that began at `sinceMs`: the user has said that both sides are clean, or else that they are one pool. */
-export function endedByUser(merges: readonly KnownMerge[], sinceMs: number, isClean: boolean): KnownMerge[] {
-  const said = isClean ? { isSaidClean: true } : { isSaidOne: true };
-  return merges.map((merge) => (merge.sinceMs === sinceMs ? { ...merge, ...said } : merge));
+/** Marks the merges that the user has ended, by saying that both sides are clean, or else that they are one pool. */
+export function endedByUser(
+  merges: readonly KnownMerge[],
+  answers: readonly { readonly sinceMs: number; readonly isClean: boolean }[],
+): KnownMerge[] {
+  return merges.map(({ isSaidClean: _clean, isSaidOne: _one, ...merge }) => {
+    const answer = answers.find(({ sinceMs }) => sinceMs === merge.sinceMs);
+    return { ...merge, ...(answer && (answer.isClean ? { isSaidClean: true } : { isSaidOne: true })) };
+  });
 }

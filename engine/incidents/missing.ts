@@ -70,7 +70,16 @@ export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headco
   return size > 0 && (rows.length > 0 || symptom.kind === "serversDown") ? { servers: size } : {};
 }
 
-export function fateOf(symptom: Symptom & Headcount & Needs, report: Report): Fate {
+/** `wasRemoved`: an earlier report has shown the removal. The lists of a restarted watcher no longer do. */
+export function fateOf(
+  symptom: Symptom & Headcount & Needs & { readonly wasRemoved?: boolean | undefined },
+  report: Report,
+): Fate {
+  const fate = fateInLists(symptom, report);
+  return fate === "forgotten" && symptom.wasRemoved === true ? "removed" : fate;
+}
+
+function fateInLists(symptom: Symptom & Headcount & Needs, report: Report): Fate {
   const { survey, whole } = report;
   const isOfMembers = symptom.topic === "servers" || symptom.topic === "members";
   // Products without force-leave, such as Loki, drop every failed member within a minute, so don't wait for a member that

@@ -25,7 +25,6 @@ import { TRACES_MS, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
 import { isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
-  backgroundOf,
   inherit,
   isAccepted,
   isUnlisted,
@@ -102,9 +101,9 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
   return {
     tracking: inherit(
       {
-        ...startTracking(
-          watch,
-          earlier.flatMap(({ tracking }) => backgroundOf(tracking).accepted),
+        ...startTracking(watch),
+        accepted: earlier.flatMap(({ tracking }) =>
+          (tracking.accepted ?? []).map(({ readAtMs: _at, ...each }) => each),
         ),
         merges: distinctMerges(earlier.flatMap(({ tracking }) => tracking.merges ?? [])),
       },
@@ -120,8 +119,9 @@ export function continueStory(
   story: Story,
   report: Report,
   nowMs: number,
+  opens = isWorthTelling,
 ): { story: Story; events: IncidentEvent[] } {
-  const { tracking, events } = track(story.tracking, report, nowMs, isWorthTelling);
+  const { tracking, events } = track(story.tracking, report, nowMs, opens);
   // False if no member answers, or none has answered yet.
   const isRead = !hasProblem(report, "silent", "waiting");
   const { readAtMs = nowMs } = story;

@@ -23,7 +23,7 @@ import { isAboutArrival, isOrWasMerge, type Problem, type Report } from "../view
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { fullName, whereIs } from "../view/kinds/subject.ts";
 import { LISTED_MS } from "../view/members/timings.ts";
-import { withConditions, withoutLapsed, type Acceptance } from "./acceptances.ts";
+import { withProgress, withoutLapsed, type Acceptance } from "./acceptances.ts";
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
 import { fateOf, hasFullSet, headcountOf } from "./missing.ts";
 import { areRead, readingsBehind, recoveryOf } from "./recovery.ts";
@@ -75,7 +75,7 @@ const SYMPTOMS_MAX = 50;
 const LOST_TOGETHER_MS = 120_000;
 
 export function startTracking(watch: string, accepted: readonly Condition[] = []): Tracking {
-  return { watch, open: [], pending: [], rowsRead: [], accepted: withConditions([], accepted) };
+  return { watch, open: [], pending: [], rowsRead: [], accepted: withProgress(accepted, []) };
 }
 
 /** What `makeReport` must know of the past: the accepted conditions, and the clients of ongoing mass failures ("waves"). */
@@ -427,7 +427,8 @@ function readAgain(incident: Incident, report: Report, nowMs: number): Incident 
   const isExpired = (symptom: Tracked): boolean =>
     nowMs - incident.startedAtMs >= LISTED_MS && fateOf(symptom, report) === "forgotten";
   const symptoms = incident.symptoms.flatMap(({ fullSinceMs = nowMs, ...symptom }, at): Tracked | [] => {
-    if (states[at] === "bad") return { ...symptom, goodSinceMs: undefined, isInherited: false };
+    if (states[at] === "bad")
+      return { ...symptom, goodSinceMs: undefined, isInherited: false, wasRemoved: undefined };
     if (states[at] === "unread") {
       // Its servers may have been retired: end the symptom once the rest has been a complete, healthy set for long
       // enough.
@@ -440,7 +441,7 @@ function readAgain(incident: Incident, report: Report, nowMs: number): Incident 
     const usualMs = topic === "merge" ? GOOD_MS.merge : GOOD_MS.trouble;
     return nowMs - goodSinceMs >= (isInherited ? GOOD_MS.inherited : usualMs)
       ? []
-      : { ...symptom, goodSinceMs };
+      : { ...symptom, goodSinceMs, wasRemoved: fateOf(symptom, report) === "removed" || undefined };
   });
 
   const isUnread = states.includes("unread") && !states.includes("bad");

@@ -14,6 +14,7 @@ import { utcText } from "../base/time.ts";
 import { durationText } from "../view/text/formatting.ts";
 import type { Problem, Report } from "../view/report/report.ts";
 import { datacentersIn, whereIs } from "../view/kinds/subject.ts";
+import { CLI, withValues } from "../view/text/commandWords.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { forgottenIn, unlistedDatacenters } from "./missing.ts";
 import { RETIRED_MS } from "./waits.ts";
@@ -85,9 +86,8 @@ export function whatEnds({ symptoms }: Incident, report: Report): Message | unde
   if (symptoms.every(({ fullSinceMs }) => fullSinceMs !== undefined))
     return msg`This ends once the other servers have been healthy for ${durationText(RETIRED_MS)}.`;
 
-  const flags = names.map((name) => `--accept ${quoteIfNeeded(name)}`).join(" ");
-  const how = names.length > FLAGS_MAX ? "--accept NAME" : flags;
-  return msg`This ends when ${listed(names)} ${names.length}{is|are} back. If no return is planned, restart Lanekeeper with \`${how}\`.`;
+  const how = withValues(CLI.endAbsence, names.length > FLAGS_MAX ? "NAME" : quoteIfNeeded(names.join(",")));
+  return msg`This ends when ${listed(names)} ${names.length}{is|are} back. If no return is planned, ${how}.`;
 }
 
 /** For an incident whose servers or datacenters are gone for good: says what is left, such as "fra now has 3 servers." */

@@ -63,7 +63,7 @@ const MEMBER_COMMAND_IDS: Readonly<Record<MemberCommand, string>> = {
 };
 
 export function dashboardHandlers(panel: PanelPort, services: Services): Handlers {
-  const { sessions, log } = services;
+  const { log } = services;
   const { poolId } = panel;
   return {
     ...runbookHandlers(poolId, services),
@@ -84,7 +84,8 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     copy: async ({ text }) => {
       await vscode.env.clipboard.writeText(text);
     },
-    sayOnePool: ({ pool = poolId, finding, isMeant }) => sessions.setMeant(pool, finding, isMeant),
+    sayOnePool: ({ pool = poolId, finding, isMeant }) =>
+      Promise.resolve(services.statuses.sayOnePool(pool, finding, isMeant)),
     acceptChange: ({ pool = poolId, change }) =>
       Promise.resolve(services.statuses.acceptChange(pool, change)),
     endMerge: ({ sinceMs, isClean }) => Promise.resolve(services.statuses.endMerge(poolId, sinceMs, isClean)),

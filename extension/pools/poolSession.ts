@@ -134,6 +134,11 @@ export class PoolSession implements Session {
     });
   }
 
+  setMeant(meant: readonly MeantPool[]): void {
+    this.meant = meant;
+    this.worker.send({ kind: "snapshot" });
+  }
+
   shareRaft(raft: SharedRaft): void {
     this.worker.send({ kind: "raft", raft });
   }
@@ -215,9 +220,8 @@ export class PoolSession implements Session {
     const { view } = this.mirror;
     if (update.kind === "events" || view === undefined) return this.emit(update);
     this.aheadMs = Math.max(0, view.atMs - Date.now());
-    const meantIds = this.meant.map(({ finding }) => finding);
-    const filteredLists = meantIds.length === 0 ? {} : withoutMeant(view, meantIds);
-    this.view = meantIds.length === 0 ? view : { ...view, ...filteredLists };
+    const filteredLists = this.meant.length === 0 ? {} : withoutMeant(view, this.meant);
+    this.view = this.meant.length === 0 ? view : { ...view, ...filteredLists };
     if (update.kind === "view") return this.emit({ ...update, view: this.view });
     const changesLists = update.delta.findings !== undefined || update.delta.edges !== undefined;
     this.emit({ ...update, delta: { ...update.delta, ...(changesLists ? filteredLists : {}) } });

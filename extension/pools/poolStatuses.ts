@@ -4,12 +4,16 @@
  */
 import * as vscode from "vscode";
 import { parseCondition } from "../../engine/view/report/background.ts";
-import type { IncidentEvent } from "../../engine/incidents/incident.ts";
-import { shownReport } from "../../engine/incidents/shownReport.ts";
 import { msg, t } from "../../webview/l10n.ts";
 import {
   byToneAndName,
-  ClusterWatch,
+  Monitor,
+  statementsFor,
+  topicOf,
+  type ClusterEvent,
+  type JudgedCluster as Judged,
+  type MonitorHost,
+  type Statement,
   isApiOf,
   isNamed,
   namedId,
@@ -18,7 +22,6 @@ import {
   testClusterOf,
   type ObservedCluster as ClusterOf,
   type PoolStatus,
-  type SessionHost,
 } from "../../engine/index.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { federationName } from "../../engine/view/cluster/clusterDatacenters.ts";
@@ -29,17 +32,10 @@ import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
-import type { Stories } from "./stories.ts";
-import { withRunbooks, type RunbookMerge } from "../../engine/incidents/merges.ts";
+import { meantFor } from "../../engine/view/separation/declaredPools.ts";
+import type { RunbookMerge } from "../../engine/incidents/merges.ts";
 
-export interface JudgedCluster extends ClusterOf<PoolSession> {
-  readonly report: Report;
-}
-
-interface ClusterEvent {
-  readonly cluster: JudgedCluster;
-  readonly event: IncidentEvent;
-}
+export type JudgedCluster = Judged<PoolSession>;
 
 /** What the reports need of the runbooks. */
 interface RunbookSource {
@@ -58,21 +54,20 @@ export class PoolStatuses implements vscode.Disposable {
   clusters: readonly JudgedCluster[] = [];
   /** By the id of the cluster's main pool. */
   private readonly pings = new Map<string, EarlierPings>();
-  private readonly watch: ClusterWatch<PoolSession>;
+  private readonly monitor: Monitor<PoolSession>;
   private readonly changes = new vscode.EventEmitter<void>();
   /** At most four times a second. */
   readonly onChange = this.changes.event;
-  private readonly incidents = new vscode.EventEmitter<ClusterEvent>();
+  private readonly incidents = new vscode.EventEmitter<ClusterEvent<PoolSession>>();
   readonly onIncident = this.incidents.event;
   private timer: NodeJS.Timeout | undefined;
   private readonly subscriptions: vscode.Disposable;
 
   constructor(
     private readonly sessions: Sessions,
-    private readonly stories: Stories,
     runbooks: RunbookSource,
   ) {
-    this.watch = new ClusterWatch(hostOf(sessions, stories, runbooks), Date.now, sessions.known);
+    this.monitor = new Monitor(hostOf(sessions, runbooks), sessions.memory, Date.now);
     const refresh = new Refresh(() => this.renew());
     this.subscriptions = vscode.Disposable.from(
       refresh,
@@ -100,7 +95,7 @@ export class PoolStatuses implements vscode.Disposable {
 
   /** The cluster's report for a screen, with the incidents that are unread or recovering. */
   shownReportOf(cluster: JudgedCluster): Report {
-    return shownReport(cluster.report, this.stories.incidentsOf(namedIn(cluster).pool.id), timeOf(cluster));
+    return this.monitor.shownReportOf(cluster);
   }
 
   /** Makes a health check part of the report of the cluster that has this main pool. */
@@ -115,41 +110,55 @@ export class PoolStatuses implements vscode.Disposable {
 
   /** Accepts conditions for the cluster that has this pool, or takes that back. */
   accept(poolId: string, texts: readonly string[], isAccepted: boolean): void {
-    const cluster = this.clusterOf(poolId);
-    if (cluster === undefined) throw new Error(t`Observe the pool again first.`);
-
-    const conditions = texts.map((text) => {
+    const statements = texts.map((text) => {
       const condition = parseCondition(text);
       if (!condition.ok) throw new Error(condition.error);
-      return condition.value;
+      return { kind: "condition", condition: condition.value } as const;
     });
-    this.stories.accept(namedIn(cluster).pool.id, conditions, isAccepted);
-    this.renew();
+    const named = namedIn(this.requireCluster(poolId));
+    const topics = statements.map(topicOf);
+
+    this.monitor.takeBack(named, (each) => topics.includes(topicOf(each)));
+    this.say(named, isAccepted ? statements : []);
+  }
+
+  /** Records that the two sides of a doubtful merge are one pool, or takes that back. */
+  sayOnePool(poolId: string, finding: string, isMeant: boolean): void {
+    const session = this.sessions.get(poolId);
+    if (session?.view === undefined) throw new Error(t`This pool isn't being observed.`);
+    const meant = isMeant ? meantFor(session.view, finding) : undefined;
+    if (isMeant && meant === undefined) throw new Error(t`The pool has changed. Read the finding again.`);
+
+    this.monitor.takeBack(session, (each) => each.kind === "meant" && each.meant.finding === finding);
+    this.say(session, meant === undefined ? [] : [{ kind: "meant", meant }]);
   }
 
   /** Remembers the ID and the members that a finding has shown in place of the earlier ones. */
   acceptChange(poolId: string, change: string): void {
+    // The finding's merge may be only a moment old.
+    this.renew();
     const session = this.sessions.get(poolId);
     if (session === undefined) throw new Error(t`Observe the pool again first.`);
 
-    // A merge of the accepted members is remembered too, and would outlast its finding. It may be only a moment old.
-    this.renew();
-    const accepted = (this.clusterOf(poolId)?.report.problems ?? []).flatMap(({ live, merge }) =>
-      live?.view.info.id === poolId && live.finding.change === change ? (merge ?? []) : [],
-    );
-
-    if (this.watch.acceptChange(session, change) === "outdated")
+    const cluster = this.requireCluster(poolId);
+    const changes = statementsFor(cluster.report).filter((each) => each.kind === "change");
+    const shown = changes.find((each) => each.change === change);
+    // With no change left, this is the second half of a double click.
+    if (shown === undefined && changes.length === 0) return;
+    if (shown === undefined)
       throw new Error(
         t`Nothing was accepted, because the pool has just changed again. Look at it once more.`,
       );
-    for (const { sinceMs } of accepted) this.endMerge(poolId, sinceMs, false);
-    this.renew();
+
+    // A merge of the accepted members is remembered too, and would outlast its finding.
+    for (const { live, merge } of cluster.report.problems)
+      if (merge !== undefined && live?.finding.change === change)
+        this.monitor.answer(namedIn(cluster), { kind: "merge", sinceMs: merge.sinceMs, isClean: false });
+    this.say(session, [shown]);
   }
 
   endMerge(poolId: string, sinceMs: number, isClean: boolean): void {
-    const cluster = this.clusterOf(poolId);
-    if (cluster !== undefined) this.stories.endMerge(namedIn(cluster).pool.id, sinceMs, isClean);
-    this.renew();
+    this.say(namedIn(this.requireCluster(poolId)), [{ kind: "merge", sinceMs, isClean }]);
   }
 
   dispose(): void {
@@ -159,15 +168,16 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   renew(): void {
-    if (!this.sessions.isClosing) void this.watch.renew();
+    if (!this.sessions.isClosing) void this.monitor.read();
     const sessions = this.sessions.list();
     for (const id of this.pings.keys()) if (this.sessions.get(id) === undefined) this.pings.delete(id);
-    this.clusters = this.watch.clusters().map((cluster) => ({ ...cluster, report: this.reportOn(cluster) }));
+    this.clusters = this.monitor.judge((cluster) => this.reportOn(cluster));
     for (const cluster of this.clusters.filter(({ main }) => testClusterOf(main) === undefined)) {
       this.storeWays(cluster);
       this.storeName(cluster);
     }
-    const events = this.continueStories();
+    const events = this.monitor.follow(this.clusters);
+    if (!this.sessions.isClosing) this.monitor.save();
     this.statuses = this.clusters
       .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
       .sort(byToneAndName);
@@ -184,20 +194,15 @@ export class PoolStatuses implements vscode.Disposable {
     return makeReport({ ...readings, pings: this.pings.get(main.pool.id) }, hints);
   }
 
-  private continueStories(): ClusterEvent[] {
-    const idsOf = (sessions: readonly PoolSession[]): string[] => sessions.map(({ pool }) => pool.id);
-    const events = this.clusters.flatMap((cluster) => {
-      const { main, parts, report } = cluster;
-      const named = namedIn(cluster);
-      const others = [main, ...parts].filter((session) => session !== named);
-      return this.stories
-        .follow(named.pool.id, idsOf(others), report, timeOf(cluster))
-        .map((event) => ({ cluster, event }));
-    });
+  private say(session: PoolSession, statements: readonly Statement[]): void {
+    for (const statement of statements) this.monitor.answer(session, statement);
+    this.renew();
+  }
 
-    const remembered = this.sessions.ownPools().map(({ id }) => id);
-    if (!this.sessions.isClosing) this.stories.keep(idsOf(this.sessions.list()), remembered, Date.now());
-    return events;
+  private requireCluster(poolId: string): JudgedCluster {
+    const cluster = this.clusterOf(poolId);
+    if (cluster === undefined) throw new Error(t`Observe the pool again first.`);
+    return cluster;
   }
 
   /** Stores the APIs that were observed by themselves, and have proved to be ways into this cluster. */
@@ -225,45 +230,33 @@ export class PoolStatuses implements vscode.Disposable {
     const isNamesake = this.clusters.some((other) => other !== cluster && this.nameOf(other) === name);
 
     const title = {
-      ...this.watch.titleOf(session, cluster),
+      ...this.monitor.watch.titleOf(session, cluster),
       name: isNamesake ? `${name} (${seedText(main.pool)})` : name,
       address: seedText(session.pool),
       pings: this.pings.get(main.pool.id),
-      story: session === main ? this.stories.entriesOf(namedIn(cluster).pool.id) : [],
-      incidents: this.stories.incidentsOf(namedIn(cluster).pool.id),
+      story: session === main ? this.monitor.memory.stories.entriesOf(namedIn(cluster).pool.id) : [],
+      incidents: this.monitor.incidentsOf(cluster),
     };
     return poolStatus(title, whole, this.shownReportOf(cluster));
   }
 }
 
-/** A simulated cluster has a clock of its own. */
-function timeOf({ whole }: JudgedCluster): number {
-  return whole?.pools[0]?.nowMs ?? Date.now();
-}
-
-function hostOf(sessions: Sessions, stories: Stories, runbooks: RunbookSource): SessionHost<PoolSession> {
+function hostOf(sessions: Sessions, runbooks: RunbookSource): MonitorHost<PoolSession> {
   return {
     list: () => sessions.list(),
     raftReaders: () => runbooks.raftSessions(),
     areStoredAsOne: sessions.stored.areOne,
-    backgroundOf({ pool }) {
-      const ways = sessions.stored.waysOf(pool.id);
-      const background = stories.backgroundOf(ways);
-      const own = runbooks
+    waysOf: (poolId) => sessions.stored.waysOf(poolId),
+    isKept: (poolId) => sessions.ownPools().some(({ id }) => id === poolId),
+    runbooksOf: (ways) =>
+      runbooks
         .list()
-        .filter(({ poolId }) => ways.includes(poolId) || ways.includes(namedId(poolId)));
-      return {
-        ...background,
-        merges: withRunbooks(
-          background.merges ?? [],
-          own.flatMap(({ merge }) => merge ?? []),
-        ),
-      };
-    },
+        .filter(({ poolId }) => ways.includes(poolId) || ways.includes(namedId(poolId)))
+        .flatMap(({ merge }) => merge ?? []),
     wantsFederation: () => true,
     readsOtherDatacenters: true,
     observeUnlisted: (pool, namedId) => sessions.observeUnlisted(pool, namedId),
-    memoryOf: (poolId) => sessions.memories.get(poolId),
+    memoryOf: (poolId) => sessions.memory.pools.get(poolId),
     adopt(session) {
       sessions.adopt(session);
       // The listeners that were just added have missed the first snapshot.

@@ -1,15 +1,11 @@
 /** All pools of this window: the attached ones, each with a worker thread, and the remembered ones. */
 import * as vscode from "vscode";
 import {
-  edgeOfFinding,
   escapeControlChars,
   isNamed,
-  KnownClusters,
-  mayBeOnePool,
+  Memory,
   namedId,
-  testClusterOf,
   type AttachRequest,
-  type MeantPool,
   type PoolEvent,
   type PoolProblem,
   type PoolView,
@@ -33,7 +29,7 @@ import {
   type AttachSecrets,
   type KnownPool,
 } from "./pool.ts";
-import { PoolMemories } from "./poolMemories.ts";
+import { WorkspaceStore } from "./workspaceStore.ts";
 import {
   PendingJoin,
   PoolSession,
@@ -47,10 +43,6 @@ import { StoredClusters } from "./storedClusters.ts";
 
 /** Workspace state entry with the remembered pools. */
 const KNOWN_POOLS = "lanekeeper.knownPools";
-/** Workspace state entry: by pool id, the groups that the user declared to be one pool. */
-const MEANT = "lanekeeper.meantPools";
-/** Workspace state entry: the ID and the members of each cluster that was observed. */
-const CLUSTER_IDS = "lanekeeper.clusterIds";
 const POOLS_REMEMBERED_MAX = 50;
 /** The setting in which a team lists its pools. */
 export const POOLS_SETTING = "lanekeeper.pools";
@@ -76,9 +68,8 @@ export class Sessions implements vscode.Disposable {
 
   readonly logins = new Logins(() => this.list().map(({ pool }) => pool));
 
-  readonly memories: PoolMemories;
+  readonly memory: Memory;
   readonly stored: StoredClusters;
-  readonly known: KnownClusters;
 
   /** Pools from other extensions, by the id of their provider. */
   private readonly provided = new Map<string, readonly KnownPool[]>();
@@ -99,12 +90,8 @@ export class Sessions implements vscode.Disposable {
     private readonly secrets: PoolSecrets,
     private readonly log: Log,
   ) {
-    this.memories = new PoolMemories(memento);
+    this.memory = new Memory(new WorkspaceStore(memento));
     this.stored = new StoredClusters(memento);
-    this.known = new KnownClusters(
-      memento.get(CLUSTER_IDS, []),
-      (all) => void memento.update(CLUSTER_IDS, all),
-    );
     this.declared = this.readDeclared();
     this.listening = vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(POOLS_SETTING)) this.declared = this.readDeclared();
@@ -132,7 +119,7 @@ export class Sessions implements vscode.Disposable {
    */
   listedIds(): readonly string[] {
     if (this.memento.keys().length === 0) return [];
-    return [...this.knownPools().map(({ id }) => id), ...this.memories.poolIds()];
+    return [...this.knownPools().map(({ id }) => id), ...this.memory.pools.poolIds()];
   }
 
   /** One of `detachedPools` for each cluster. */
@@ -297,12 +284,12 @@ export class Sessions implements vscode.Disposable {
   }
 
   private requestFor(pool: KnownPool, secrets: AttachSecrets): AttachRequest {
-    return { ...createAttachRequest(pool, secrets, readSettings()), memory: this.memories.get(pool.id) };
+    return { ...createAttachRequest(pool, secrets, readSettings()), memory: this.memory.pools.get(pool.id) };
   }
 
   /** Adds a session without remembering its pool. */
   adopt(session: PoolSession): void {
-    session.meant = this.meant()[session.pool.id] ?? [];
+    session.meant = this.memory.answers.meantFor(session.pool.id, Date.now());
     session.onUpdate((update) => this.handle(session, update));
     this.attached.set(session.pool.id, session);
     this.continueEvents(session);
@@ -322,7 +309,7 @@ export class Sessions implements vscode.Disposable {
 
   /** The pool's present session stays on the screen until this one has an answer. */
   private async replaceWith(session: PoolSession): Promise<void> {
-    session.meant = this.meant()[session.pool.id] ?? [];
+    session.meant = this.memory.answers.meantFor(session.pool.id, Date.now());
     await session.settled();
     const before = this.attached.get(session.pool.id);
     if (before === undefined) return session.end();
@@ -330,20 +317,6 @@ export class Sessions implements vscode.Disposable {
     this.adopt(session);
     if (session.view !== undefined) this.handle(session, { kind: "view", view: session.view });
     await before.end();
-  }
-
-  /** Records that the two sides of a doubtful merge are one pool, or takes that back. */
-  async setMeant(poolId: string, finding: string, isMeant: boolean): Promise<void> {
-    const session = this.attached.get(poolId);
-    if (session?.view === undefined) throw new Error(t`This pool isn't being observed.`);
-    const sides = sidesInDoubt(session.view, finding);
-    if (isMeant && sides === undefined) throw new Error(t`The pool has changed. Read the finding again.`);
-    const others = session.meant.filter((each) => each.finding !== finding);
-    session.meant = isMeant && sides ? [...others, { finding, sides }] : others;
-    session.worker.send({ kind: "snapshot" });
-    // Don't store this for a test cluster: a later cluster may reuse the pool id.
-    if (testClusterOf(session) === undefined)
-      await this.memento.update(MEANT, { ...this.meant(), [poolId]: session.meant });
   }
 
   /** Looks at the pool as a guest and says what joining under that name would mean; joins nothing. */
@@ -378,9 +351,7 @@ export class Sessions implements vscode.Disposable {
   async forget(id: string): Promise<void> {
     await this.stored.set([id]);
     await this.stored.setFederation(id, undefined);
-    await this.memories.forget(id);
-    this.known.forget(id);
-    await this.memento.update(MEANT, { ...this.meant(), [id]: undefined });
+    this.memory.forget(id);
     await this.memento.update(
       KNOWN_POOLS,
       this.rememberedPools().filter((pool) => pool.id !== id),
@@ -451,11 +422,6 @@ export class Sessions implements vscode.Disposable {
 
     if (update.kind === "events" && session.role === "member")
       for (const event of update.events) this.log.info(eventText(session.pool, event));
-    if (
-      update.kind === "view" ||
-      (update.kind === "delta" && (update.delta.reporters ?? update.delta.edges ?? update.delta.census))
-    )
-      this.memories.update(session);
     if (update.kind === "problem") this.log.warn(`${session.pool.name}: ${textOf(update.problem.message)}`);
     if (update.kind === "ended") {
       if (update.reason !== undefined) this.log.error(`${session.pool.name}: ${update.reason}`);
@@ -504,23 +470,9 @@ export class Sessions implements vscode.Disposable {
     return [...pools, ...remembered];
   }
 
-  private meant(): Readonly<Record<string, readonly MeantPool[] | undefined>> {
-    return this.memento.get(MEANT, {});
-  }
-
   private rememberedPools(): readonly KnownPool[] {
     return this.memento.get<readonly KnownPool[]>(KNOWN_POOLS, []);
   }
-}
-
-/** The sides of the census's question or of the doubtful merge with this id; undefined if the pool has neither. */
-function sidesInDoubt(view: PoolView, id: string): MeantPool["sides"] | undefined {
-  const question = view.census?.question;
-  if (question?.id === id) return question.sides;
-  const merge = view.findings.find((each) => each.id === id && mayBeOnePool(each));
-  if (merge === undefined) return undefined;
-  const edge = edgeOfFinding(view, merge);
-  return edge === undefined ? question?.sides : [edge.from, edge.to];
 }
 
 /** For the log, so it stays English. Names come from the network, so unprintable characters are replaced. */

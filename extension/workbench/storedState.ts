@@ -33,6 +33,8 @@ export const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.poolMemories": t`remembered members`,
   "lanekeeper.quietPools": t`pools without notifications`,
   "lanekeeper.meantPools": t`which datacenters are one pool`,
+  "lanekeeper.answers": t`what you have accepted`,
+  "lanekeeper.lapsedAnswers": t`which answers have lapsed`,
   "lanekeeper.stories": t`the last incidents`,
   "lanekeeper.testClusters": t`test clusters`,
   "lanekeeper.runbooks": t`runbooks`,

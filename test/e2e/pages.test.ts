@@ -67,6 +67,7 @@ async function open(
   const handlers = pageHandlers({
     poolOf: () => ({ view, words }),
     readers: () => [],
+    acceptCommand: () => undefined,
     cluster: () => ({ whole: wholeOf(view), report: reportOn(view) }),
     sendSnapshot: () => undefined,
   });

@@ -1,5 +1,6 @@
 /** Passes views through the product's own `ClusterWatch`, with stand-ins for the sessions that would have read them. */
 import assert from "node:assert";
+import { KnownClusters } from "../../engine/observe/cluster/knownClusters.ts";
 import { ClusterWatch } from "../../engine/observe/cluster/clusterWatch.ts";
 import type { PoolAddress, Session, SessionHost } from "../../engine/observe/cluster/session.ts";
 import { NO_BACKGROUND } from "../../engine/view/report/background.ts";
@@ -24,10 +25,8 @@ export function readAll(
 ): LiveReadings {
   const main = sessionOf(addressOf(own), own);
   const parts = others.map((view) => sessionOf(addressOf(view), view));
-  const watch = new ClusterWatch(
-    { ...hostOf([main, ...parts]), backgroundOf: () => background },
-    () => own.atMs,
-  );
+  const past = { clusters: new KnownClusters(), backgroundOf: () => background };
+  const watch = new ClusterWatch(hostOf([main, ...parts]), () => own.atMs, past);
   return watch.read({ main, parts, compared }).readings;
 }
 

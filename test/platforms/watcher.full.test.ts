@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import * as v from "valibot";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parse } from "yaml";
+import { parseAllDocuments } from "yaml";
 import { interrupted, printed, User } from "../promises/user.ts";
 import { findAgent, skip } from "../support/agents/agents.ts";
 import { startCluster } from "../support/agents/cluster.ts";
@@ -54,12 +54,14 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
   const UP = /^lanekeeper_up\{.*\} 1$/m;
 
   /** Runs an example against the secured Consul, until both of its sources are read, and so is the leader. */
+  const withOwnState = (line: string): string => line.replace("=/state", `=${folder}/state`);
+
   async function expectLeaderRead(example: string): Promise<void> {
     const line = example
       .replaceAll(/10\.1\.0\.4|consul-server/g, CONSUL)
       .replace("10.1.0.0/16", `${CONSUL}/32`)
       .replaceAll(/\/etc\/lanekeeper|\/secret/g, folder);
-    const child = user.start(line);
+    const child = user.start(line.replace("/var/lib/lanekeeper", `${folder}/state`));
     const metrics = async (): Promise<string[]> =>
       (await (await fetch(`http://${OWN}:9461/metrics`)).text()).split("\n");
     const wanted = [`https://${CONSUL}:8501`, `${CONSUL}:8301`].flatMap((pool) => [
@@ -109,8 +111,11 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
       spec: v.object({ template: v.object({ spec: v.object({ containers }) }) }),
     });
     const lineOf = (text: string, podIp: string): string => {
-      const [{ args }] = v.parse(Deployment, parse(text)).spec.template.spec.containers;
-      return `lanekeeper ${args.map((word) => `'${word.replace("$(POD_IP)", podIp)}'`).join(" ")}`;
+      const [{ args }] = v.parse(Deployment, parseAllDocuments(text)[0]?.toJS()).spec.template.spec
+        .containers;
+      return withOwnState(
+        `lanekeeper ${args.map((word) => `'${word.replace("$(POD_IP)", podIp)}'`).join(" ")}`,
+      );
     };
     const FOR_CONSUL = /- https:[^]*server\.dc1\.consul/;
     const plain = manifest.replace(FOR_CONSUL, `- ${AGENT}:7946`);

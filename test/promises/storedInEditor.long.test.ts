@@ -7,7 +7,9 @@ import { textOf } from "../../engine/base/message.ts";
 import { entryText } from "../../engine/incidents/story.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { PoolSecrets } from "../../extension/pools/secrets.ts";
-import { Stories } from "../../extension/pools/stories.ts";
+import { backgroundOf } from "../../engine/incidents/track.ts";
+import { Stories } from "../../engine/observe/monitor/stories.ts";
+import { WorkspaceStore } from "../../extension/pools/workspaceStore.ts";
 import { StoredState, TITLES } from "../../extension/workbench/storedState.ts";
 import { reportOn, wholeOf } from "../engine/view/judged.ts";
 import { Editor, Memento, Secrets } from "../support/vscode/editor.ts";
@@ -86,7 +88,7 @@ it("calls a federation by its name of before", async () => {
 });
 
 it("goes on with the story of before, and ends its open incident", () => {
-  const stories = new Stories(new Memento(federation));
+  const stories = new Stories(new WorkspaceStore(new Memento(federation)));
   const servers = [
     { cluster: "dc1", size: 3, running: 3, leader: "dc1-s3", mayFail: 1, areFollowersRead: true },
   ];
@@ -103,7 +105,7 @@ it("goes on with the story of before, and ends its open incident", () => {
 });
 
 it("keeps a stored outage open until as many servers run as before", () => {
-  const stories = new Stories(new Memento(storedIn("vscode-outage.json")));
+  const stories = new Stories(new WorkspaceStore(new Memento(storedIn("vscode-outage.json"))));
   const id = "api/lan/http://127.93.1.1:8500";
   let nowMs = Date.parse("2027-01-04T12:00:00Z");
   const watch = (count: number): number => {
@@ -141,7 +143,9 @@ it("goes on with the block of a stored merge", async () => {
 });
 
 it("remembers a stored merge, although the other side is no longer listed", () => {
-  const background = new Stories(new Memento(storedIn("vscode-merge.json"))).backgroundOf([POOL]);
+  const background = backgroundOf(
+    new Stories(new WorkspaceStore(new Memento(storedIn("vscode-merge.json")))).trackingOf([POOL]),
+  );
   expect(background.merges?.map(({ plane }) => plane)).toEqual(["lan"]);
   const east = poolOf("lan", { east: "east-1 east-2 east-3" }, background.merges?.[0]?.sinceMs);
 

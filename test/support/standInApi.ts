@@ -36,7 +36,7 @@ export function runBuilt(
     const child = execFile(
       process.execPath,
       ["dist/lanekeeper.cjs", ...words],
-      { env: { LANEKEEPER_NO_LOCAL_AGENT: "1", ...env } },
+      { env: { LANEKEEPER_NO_LOCAL_AGENT: "1", XDG_STATE_HOME: process.env["XDG_STATE_HOME"], ...env } },
       (_, out, err) => resolve({ code: child.exitCode, out, err }),
     );
     child.stdin?.end(input);

@@ -1,6 +1,6 @@
 /** Checks one cluster from all that the user gave: it reads the APIs, and pings the members behind gossip addresses. */
 import type { Address } from "../../base/address.ts";
-import { t } from "../../base/message.ts";
+import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import {
@@ -13,8 +13,7 @@ import { makeReport, type Readings } from "../../judge/makeReport.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
-import type { Background, Condition } from "../../view/report/background.ts";
-import { backgroundOf, startTracking } from "../../incidents/track.ts";
+import { NO_BACKGROUND, type Background, type Condition } from "../../view/report/background.ts";
 import { isRaftOnly, mayLackMembers } from "../../view/members/poolFacts.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import { countsServers } from "../../view/kinds/findingKinds.ts";
@@ -23,12 +22,13 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
+import { ClusterState, type StateOptions } from "./clusterState.ts";
 import { expiredCertificates } from "./expiredCertificates.ts";
 import type { LocalSession } from "./localSession.ts";
 import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
-export interface CheckPoolOptions extends PoolAccess {
+export interface CheckPoolOptions extends PoolAccess, StateOptions {
   readonly onePool?: boolean;
   readonly accept?: readonly Condition[];
   readonly federation?: boolean;
@@ -80,11 +80,11 @@ export async function checkCluster(
     return { run: links ? withLinkRun(run, links) : run, readings: { ...readings, links: links?.examined } };
   };
 
-  const background = backgroundOf(startTracking("", options.accept));
   const cluster = await whileReading(access.value, () => openWithApis(access.value, options));
   try {
     const readBeside = () => cluster && readSessions(cluster);
     const reading = readBeside();
+    const background = reading?.readings.background ?? { ...NO_BACKGROUND, accepted: options.accept ?? [] };
     for (const note of cluster === undefined ? [] : notesOn(cluster, reading?.whole)) warn(note);
     for (const note of await expiredCertificates(cluster?.named ?? [])) warn(note);
 
@@ -94,7 +94,7 @@ export async function checkCluster(
       const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
       return ok({ ...checked, answering: addresses.filter((_, at) => isReadIn(whole, cluster?.named[at])) });
     }
-    if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
+    if (pings === undefined) return fail(failureText(failuresIn(cluster)));
 
     const known = { missingServers: missingIn(reading?.whole), readRaft: () => cluster && raftIn(cluster) };
     const { onListed, onProgress } = pingProgress(background);
@@ -116,13 +116,15 @@ function isReadIn({ pools }: WholeCluster, session: LocalSession | undefined): b
   return pools.some(({ view }) => view.info.id === session?.view?.info.id);
 }
 
-/** Undefined if there is no API: the pings read the members' lists by themselves. */
-function openWithApis(
-  access: ClusterAccess,
-  { onePool, accept, federation }: CheckPoolOptions,
-): Promise<WatchedCluster> | undefined {
-  if (access.spareApis.length === 0 && access.ways.every(({ api }) => api === undefined)) return undefined;
+/** Undefined if there is no API, and nothing is remembered: the pings read the members' lists by themselves. */
+function openWithApis(access: ClusterAccess, options: CheckPoolOptions): Promise<WatchedCluster> | undefined {
+  const { onePool, accept, federation } = options;
+  const state = ClusterState.open(requestsOf(access), "check", options);
+  const hasApi = access.spareApis.length > 0 || access.ways.some(({ api }) => api !== undefined);
+  if (!hasApi && state === undefined) return undefined;
+
   return WatchedCluster.open(access, {
+    state,
     isOnePool: onePool === true,
     arePeers: true,
     accepted: accept,
@@ -174,8 +176,14 @@ function failuresIn(cluster: WatchedCluster | undefined): PoolProblem[] {
   return cluster?.named.flatMap(({ problem }) => problem ?? []) ?? [];
 }
 
+/** The command for one API that got no token serves the others too. */
+function failureText(problems: readonly PoolProblem[]): string {
+  const unproved = problems.filter(({ unprovedApi }) => unprovedApi?.isHomeUnread);
+  return (unproved.length > 0 ? unproved.slice(0, 1) : problems).map(problemText).join(" ");
+}
+
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
-function notesOn({ named, notes }: WatchedCluster, whole: WholeCluster | undefined): string[] {
+function notesOn({ named, notes, state }: WatchedCluster, whole: WholeCluster | undefined): string[] {
   const views = named.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
   const problems = views.flatMap((view) => {
     if (isRaftOnly(view) && whole?.own.info.attach !== "api") return [];
@@ -183,7 +191,11 @@ function notesOn({ named, notes }: WatchedCluster, whole: WholeCluster | undefin
       ({ kind }) => kind !== "raftOnly" && (kind !== "partial" || mayLackMembers(view)),
     );
   });
-  return [...notes, ...problems.map(problemText)];
+  return [
+    ...(state?.taken === undefined ? [] : [textOf(state.taken)]),
+    ...notes,
+    ...problems.map(problemText),
+  ];
 }
 
 /** The pings can take two minutes, so their progress line has the trouble that the member list shows already. */

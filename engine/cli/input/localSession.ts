@@ -2,12 +2,14 @@
 import type { Result } from "../../base/result.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
-import type { PoolAddress, Session } from "../../observe/cluster/session.ts";
+import type { PoolAddress } from "../../observe/cluster/session.ts";
 import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
 import { PoolMirror } from "../../view/pool/poolMirror.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
+import type { MonitoredSession } from "../../observe/monitor/monitor.ts";
+import type { MeantPool } from "../../view/separation/declaredPools.ts";
 import { withTypedCommand } from "../typedCommand.ts";
 
 export type Attacher = (request: AttachRequest) => Promise<Result<PoolSource, PoolProblem>>;
@@ -21,9 +23,9 @@ export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachR
   return { id: poolId, name: poolName, kind, plane, environment, confirmedCidrs, ...seed, ...way };
 }
 
-export class LocalSession implements Session {
+export class LocalSession implements MonitoredSession {
   readonly role = "guest";
-  readonly meant = [];
+  meant: readonly MeantPool[] = [];
   readonly aheadMs = 0;
   readonly observation = {};
   problem: PoolProblem | undefined;
@@ -64,6 +66,10 @@ export class LocalSession implements Session {
   subscribe(sink: UpdateSink): void {
     if (this.view !== undefined) sink.handle({ kind: "view", view: this.view });
     this.source?.add(sink);
+  }
+
+  setMeant(meant: readonly MeantPool[]): void {
+    this.meant = meant;
   }
 
   shareRaft(raft: SharedRaft): void {

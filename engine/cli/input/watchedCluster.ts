@@ -1,23 +1,28 @@
-/** Runs the engine's `ClusterWatch` for a command or an MCP tool: one session for each way into the cluster. */
+/** Runs the engine's `Monitor` for a command or an MCP tool: one session for each way into the cluster. */
 import { t } from "../../base/message.ts";
-import { attachPool } from "../../io/network/attach.ts";
+import { attachAtAnyServer } from "../../io/network/rememberedServers.ts";
 import {
   NAME_THE_API,
   requestsOf,
   spareRequest,
   type ClusterAccess,
 } from "../../io/network/access/clusterAccess.ts";
-import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
-import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
+import { isNamed, type PoolAddress } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productThatMayNeedTls } from "../../observe/cluster/spareApi.ts";
-import type { Background, Condition } from "../../view/report/background.ts";
-import { backgroundOf, startTracking, type Tracking } from "../../incidents/track.ts";
-import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import { Memory } from "../../observe/monitor/memory.ts";
+import { Monitor, type MonitorHost } from "../../observe/monitor/monitor.ts";
+import { storeInRam } from "../../observe/monitor/store.ts";
+import type { Condition } from "../../view/report/background.ts";
+import type { AttachRequest, PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
+import { warn } from "../terminal.ts";
+import type { ClusterState } from "./clusterState.ts";
 import { addressOfRequest, LocalSession, type Attacher } from "./localSession.ts";
 
 export interface WatchOptions
-  extends Pick<SessionHost<LocalSession>, "requiresWan" | "isOnePool">, Pick<AttachRequest, "otherClients"> {
+  extends
+    Pick<MonitorHost<LocalSession>, "requiresWan" | "isOnePool" | "opensIncident">,
+    Pick<AttachRequest, "otherClients"> {
   /** Whether to read the WAN pool, and by gossip the other datacenters, along with this pool. */
   readonly wantsFederation?: (request: AttachRequest) => boolean;
   /** Metrics and alarms have to outlast an outage, so their pools are asked until they answer. */
@@ -28,21 +33,26 @@ export interface WatchOptions
   readonly arePeers?: boolean;
   readonly accepted?: readonly Condition[] | undefined;
   readonly attach?: Attacher;
+  /** Without it, nothing is known of earlier watchers, and nothing outlasts this process. */
+  readonly state?: ClusterState | undefined;
 }
 
 /** Changes are gathered for this long before the watch acts on them, ms. */
 const RENEW_MS = 250;
 
-export class WatchedCluster implements SessionHost<LocalSession> {
+const attachRemembered: Attacher = (request) =>
+  attachAtAnyServer(request, (url) =>
+    warn(t`${request.poolName} doesn't answer, so this watch reads ${url}`),
+  );
+
+export class WatchedCluster implements MonitorHost<LocalSession> {
   readonly areStoredAsOne = (...ids: string[]): boolean =>
     this.options.isOneCluster === true && ids.every((id) => this.named.some(({ pool }) => pool.id === id));
-  readonly watch = new ClusterWatch(this, Date.now);
+  readonly monitor: Monitor<LocalSession>;
   /** One for each address of the `ClusterAccess`, in its order. */
   readonly named: readonly LocalSession[];
   /** Why an API that the variables name couldn't tell who leads, unless the report says so. */
   readonly notes: string[] = [];
-  /** The incidents of each cluster, by its main session. A command that tracks them keeps them here. */
-  readonly trackings = new Map<LocalSession, Tracking>();
   /** Called when sessions have changed, or were added. */
   onChange = (): void => undefined;
 
@@ -51,7 +61,7 @@ export class WatchedCluster implements SessionHost<LocalSession> {
   /** The spare APIs that have failed, although they are at a server of the pool that `guest` reads. */
   private readonly failedSpares: { guest: LocalSession; pool: PoolAddress; problem: PoolProblem }[] = [];
   private started: readonly LocalSession[] = [];
-  private state: "opening" | "open" | "ended" = "opening";
+  private phase: "opening" | "open" | "ended" = "opening";
   private timer: NodeJS.Timeout | undefined;
 
   /** Resolves when every way has answered or failed. The caller must `end` it. */
@@ -59,9 +69,9 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     const cluster = new WatchedCluster(access, options);
     await Promise.all(cluster.named.map((session) => session.settled()));
     await cluster.addSpareApi();
-    while (await cluster.watch.renew());
+    while (await cluster.monitor.read());
 
-    cluster.state = "open";
+    cluster.phase = "open";
     return cluster;
   }
 
@@ -69,6 +79,13 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     private readonly access: ClusterAccess,
     private readonly options: WatchOptions,
   ) {
+    // A watcher's options are the same answers at each start, so that one that has lapsed stays so.
+    const atMs = options.state?.isWatcher === true ? 0 : Date.now();
+    const accepted = (options.accepted ?? []).map(
+      (condition) => ({ kind: "condition", condition, atMs }) as const,
+    );
+    this.monitor = new Monitor(this, new Memory(options.state?.store ?? storeInRam(), accepted), Date.now);
+
     const watch = access.ways.some(({ api }) => api === undefined) ? "besideGossip" : "alone";
     this.named = requestsOf(access).map((request) =>
       this.start(
@@ -77,6 +94,20 @@ export class WatchedCluster implements SessionHost<LocalSession> {
         options,
       ),
     );
+  }
+
+  get watch(): Monitor<LocalSession>["watch"] {
+    return this.monitor.watch;
+  }
+
+  get state(): ClusterState | undefined {
+    return this.options.state;
+  }
+
+  /** Writes what a watcher has learned. `clusters` has the named sessions of each. */
+  save(clusters: readonly (readonly LocalSession[])[]): void {
+    this.state?.save(clusters);
+    this.monitor.save();
   }
 
   /** The sessions that are shown as one with `named`: the rest of its federation and, for a guest, its APIs. */
@@ -89,8 +120,9 @@ export class WatchedCluster implements SessionHost<LocalSession> {
   }
 
   async end(): Promise<void> {
-    this.state = "ended";
+    this.phase = "ended";
     clearTimeout(this.timer);
+    this.state?.end();
     await Promise.all(this.started.map((session) => session.end()));
   }
 
@@ -102,13 +134,16 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     return this.spares;
   }
 
-  /** `watch` names a cluster that isn't tracked yet. */
-  trackingOf(main: LocalSession, watch = ""): Tracking {
-    return this.trackings.get(main) ?? startTracking(watch, this.options.accepted);
+  waysOf(poolId: string): readonly string[] {
+    return this.state?.waysOf(poolId) ?? [];
   }
 
-  backgroundOf(named: LocalSession): Background {
-    return backgroundOf(this.trackingOf(named));
+  isKept(): boolean {
+    return true;
+  }
+
+  get opensIncident(): WatchOptions["opensIncident"] {
+    return this.options.opensIncident;
   }
 
   failedReadersOf(named: LocalSession): Pick<LocalSession, "pool" | "problem">[] {
@@ -152,22 +187,36 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     this.adopted = [...this.adopted.filter(({ hasEnded }) => !hasEnded), session];
   }
 
-  memoryOf(): undefined {
-    return undefined;
+  /** An API and a gossip address keep different things, so a pool takes over only from one of its own kind. */
+  memoryOf(poolId: string, isApi = false): PoolMemory | undefined {
+    const all = [poolId, ...this.waysOf(poolId)].flatMap((id) => this.monitor.memory.pools.get(id) ?? []);
+    return all.find(({ peerIps }) => (peerIps !== undefined) === isApi);
   }
 
-  private start(pool: PoolAddress, request: AttachRequest, options: WatchOptions = {}): LocalSession {
-    const session = new LocalSession(pool, request, options.attach ?? attachPool, options.keepsTrying);
+  /** Only a watcher may read another server in place of one that is down. A check says that its address is. */
+  private memoryToStart({ api }: AttachRequest, poolId: string): PoolMemory | undefined {
+    const memory = this.memoryOf(poolId, api !== undefined);
+    const known = this.monitor.memory.clusters.knownAt([poolId, ...this.waysOf(poolId)]);
+    if (memory === undefined || known === undefined || this.state?.isWatcher !== true) return memory;
+    return {
+      ...memory,
+      cluster: { product: known.place.startsWith("nomad/") ? "nomad" : "consul", id: known.id },
+    };
+  }
+
+  private start(pool: PoolAddress, given: AttachRequest, options: WatchOptions = {}): LocalSession {
+    const request = { ...given, memory: this.memoryToStart(given, pool.id) };
+    const session = new LocalSession(pool, request, options.attach ?? attachRemembered, options.keepsTrying);
     session.onChange = () => this.renewSoon();
     this.started = [...this.started.filter(({ hasEnded }) => !hasEnded), session];
     return session;
   }
 
   private renewSoon(): void {
-    if (this.state !== "open") return;
+    if (this.phase !== "open") return;
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
-      void this.watch.renew();
+      void this.monitor.read();
       this.onChange();
     }, RENEW_MS);
   }

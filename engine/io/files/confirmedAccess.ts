@@ -5,13 +5,13 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
-import { homedir } from "node:os";
 import path from "node:path";
 import type { Result } from "../../base/result.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import { accessArguments } from "../../remediate/runbook/readings/access.ts";
 import { SIDES, type RunbookCase } from "../../remediate/runbook/state/case.ts";
 import type { Access } from "../../remediate/runbook/state/journal.ts";
+import { usualStateFolder } from "./stateFolder.ts";
 import { writeFiles, type WriteFailure } from "./writeFiles.ts";
 
 export function isAccessConfirmed(runbookId: string, access: Access): boolean {
@@ -41,14 +41,5 @@ function sideMark({ id, openedAtMs }: RunbookCase, side: SideKey): string {
 
 function markerFile(runbookId: string, access: Access): string {
   const hash = createHash("sha256").update(`${runbookId}\n${accessArguments(access)}`);
-  return path.join(stateFolder(), "lanekeeper", "confirmed", hash.digest("hex"));
-}
-
-/** A relative path in the environment is ignored, because it could lead into a cloned folder. */
-function stateFolder(): string {
-  const named = [process.env["XDG_STATE_HOME"], process.env["LOCALAPPDATA"]];
-  return (
-    named.find((folder) => folder !== undefined && path.isAbsolute(folder)) ??
-    path.join(homedir(), ".local", "state")
-  );
+  return path.join(usualStateFolder(), "confirmed", hash.digest("hex"));
 }

@@ -87,7 +87,7 @@ export class Observer {
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
   constructor(info: PoolInfo, membersMax?: number, memory: Partial<PoolMemory> = {}) {
-    this.viewBuilder = new ViewBuilder(info);
+    this.viewBuilder = new ViewBuilder(info, new Map(memory.failedAtMs));
     this.accusations = new Accusations(this.viewBuilder);
     this.removals = new Removals(this.viewBuilder);
     this.contact = new Contact(this.viewBuilder);

@@ -2,7 +2,9 @@
 import { withPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
-import { asOnePool } from "../../view/separation/declaredPools.ts";
+import { changeOf, type Surprise } from "../../view/pool/clusterIds.ts";
+import type { Background } from "../../view/report/background.ts";
+import { asOnePool, withoutMeant } from "../../view/separation/declaredPools.ts";
 import { isByGossip } from "../../view/members/poolFacts.ts";
 import type { PoolTitle } from "../../incidents/poolStatus.ts";
 import type { LiveReadings } from "../../view/report/inputs.ts";
@@ -39,6 +41,15 @@ export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> 
   readonly whole: WholeCluster | undefined;
 }
 
+/** What a watch is told of earlier readings, and of the user's answers. */
+export interface Past<Own extends Session> {
+  readonly clusters: KnownClusters;
+  /** What is accepted for the cluster of this pool, and which of its waves and merges are open. */
+  backgroundOf?(named: Own): Background;
+  /** Whether the user has said that this change is right. */
+  acceptsChange?(session: Own, surprise: Surprise): boolean;
+}
+
 const NOTHING_SHARED: SharedRaft = { configurations: [], answers: [] };
 
 export class ClusterWatch<Own extends Session> {
@@ -50,7 +61,7 @@ export class ClusterWatch<Own extends Session> {
   constructor(
     private readonly host: SessionHost<Own>,
     private readonly clock: () => number,
-    private readonly known = new KnownClusters(),
+    private readonly past: Past<Own> = { clusters: new KnownClusters() },
   ) {
     this.finder = new ClusterFinder(host);
     this.federatedPools = new FederatedPools(host, clock);
@@ -68,8 +79,7 @@ export class ClusterWatch<Own extends Session> {
     for (const session of sessions) {
       const others =
         groups.find((group) => group.includes(session))?.filter((each) => each !== session) ?? [];
-      const seen = this.seenOf(session);
-      const surprises = seen === undefined ? [] : this.known.compare(seen);
+      const surprises = this.surprisesOf(session);
       this.shareWith(session, {
         ...this.raftFor(session),
         ...(surprises.length > 0 && { surprises }),
@@ -77,12 +87,6 @@ export class ClusterWatch<Own extends Session> {
       });
     }
     return this.federatedPools.renew();
-  }
-
-  /** The user says that the change which a finding shows is right. It takes effect at the next `renew`. */
-  acceptChange(session: Own, change: string): "accepted" | "outdated" {
-    const seen = this.seenOf(session);
-    return seen === undefined ? "outdated" : this.known.accept(seen, change);
   }
 
   clusters(): ObservedCluster<Own>[] {
@@ -101,7 +105,7 @@ export class ClusterWatch<Own extends Session> {
       ...failedReaders.map((reader): ClusterSource => ({ ...reader, state: "failed", check: "leader" })),
       ...strangers.map((session) => ofAnotherCluster(session, main)),
     ]);
-    const background = this.host.backgroundOf?.(namedIn(group));
+    const background = this.past.backgroundOf?.(namedIn(group));
     return { ...group, readings: { ...readings, background }, whole: readings.cluster };
   }
 
@@ -158,14 +162,26 @@ export class ClusterWatch<Own extends Session> {
     return api === undefined ? own : { configurations: [], answers: forwardedFor(view, api) };
   }
 
-  private seenOf({ pool, view, role }: Own): SeenPool | undefined {
+  /** How the pool differs from what is remembered, apart from what the user has accepted. */
+  private surprisesOf(session: Own): readonly Surprise[] {
+    const { clusters } = this.past;
+    const seen = this.seenOf(session);
+    if (seen === undefined) return [];
+
+    const surprises = clusters.compare(seen);
+    const accepted = surprises.filter((surprise) => this.past.acceptsChange?.(session, surprise));
+    for (const surprise of accepted) clusters.accept(seen, changeOf(surprise));
+    return accepted.length === 0 ? surprises : clusters.compare(seen);
+  }
+
+  private seenOf({ pool, view, role, meant }: Own): SeenPool | undefined {
     if (view === undefined || role === "followed") return undefined;
     // Both clusters may be called "dc1 LAN", so the address is part of the name.
     const address = withPort(pool.host, pool.port);
     const isOwnName = !/ [LW]AN$/.test(pool.name) && !pool.name.includes(pool.host);
     return {
       poolId: pool.id,
-      view: this.host.isOnePool === true ? asOnePool(view) : view,
+      view: this.host.isOnePool === true ? asOnePool(view) : { ...view, ...withoutMeant(view, meant) },
       nameFor: (datacenter) => (isOwnName ? pool.name : t`${datacenter} at ${address}`),
     };
   }

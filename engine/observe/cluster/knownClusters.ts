@@ -102,6 +102,11 @@ export class KnownClusters {
     return "accepted";
   }
 
+  /** The cluster that was last read through one of these pools. */
+  knownAt(poolIds: readonly string[]): KnownCluster | undefined {
+    return this.known.find(({ pools }) => pools.some((id) => poolIds.includes(id)));
+  }
+
   /** Forgets the clusters that were read only through this pool. */
   forget(poolId: string): void {
     this.known = this.known.filter(({ pools }) => pools.length === 0 || pools.some((id) => id !== poolId));

@@ -1,7 +1,6 @@
 /** What a watch needs to know of one pool and its reader, whether that runs in this thread or in another. */
 import { t } from "../../base/message.ts";
 import { formatVia, type Via } from "../../base/via.ts";
-import type { Background } from "../../view/report/background.ts";
 import type { ApiAccess, PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { MeantPool } from "../../view/separation/declaredPools.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
@@ -76,8 +75,6 @@ export interface SessionHost<Own extends Session> {
   readonly isOnePool?: boolean;
   /** Whether the addresses were typed in one command, or even as one cluster. In the editor, they are unrelated. */
   readonly namedAs?: "oneCommand" | "oneCluster";
-  /** What is accepted for the cluster of this pool, and which of its waves are open. */
-  backgroundOf?(named: Own): Background;
   /** The APIs that should have been `raftReaders` for this pool, but have failed. */
   failedReadersOf?(named: Own): readonly Pick<Session, "pool" | "problem">[];
   /** Starts a session that isn't listed yet, with the secrets of the named pool. */

@@ -7,8 +7,9 @@
 # 4. kubectl -n NAMESPACE apply -f kubernetes.yaml
 #
 # To rotate the gossip key or the token, update the Secret first, and give the kubelet two minutes. Lanekeeper needs no restart.
+# To accept what you know: kubectl -n NAMESPACE exec deploy/lanekeeper -- lanekeeper accept --state-dir /state consul-server:8301 web-7
 #
-# Tested: an API server of Kubernetes 1.34 accepts this under the Pod Security level "restricted", and its arguments
+# Tested: an API server of Kubernetes 1.34 accepts the Deployment, without its claim, under the Pod Security level "restricted", and its arguments
 # were run against real agents, though not against a ring. It was not run by a kubelet.
 apiVersion: apps/v1
 kind: Deployment
@@ -57,6 +58,7 @@ spec:
             # - --webhook-format=slack
             # - --alarm-on=trouble
             # - --cluster-name=NAME_OF_THIS_CLUSTER
+            - --state-dir=/state
             - --metrics=[$(POD_IP)]:9461
           env:
             - name: POD_IP
@@ -75,7 +77,20 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           # With a subPath, the files would not follow the Secret.
-          volumeMounts: [{ name: secret, mountPath: /secret, readOnly: true }]
+          volumeMounts:
+            [{ name: secret, mountPath: /secret, readOnly: true }, { name: state, mountPath: /state }]
       volumes:
         - name: secret
           secret: { secretName: lanekeeper, optional: true }
+        - name: state
+          persistentVolumeClaim: { claimName: lanekeeper }
+---
+# What the watcher remembers across restarts.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: lanekeeper
+  labels: { app.kubernetes.io/name: lanekeeper }
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: 1Gi } }

@@ -348,8 +348,7 @@ export class WholeCluster {
   }
 
   private findingsOf({ view, meant, compared }: ClusterPool): PoolFinding[] {
-    const ids = meant.map(({ finding }) => finding);
-    return [...withoutMeant(view, ids).findings, ...compared].map((finding) => {
+    return [...withoutMeant(view, meant).findings, ...compared].map((finding) => {
       if (view === this.own) return { view, finding, shown: finding };
 
       const members = finding.members.flatMap((id) => this.rowOf({ view, id }) ?? []);

@@ -10,6 +10,7 @@
  * A worker has only one pool, so no message can name a second one. All messages are structured-clone safe. Keys travel
  * as bytes, and only to the worker.
  */
+import type { ClusterId } from "../pool/clusterIds.ts";
 import type { Address } from "../../base/address.ts";
 import type { Message } from "../../base/message.ts";
 import type { RaftKind } from "../../base/products.ts";
@@ -171,6 +172,10 @@ export interface PoolMemory {
   readonly members: readonly (Address & { readonly name: string; readonly nodeId: string })[];
   /** Of an API: Raft's peers, which are asked who leads if its agent is down. */
   readonly peerIps?: readonly string[];
+  /** Of an API: the cluster that a peer must show itself to be, before it is read in place of an agent that is down. */
+  readonly cluster?: { readonly product: RaftKind; readonly id: ClusterId };
+  /** When each failed member was seen to fail, ms since 1970, by its name. */
+  readonly failedAtMs?: readonly (readonly [string, number])[];
   /** The names of Lanekeeper's own members. Soon after one has left, gossip no longer has its tags. */
   readonly observers?: readonly string[];
   /** Servers that the user was asked about. A new watch couldn't tell that they came at once. */

@@ -9,13 +9,47 @@
 import type { CensusQuestion } from "../pool/census.ts";
 import { isMerge } from "../kinds/findingKinds.ts";
 import { edgeOfFinding } from "./mergedPool.ts";
-import type { FindingRow, PoolView } from "../pool/poolView.ts";
+import { allIds, memberName, type FindingRow, type MemberId, type PoolView } from "../pool/poolView.ts";
 
 /** The user's statement that two groups of members are meant to be one pool. */
 export interface MeantPool {
   /** The id of the merge finding that the user has dismissed, or of the census question that they have answered. */
   readonly finding: string;
   readonly sides: readonly string[];
+  /** The members that it covers. Absent if it is about two datacenters, whoever is in them. */
+  readonly members?: readonly string[];
+}
+
+/** The answer "one pool" to the census's question or the doubtful merge with this id; undefined if the pool has neither. */
+export function meantFor(view: PoolView, id: string): MeantPool | undefined {
+  const question = view.census?.question;
+  if (question?.id === id)
+    return { finding: id, sides: question.sides, ...(question.arrived && { members: question.arrived }) };
+
+  const merge = view.findings.find((each) => each.id === id && mayBeOnePool(each));
+  if (merge === undefined) return undefined;
+
+  const edge = edgeOfFinding(view, merge);
+  const sides = edge === undefined ? question?.sides : [edge.from, edge.to];
+  if (sides === undefined) return undefined;
+  const isAboutDatacenters = edge !== undefined && edge.from !== edge.to;
+  return { finding: id, sides, ...(!isAboutDatacenters && { members: memberNames(view, allIds(view)) }) };
+}
+
+/** Whether the question or merge that was answered is now about members that the user hasn't seen. */
+export function isOutgrown({ finding, members }: MeantPool, view: PoolView): boolean {
+  if (members === undefined) return false;
+  const question = view.census?.question;
+  const merge = view.findings.find(({ id }) => id === finding);
+  const current =
+    question?.id === finding ? (question.arrived ?? []) : memberNames(view, merge?.members ?? []);
+
+  const covered = new Set(members);
+  return current.some((name) => !covered.has(name));
+}
+
+function memberNames(view: PoolView, ids: readonly MemberId[]): string[] {
+  return ids.map((id) => memberName(view, id));
 }
 
 /** The census's question, unless the user has answered it, or has dismissed a merge of the same sides. */
@@ -45,10 +79,14 @@ export function mayBeOnePool({
 }
 
 /**
- * The view's findings and edges (contacts between datacenters), without those of the merges with these ids, which the
- * user marked as intended. An edge stays if another merge is about it too.
+ * The view's findings and edges (contacts between datacenters), without those of the merges that the user
+ * marked as intended. An edge stays if another merge is about it too.
  */
-export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolView, "findings" | "edges"> {
+export function withoutMeant(
+  view: PoolView,
+  answers: readonly MeantPool[],
+): Pick<PoolView, "findings" | "edges"> {
+  const ids = answers.filter((each) => !isOutgrown(each, view)).map(({ finding }) => finding);
   const meant = view.findings.filter((finding) => mayBeOnePool(finding) && ids.includes(finding.id));
   const findings = view.findings.filter((finding) => !meant.includes(finding));
   const edges = new Set(meant.map((finding) => edgeOfFinding(view, finding)));

@@ -46,9 +46,10 @@ export const CLI = {
   onePool: term(" with --one-pool"),
   accept: term("To accept that, add `--accept {0}`."),
   acceptOne: term("add `--accept {0}`"),
-  acceptId: term("restart this watch, which then forgets the old ID"),
-  acceptMove: term("restart this watch, which then forgets the other cluster"),
-  endMerge: term(" If {0} is clean, or gone for good, restart this watch to end the alarm."),
+  acceptId: term("run `lanekeeper accept CLUSTER new-id`"),
+  acceptMove: term("run `lanekeeper accept CLUSTER one-pool`"),
+  endMerge: term(" If {0} is clean, or gone for good, run `lanekeeper accept CLUSTER both-clean`."),
+  endAbsence: term("run `lanekeeper accept CLUSTER {0}`"),
   via: term(" Behind a bastion, use `--via ssh://BASTION`."),
   cidr: term("--cidr"),
   notCounted: term("They count only with --federation."),
@@ -66,6 +67,27 @@ export function withValues({ pattern }: Sentence, ...args: Sentence["args"]): Se
 }
 
 /**
+ * The wording of a command that reads one cluster, as a translation bundle. `command` is `lanekeeper accept` with that
+ * cluster's name. Without it, nothing is remembered of the cluster, so a restart takes its place.
+ */
+export function acceptWords(command: string | undefined): Bundle {
+  const { acceptId, acceptMove, endMerge, endAbsence } = CLI;
+  if (command !== undefined)
+    return Object.fromEntries(
+      [acceptId, acceptMove, endMerge, endAbsence].map(({ pattern }) => [
+        pattern,
+        pattern.replace("lanekeeper accept CLUSTER", () => command),
+      ]),
+    );
+  return {
+    [acceptId.pattern]: "restart this watch, which then forgets the old ID",
+    [acceptMove.pattern]: "restart this watch, which then forgets the other cluster",
+    [endMerge.pattern]: " If {0} is clean, or gone for good, restart this watch to end the alarm.",
+    [endAbsence.pattern]: "restart Lanekeeper with `--accept {0}`",
+  };
+}
+
+/**
  * The editor's wording for `CLI`, as a translation bundle. A fragment without an entry here becomes "". These texts are
  * translated themselves, so call this after the user's bundle is set, and add the result to that bundle.
  */
@@ -77,6 +99,7 @@ export function editorWords(): Bundle {
     [CLI.checkNetwork.pattern]: t`observe a gossip address, and run “Check Pool Health”`,
     [CLI.addCidr.pattern]: t`add ${"{0}"} to the pool's IP ranges`,
     [CLI.acceptOne.pattern]: t`choose “Accept as Known”`,
+    [CLI.endAbsence.pattern]: t`choose “Accept as Known”`,
     [CLI.acceptId.pattern]: t`choose “Accept the New ID”`,
     [CLI.acceptMove.pattern]: t`choose “They Belong Here”`,
     [CLI.lane.pattern]: namePools,

@@ -3,7 +3,8 @@ import { expect, it } from "vitest";
 import { parseEarlierAlerts } from "../../../engine/cli/commands/observe/earlierAlerts.ts";
 import { symptomOf } from "../../../engine/incidents/symptom.ts";
 import type { ProblemKind } from "../../../engine/view/kinds/problemKinds.ts";
-import { Stories } from "../../../extension/pools/stories.ts";
+import { Stories } from "../../../engine/observe/monitor/stories.ts";
+import { WorkspaceStore } from "../../../extension/pools/workspaceStore.ts";
 
 const sample = (name: string): string => readFileSync(`test/fixtures/stored/v1/${name}`, "utf8");
 
@@ -18,7 +19,12 @@ function kindInEditor(kind: string, names: readonly string[]): string | undefine
   const state = JSON.parse(sample("vscode-federation.json"), (_, value: { kind?: string } | null) =>
     value?.kind === "serversDown" ? { ...value, kind, names } : value,
   ) as Record<string, never>;
-  const stories = new Stories({ get: (key: string) => state[key], update: () => Promise.resolve() });
+  const stories = new Stories(
+    new WorkspaceStore({
+      get: (key: string, otherwise?: unknown) => state[key] ?? otherwise,
+      update: () => Promise.resolve(),
+    }),
+  );
   return stories.incidentsOf("lan/127.93.1.1:7946")[0]?.symptoms[0]?.kind;
 }
 

@@ -170,7 +170,7 @@ describe("a datacenter that the asked agent no longer lists", () => {
     const report = reportOn(fra(SERVERS));
     expect(after(lost, report, playback)).toEqual(["unread"]);
     expect(playback.tracking.open.map((each) => textOf(whatEnds(each, report) ?? ""))).toEqual([
-      expect.stringContaining("`--accept ams`"),
+      expect.stringContaining("`lanekeeper accept CLUSTER ams`"),
     ]);
   });
 });

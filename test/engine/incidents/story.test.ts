@@ -6,7 +6,7 @@ import { NO_EVENTS } from "../../../engine/view/pool/event.ts";
 import { eventSentence } from "../../../engine/view/text/eventWords.ts";
 import { entryText } from "../../../engine/incidents/story.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
-import { Stories } from "../../../extension/pools/stories.ts";
+import { Stories } from "../../../engine/observe/monitor/stories.ts";
 import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { reportOn, wholeOf } from "../view/judged.ts";
 
@@ -37,7 +37,7 @@ class Window {
   see(view: PoolView, seconds: number): string[] {
     for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; this.nowMs += 5_000) {
       this.stories.follow("fra", [], reportOn(view), this.nowMs);
-      this.stories.keep(["fra"], ["fra"], this.nowMs);
+      this.stories.keep(["fra"], () => true, this.nowMs);
     }
     return this.stories.entriesOf("fra").map((entry) => textOf(entryText(entry)));
   }
@@ -49,8 +49,8 @@ class Window {
 
   private open(): Stories {
     return new Stories({
-      get: () => JSON.parse(this.stored) as never,
-      update: (_, value) => Promise.resolve(void (this.stored = JSON.stringify(value))),
+      read: () => JSON.parse(this.stored) as never,
+      write: (_, value) => void (this.stored = JSON.stringify(value)),
     });
   }
 }
@@ -64,20 +64,6 @@ it("tells an outage with its own duration, the dead server before it, and the ne
     "Quorum lost in fra (recovered after 3 min)",
     "fra-s3 became the leader of fra",
   ]);
-});
-
-it("remembers what is accepted after a reload, for any way into the cluster, until that is taken back", () => {
-  const conditions = [{ kind: "name", name: "old" }] as const;
-  const window = new Window();
-  window.stories.accept("fra", conditions, true);
-  window.see(FRA, 5);
-  window.reloadAfter(3_600);
-  window.see(FRA, 5);
-  expect(window.stories.backgroundOf(["api", "fra"]).accepted).toEqual(conditions);
-  expect(window.stories.backgroundOf(["ams"]).accepted).toEqual([]);
-
-  window.stories.accept("fra", conditions, false);
-  expect(window.stories.backgroundOf(["fra"]).accepted).toEqual([]);
 });
 
 it("tells a cut that is only possible", () => {
@@ -144,7 +130,7 @@ it("takes being away for time that wasn't watched, and for no incident", () => {
 it("is forgotten with its pool", () => {
   const window = new Window();
   window.see(LOST, 60);
-  window.stories.keep([], [], 60_000);
+  window.stories.keep([], () => false, 60_000);
   expect(window.stored).toBe("{}");
 });
 

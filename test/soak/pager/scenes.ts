@@ -324,9 +324,9 @@ const LAST: Scenes = {
         await consul.untilWhole();
         await pause(120_000);
       },
-      // Nobody can read a dead side clean, so its page stays until the user confirms that by a restart.
-      repair: () => watcher.restart(),
-      later: /restart this watch/,
+      // Nobody can read a dead side clean, so its page stays until the user confirms that.
+      repair: () => watcher.accept("both-clean"),
+      later: /lanekeeper accept/,
       ...IN_FRA,
       labels: { alertname: "GossipPoolsMixed" },
     });

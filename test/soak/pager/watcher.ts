@@ -1,4 +1,6 @@
 /** The program under test, seen from outside: its files, its output, its metrics, and what it uses of the machine. */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { readdirSync, readFileSync } from "node:fs";
 import { curl } from "../../support/agents/curl.ts";
 import { ACCEPTED } from "./background.ts";
@@ -64,6 +66,18 @@ export class Watcher {
   async restart(): Promise<void> {
     await this.stop();
     this.start();
+  }
+
+  async accept(answer: string): Promise<void> {
+    const { lab } = this.consul;
+    const folder = `--state-dir=${lab.folder}/${DESK}/.local/state/lanekeeper`;
+    await promisify(execFile)(process.execPath, [
+      this.cli,
+      "accept",
+      folder,
+      `${lab.ip(NAMED)}:8301`,
+      answer,
+    ]);
   }
 
   async measure(): Promise<void> {

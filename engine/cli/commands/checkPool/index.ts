@@ -6,6 +6,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { parseGoDurationMs } from "../../../base/time.ts";
 import {
   acceptOption,
+  stateDirOption,
   apiOptions,
   askServersOption,
   cidrOption,
@@ -39,6 +40,7 @@ export function addCommand(program: Command): void {
     .addOption(ringOption())
     .addOption(onePoolOption())
     .addOption(acceptOption())
+    .addOption(stateDirOption())
     .option(
       "--federation",
       "also count the failed clients of Consul's other datacenters, for the exit code and leftovers=N",

@@ -8,7 +8,11 @@ import { now } from "../../../io/clock.ts";
 import { ApiPool } from "../../../io/network/api/apiPool.ts";
 import { testCertificates } from "../../../io/network/api/consulNomad/rpcCertificate.ts";
 import { attachPool } from "../../../io/network/attach.ts";
-import { parseClusterAccess, type ClusterAccess } from "../../../io/network/access/clusterAccess.ts";
+import {
+  parseClusterAccess,
+  requestsOf,
+  type ClusterAccess,
+} from "../../../io/network/access/clusterAccess.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import {
   okToStop,
@@ -19,6 +23,8 @@ import {
 import { WanLeaves } from "../../../observe/check/wanLeaves.ts";
 import type { CheckPoolOptions } from "../../input/checkCluster.ts";
 import type { LocalSession } from "../../input/localSession.ts";
+import type { LiveReadings } from "../../../view/report/inputs.ts";
+import { ClusterState } from "../../input/clusterState.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
@@ -95,13 +101,14 @@ async function checkUntilYes(
 /** Fails if the URL isn't a server's, since waiting can't change that. */
 async function checkOnce(
   access: ClusterAccess,
-  { onePool = false }: StopOptions,
+  options: StopOptions,
   signal: AbortSignal,
 ): Promise<Result<StopAnswer, string>> {
   // Only its own Raft is read, and the WAN list for merges. No request goes to another datacenter or region.
   const cluster = await whileReading(access, () =>
     WatchedCluster.open(access, {
-      isOnePool: onePool,
+      isOnePool: options.onePool === true,
+      state: ClusterState.open(requestsOf(access), "check", options),
       wantsFederation: () => true,
       attach: (request) =>
         attachPool({
@@ -143,10 +150,15 @@ async function settledAnswer(
     const answer =
       whole === undefined
         ? withoutAnswer(session.pool.name, session.problem)
-        : okToStop(whole, makeReport(readings), wanLeaves.update(now(), whole));
+        : okToStop(whole, makeReport(withoutAccepted(readings)), wanLeaves.update(now(), whole));
     if (now() - startedAt >= (answer.openForMs ?? 0) || signal.aborted) return answer;
     await sleep(READ_EVERY_MS / 4);
   }
+}
+
+/** An accepted server is still missing from its quorum. */
+function withoutAccepted(readings: LiveReadings): LiveReadings {
+  return { ...readings, background: readings.background && { ...readings.background, accepted: [] } };
 }
 
 function reasonOf({ reason, problem }: StopAnswer): string {

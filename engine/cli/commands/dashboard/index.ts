@@ -4,7 +4,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import type { Condition } from "../../../view/report/background.ts";
 import { statusOfCluster } from "../../../io/clusterControl.ts";
 import { PoolPages } from "./poolPages.ts";
-import { parseClusterAccess, type PoolAccess } from "../../../io/network/access/clusterAccess.ts";
+import { parseClusterAccess, requestsOf, type PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import { apiOf } from "../../../io/network/access/apiAccess.ts";
 import { isNamed } from "../../../observe/cluster/session.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
@@ -12,12 +12,13 @@ import type { LocalSession } from "../../input/localSession.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
-import { acceptOption, federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
+import { acceptOption, stateDirOption, federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
+import { ClusterState, type StateOptions } from "../../input/clusterState.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
 import { runningAgents } from "../../../view/testCluster/testCluster.ts";
 
-export interface DashboardOptions extends PoolAccess {
+export interface DashboardOptions extends PoolAccess, StateOptions {
   readonly port: string;
   readonly federation?: boolean;
   readonly accept?: readonly Condition[];
@@ -31,6 +32,7 @@ export function addCommand(program: Command): void {
     .description("show a pool in a browser, on the same dashboard as in VS Code, without joining it")
     .addOption(federationOption())
     .addOption(acceptOption())
+    .addOption(stateDirOption())
     .option("--cluster [name]", "show the running test cluster of this name instead")
     .option("--port <number>", "port on 127.0.0.1; 0 takes a free one", "0")
     .action(async (addresses: string[], options: DashboardOptions) => {
@@ -65,6 +67,7 @@ export async function runDashboard(
 
   const watched = await WatchedCluster.open(access.value, {
     isOneCluster: true,
+    state: ClusterState.open(requestsOf(access.value), "watcher", options),
     accepted: options.accept,
     requiresWan: options.federation === true,
     otherClients: options.federation === true || cluster !== undefined ? "counted" : undefined,

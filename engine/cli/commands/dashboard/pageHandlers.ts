@@ -17,8 +17,9 @@ import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import type { ReadCluster } from "../../input/readCluster.ts";
 import { likelySideArguments, type PoolWords } from "../../input/accessArguments.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
-import type { Handlers, Params, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
+import type { Handlers, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
 import { entryAgent } from "../../../view/pool/testClusterInfo.ts";
+import { ANSWER_WORDS, statementsFor, wordOf } from "../../../observe/monitor/answers.ts";
 import { addressTowards } from "../../../io/network/transport/addresses.ts";
 import { ALLOW_FORMATS, type AllowFormat } from "../../../view/separation/commandSheet.ts";
 
@@ -34,6 +35,8 @@ export interface PageHandlersOptions {
   readonly readers: () => readonly PoolSource[];
   readonly cluster: () => ReadCluster;
   readonly sendSnapshot: () => void;
+  /** `lanekeeper accept` with the cluster's name. Undefined if nothing is remembered of it. */
+  readonly acceptCommand: () => string | undefined;
 }
 
 export function pageHandlers({
@@ -41,8 +44,17 @@ export function pageHandlers({
   readers,
   cluster: read,
   sendSnapshot,
+  acceptCommand,
 }: PageHandlersOptions): Handlers {
   const readerOf = (question: keyof PoolSource) => readers().find((reader) => question in reader);
+  const referToAccept = (answer: string, isGiven = true): Promise<never> => {
+    const command = acceptCommand();
+    if (command === undefined)
+      return refuse("This cluster isn't remembered. Restart the dashboard, which takes --accept.");
+    return refuse(
+      `Nothing is written from a browser. In a terminal: ${command} ${quoteIfNeeded(answer)}${isGiven ? "" : " --undo"}`,
+    );
+  };
   const runbook = (): Promise<never> => referToRunbook(poolOf());
 
   return {
@@ -62,9 +74,14 @@ export function pageHandlers({
     ...commandHandlers(poolOf, read),
     openJoinLine: () => referToTerminal("lint ."),
     whoChanged: () => referToTerminal("lint ."),
-    sayOnePool: () => refuse("Only VS Code remembers which datacenters are one pool."),
-    acceptChange: () => refuse("Restart `lanekeeper dashboard`, which then forgets what it has seen."),
-    endMerge: () => refuse("Start Lanekeeper again, and it forgets this merge."),
+    sayOnePool: ({ isMeant }) => referToAccept(ANSWER_WORDS.onePool, isMeant),
+    acceptChange: ({ change }) => {
+      const shown = statementsFor(read().report).find(
+        (each) => each.kind === "change" && each.change === change,
+      );
+      return referToAccept(shown === undefined ? ANSWER_WORDS.newId : wordOf(shown));
+    },
+    endMerge: ({ isClean }) => referToAccept(isClean ? ANSWER_WORDS.bothClean : ANSWER_WORDS.onePool),
     startRunbook: ({ members }) =>
       members === undefined
         ? runbook()
@@ -80,7 +97,7 @@ export function pageHandlers({
     saveRunbookFiles: runbook,
     rehearseRunbook: runbook,
     openRecovery: ({ pool, datacenter }) => referToRecovery(poolOf(pool), datacenter),
-    accept: referToAccept,
+    accept: ({ conditions, isAccepted }) => referToAccept(conditions.join(","), isAccepted),
     includeRanges: () => poolCommand("includeMembers", ""),
     openPool: ({ pool, page }) =>
       page === "separate"
@@ -232,9 +249,4 @@ function notRecorded(): Promise<never> {
 
 function refuse(why: string): Promise<never> {
   return Promise.reject(new Error(why));
-}
-
-function referToAccept({ conditions, isAccepted }: Params<"accept">): Promise<never> {
-  const flag = `--accept ${quoteIfNeeded(conditions.join(","))}`;
-  return refuse(`Start the dashboard again ${isAccepted ? "with" : "without"} ${flag}.`);
 }

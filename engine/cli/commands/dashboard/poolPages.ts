@@ -5,8 +5,7 @@ import { ok, type Result } from "../../../base/result.ts";
 import { preflightReport } from "../../../io/network/attach.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { federationName } from "../../../view/cluster/clusterDatacenters.ts";
-import { shownReport } from "../../../incidents/shownReport.ts";
-import { continueStory, incidentsIn, startStory, type Story } from "../../../incidents/story.ts";
+import { namedIn } from "../../../observe/cluster/session.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/pool/poolMirror.ts";
 import { poolStatus, type PoolStatus } from "../../../incidents/poolStatus.ts";
 import type { PoolInfo, PoolView } from "../../../view/pool/poolView.ts";
@@ -29,7 +28,6 @@ export class PoolPages {
   private readonly info: PoolInfo;
   private federation = new FederationFeed();
   private statusFeed = new StatusFeed();
-  private story: Story;
   private server: PageServer | undefined;
   private timer: NodeJS.Timeout | undefined;
 
@@ -40,7 +38,6 @@ export class PoolPages {
     private readonly wordsFor: (session: LocalSession) => PoolWords,
   ) {
     this.info = shownInfo(this.poolOf().view);
-    this.story = { ...startStory("dashboard"), tracking: cluster.trackingOf(main, "dashboard") };
   }
 
   /** Returns the address; the error says why the page cannot be served. */
@@ -50,6 +47,7 @@ export class PoolPages {
       poolOf: (id) => this.poolOf(id),
       readers: () => [main, ...cluster.named].flatMap(({ reader }) => reader ?? []),
       cluster: () => this.readCluster(),
+      acceptCommand: () => cluster.state?.acceptCommand,
       sendSnapshot: () => this.sendSnapshot(),
     });
     const served = await servePages(port, (this.statuses()[0] ?? this.info).name, async (message) =>
@@ -119,8 +117,12 @@ export class PoolPages {
   }
 
   private statuses(): PoolStatus[] {
-    const { watch } = this.cluster;
-    return watch.clusters().flatMap((cluster) => {
+    const { monitor, watch, named } = this.cluster;
+    const clusters = monitor.judge();
+    monitor.follow(clusters);
+    this.cluster.save([named]);
+
+    return clusters.flatMap((cluster) => {
       const sessions = [cluster.main, ...cluster.parts];
       // A gossip address that answers late doesn't take over the pages that are open.
       const main = sessions.includes(this.main) ? this.main : cluster.main;
@@ -128,19 +130,13 @@ export class PoolPages {
 
       const { whole } = cluster;
       const name = main === this.main ? ((whole && federationName(whole)) ?? this.info.name) : main.pool.name;
-      const report = makeReport(cluster.readings);
-      if (main === this.main) {
-        this.story = continueStory(this.story, report, Date.now()).story;
-        for (const named of this.cluster.named) this.cluster.trackings.set(named, this.story.tracking);
-      }
-
-      const incidents = main === this.main ? incidentsIn(this.story) : [];
+      const incidents = monitor.incidentsOf(cluster);
       return sessions.map((session) => {
-        const story = session === this.main ? this.story.entries : [];
+        const story = session === main ? monitor.memory.stories.entriesOf(namedIn(cluster).pool.id) : [];
         return poolStatus(
           { ...watch.titleOf(session, { ...cluster, main, parts }), name, address: "", story, incidents },
           whole,
-          shownReport(report, incidents, Date.now()),
+          monitor.shownReportOf(cluster),
         );
       });
     });

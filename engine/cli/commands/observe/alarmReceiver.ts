@@ -8,6 +8,7 @@ import {
   type Webhook,
   type WebhookFailure,
 } from "../../../io/network/http/webhook.ts";
+import { hashOf } from "../../../io/files/stateFolder.ts";
 import { exitWith } from "../../terminal.ts";
 import { ALARM_FORMATS, ALERT_NAMES, type Alarm, type AlarmFormat } from "./alarmFormats.ts";
 
@@ -29,6 +30,8 @@ export interface WebhookOptions {
 export interface AlarmReceiver {
   /** `the webhook`, or `webhook 2`. Any part of its address may be a secret. */
   readonly name: string;
+  /** Tells it from other receivers after a restart, without giving away its address. */
+  readonly id?: string;
   readonly ends: AlarmFormat["ends"];
   /** Whether it gets all troubles, and not only merges. */
   readonly wantsTrouble?: boolean;
@@ -74,6 +77,7 @@ function inFormat(webhook: Webhook, format: AlarmFormat): Omit<AlarmReceiver, "n
   if (format.path !== undefined) url.pathname = path.endsWith(format.path) ? path : `${path}${format.path}`;
 
   return {
+    id: hashOf(`${format.ends} ${url.origin}${url.pathname}${url.search}`),
     ends: format.ends,
     send: (alarm) => postJson(webhook, format.body(alarm)),
     list: () => getJson(webhook, { filter: `alertname=~"${Object.values(ALERT_NAMES).join("|")}"` }),

@@ -7,6 +7,8 @@ import { separation } from "../../poolOutput.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
+import { ANSWER_WORDS } from "../../../observe/monitor/answers.ts";
+import type { JudgedCluster } from "../../../observe/monitor/monitor.ts";
 import { twoHalves } from "../../../observe/cluster/twoHalves.ts";
 import { asOnePool } from "../../../view/separation/declaredPools.ts";
 import { isAnswering, looksMerged } from "../../../view/members/poolFacts.ts";
@@ -75,11 +77,26 @@ export class ClusterReports {
     return this.cluster.isOnePool ? asOnePool(view) : view;
   }
 
-  /** A cluster's report, even before its first answer. Of two addresses that are one pool, the second reports that. */
-  toTrack(main: LocalSession): Report {
-    const own = this.all().get(main);
-    if (own === undefined) return makeReport(this.cluster.watch.read({ main, parts: [] }).readings);
+  /** Each cluster with its report, even before its first answer. */
+  judged(): JudgedCluster<LocalSession>[] {
+    return this.cluster.named
+      .filter((session) => this.mainOf(session) === session)
+      .map((main) => {
+        const own = this.all().get(main);
+        if (own !== undefined)
+          return { ...own, main, parts: this.partsOf(main), report: this.withoutShared(own) };
 
+        const silent = this.cluster.watch.read({ main, parts: [] });
+        return { ...silent, report: makeReport(silent.readings) };
+      });
+  }
+
+  private partsOf(main: LocalSession): LocalSession[] {
+    return this.cluster.list().filter((each) => each !== main && this.mainOf(each) === main);
+  }
+
+  /** Of two addresses that are one pool, only the second reports that. */
+  private withoutShared(own: ReportedCluster): Report {
     const all = [...this.all().values()];
     const problems = own.report.problems.filter(({ live }) => {
       const [first, second] = all.filter(
@@ -125,9 +142,13 @@ export class ClusterReports {
 
     const known = this.answers.get(census);
     if (known?.findings === findings && known.words === words) return known.hints;
+    const accept = this.cluster.state?.isWatcher === true ? this.cluster.state.acceptCommand : undefined;
     const hints = {
       ...separation(view, words),
-      onePool: `lanekeeper observe ${words.observing()} --one-pool`,
+      onePool:
+        accept === undefined
+          ? `lanekeeper observe ${words.observing()} --one-pool`
+          : `${accept} ${ANSWER_WORDS.onePool}`,
     };
     this.answers.set(census, { findings, words, hints });
     return hints;
@@ -147,12 +168,9 @@ export class ClusterReports {
 
     return new Map(
       mains.map((main, at) => {
-        const parts = this.cluster
-          .list()
-          .filter((each) => each !== main.session && this.mainOf(each) === main.session);
         const { whole, readings } = this.cluster.watch.read({
           main: main.session,
-          parts,
+          parts: this.partsOf(main.session),
           compared: found[at] ?? [],
         });
         assert(whole !== undefined, `${main.name} hasn't answered`);

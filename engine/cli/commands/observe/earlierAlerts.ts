@@ -1,4 +1,4 @@
-/** The watcher keeps nothing on disk. What it needs after a restart is in the annotation `watcher_state` of its alerts. */
+/** A watcher that has lost its state folder finds its incidents in the annotation `watcher_state` of its alerts. */
 import * as v from "valibot";
 import { asList } from "../../../base/foreignJson.ts";
 import { subject } from "../../../observe/recording/lineSchemas.ts";

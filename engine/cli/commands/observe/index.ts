@@ -2,6 +2,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import {
   acceptOption,
+  stateDirOption,
   federationOption,
   formatOption,
   onePoolOption,
@@ -30,6 +31,7 @@ export function addCommand(program: Command): void {
     .addOption(federationOption())
     .addOption(onePoolOption())
     .addOption(acceptOption())
+    .addOption(stateDirOption())
     .option("--once", "print the members and exit (exit code 3: pools have merged)")
     .addOption(
       new Option(

@@ -13,6 +13,7 @@ import { wanAddressesOf } from "../../../view/cluster/linkedPools.ts";
 import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/verdicts.ts";
 import { showSamePool } from "../../../view/cluster/sameCluster.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
+import type { StateOptions } from "../../input/clusterState.ts";
 import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, warn } from "../../terminal.ts";
@@ -28,9 +29,9 @@ import {
   type PoolPrintOptions,
   type PrintedPool,
 } from "./poolPrinter.ts";
-import { WatchedIncidents } from "./watchedIncidents.ts";
+import { IncidentOutputs } from "./incidentOutputs.ts";
 
-export interface ObserveOptions extends PoolAccess, WebhookOptions, PoolPrintOptions {
+export interface ObserveOptions extends PoolAccess, StateOptions, WebhookOptions, PoolPrintOptions {
   readonly attach?: "shadow" | "member";
   /** The name to join under; giving it is the user's consent. */
   readonly yesJoin?: string;
@@ -74,7 +75,7 @@ export class ObserveRun {
   private readonly reports: ClusterReports;
   private readonly comparisons: ComparisonPrinter;
   private readonly printers: PoolPrinter[] = [];
-  private readonly incidents: WatchedIncidents | undefined;
+  private readonly incidents: IncidentOutputs | undefined;
   private recording: RunningRecording | undefined;
   private readonly codes: number[] = [];
 
@@ -88,7 +89,7 @@ export class ObserveRun {
     this.reports = new ClusterReports(cluster);
     this.comparisons = new ComparisonPrinter(options);
     if (options.once !== true)
-      this.incidents = new WatchedIncidents(cluster, this.reports, this, options, receivers.webhooks);
+      this.incidents = new IncidentOutputs(cluster, this.reports, this, options, receivers.webhooks);
   }
 
   /** Whether any pool is being printed, or may still answer. */

@@ -4,8 +4,10 @@
  */
 import { ok } from "../../../base/result.ts";
 import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/access/apiAccess.ts";
-import { parseClusterAccess } from "../../../io/network/access/clusterAccess.ts";
+import { opensIncident } from "../../../incidents/track.ts";
+import { parseClusterAccess, requestsOf } from "../../../io/network/access/clusterAccess.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
+import { ClusterState } from "../../input/clusterState.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
@@ -77,6 +79,12 @@ async function observe(
     WatchedCluster.open(access.value, {
       wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
       accepted: options.accept,
+      opensIncident,
+      state: ClusterState.open(
+        requestsOf(access.value),
+        options.once === true ? "check" : "watcher",
+        options,
+      ),
       requiresWan: options.federation === true,
       otherClients: options.federation === true ? "counted" : undefined,
       isOnePool: options.onePool === true,
@@ -87,6 +95,7 @@ async function observe(
 
   try {
     for (const note of cluster.notes) warn(note);
+    if (options.once === true && cluster.state?.taken !== undefined) warn(cluster.state.taken);
     const observation = new ObserveRun(
       cluster,
       given,

@@ -3,7 +3,7 @@ import { joinMessages, msg, t, type Message } from "../../../base/message.ts";
 import type { WebhookFailure } from "../../../io/network/http/webhook.ts";
 import type { Incident, IncidentEvent } from "../../../incidents/incident.ts";
 import { problemOf } from "../../../incidents/track.ts";
-import { symptomOf } from "../../../incidents/symptom.ts";
+import { isSame, symptomOf } from "../../../incidents/symptom.ts";
 import { easedSentence, endSentence, unreadSentence, whatEnds, withStep } from "../../../incidents/words.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { alarmFinding, labelsOf, type Alarm } from "./alarmFormats.ts";
@@ -52,10 +52,18 @@ interface End {
   repeatsLeft: number;
 }
 
+/** What a pager keeps across a restart. */
+export interface KeptPages {
+  readonly pages: readonly Omit<Page, "dueAtMs">[];
+  readonly ends: readonly End[];
+}
+
 export class Pager {
   /** By the id of their incident: one for its start, and one for each worsening. */
   private readonly pages = new Map<string, Page[]>();
   private ends: End[] = [];
+  /** The pages of an earlier process that no cluster has taken back yet. */
+  private unclaimed: KeptPages["pages"] = [];
   private isSending = false;
   private failures = { count: 0, reason: "", untilMs: 0 };
 
@@ -64,7 +72,33 @@ export class Pager {
     private readonly warn: (message: string) => void,
     private readonly clock: () => number,
     private readonly clusterName?: string,
-  ) {}
+    private readonly store: { readonly kept?: KeptPages | undefined; save?(kept: KeptPages): void } = {},
+  ) {
+    this.unclaimed = store.kept?.pages ?? [];
+    this.ends = [...(store.kept?.ends ?? [])];
+  }
+
+  /** Goes on with the pages that an earlier process has kept for a cluster, and returns their incidents. */
+  restore(isOwn: (incident: Incident) => boolean): Incident[] {
+    const incidents = new Map<string, Incident>();
+    for (const page of this.unclaimed) {
+      const { incident } = page.alarm;
+      if (incident === undefined || !isOwn(incident)) continue;
+      incidents.set(incident.id, incident);
+      const dueAtMs = page.isAccepted && this.receiver.ends !== "resolved" ? Infinity : 0;
+      this.pages.set(incident.id, [...this.pagesOf(incident), { ...page, dueAtMs }]);
+    }
+    this.unclaimed = this.unclaimed.filter(({ alarm }) => !incidents.has(alarm.incident?.id ?? ""));
+    return [...incidents.values()];
+  }
+
+  /** Pages for an open incident that this receiver has never had, as when an earlier watcher had no webhook. */
+  catchUp(incident: Incident, report: Report, origin: EventOrigin): void {
+    if (this.pages.has(incident.id)) return;
+    const problem = problemOf(incident, report);
+    const isKnown = problem && incident.symptoms.some((known) => isSame(known, symptomOf(problem)));
+    if (problem && isKnown) this.handle({ kind: "opened", incident, problem }, report, origin);
+  }
 
   handle(event: IncidentEvent, report: Report, { owner, pool, atMs }: EventOrigin): void {
     const { incident } = event;
@@ -86,6 +120,7 @@ export class Pager {
     this.pages.set(incident.id, [...others, { alarm, dueAtMs: 0, isAccepted: false, names }]);
     // An earlier incident's end, sent late, would resolve this one.
     this.ends = this.ends.filter((end) => !isSameAlert(end.alarm.labels, labels));
+    this.save();
   }
 
   /** Takes over an alert that an earlier process has left with any of the receivers. */
@@ -97,7 +132,9 @@ export class Pager {
 
   /** Whether an open incident has this alert. */
   has(labels: Alarm["labels"]): boolean {
-    return [...this.pages.values()].flat().some(({ alarm }) => isSameAlert(alarm.labels, labels));
+    return [...this.pages.values(), this.unclaimed]
+      .flat()
+      .some(({ alarm }) => isSameAlert(alarm.labels, labels));
   }
 
   /** Gives an open incident's alerts their current words, and the current marks of their cluster. */
@@ -121,12 +158,12 @@ export class Pager {
   async flush(): Promise<void> {
     if (this.isSending) return;
     this.isSending = true;
-    while (this.clock() >= this.failures.untilMs && (await this.sendNext()));
+    while (this.clock() >= this.failures.untilMs && (await this.sendNext())) this.save();
     this.isSending = false;
   }
 
   private textAbout(pool: string, words: Message): string {
-    return this.clusterName === undefined ? t`${pool}: ${words}` : t`${this.clusterName} (${pool}): ${words}`;
+    return t`${this.clusterName ?? pool}: ${words}`;
   }
 
   private pagesOf({ id }: Incident): Page[] {
@@ -187,6 +224,12 @@ export class Pager {
       repeatsLeft: this.receiver.ends === "resolved" ? END_REPEATS.count : 0,
     }));
     this.ends = [...this.ends, ...ends].slice(-ENDS_MAX);
+    this.save();
+  }
+
+  private save(): void {
+    const pages = [...this.pages.values()].flat().map(({ dueAtMs: _due, ...page }) => page);
+    this.store.save?.({ pages: [...this.unclaimed, ...pages], ends: this.ends });
   }
 
   /** Returns whether anything was accepted. Merges come first, and ends last. */

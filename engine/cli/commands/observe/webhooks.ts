@@ -1,11 +1,11 @@
 /** All webhooks of one run. Each has a pager of its own, so one that is down delays no other. */
 import type { Incident, IncidentEvent } from "../../../incidents/incident.ts";
+import type { Store } from "../../../observe/monitor/store.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { warn } from "../../terminal.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
-import type { AlertOwner } from "./clusterIdentity.ts";
 import { parseEarlierAlerts, poolsWithOldAlerts, type EarlierAlert } from "./earlierAlerts.ts";
-import { isSameAlert, Pager, type EventOrigin } from "./pager.ts";
+import { isSameAlert, Pager, type EventOrigin, type KeptPages } from "./pager.ts";
 
 /** Between two attempts to read the earlier alerts. */
 const LIST_AGAIN_MS = 60_000;
@@ -22,8 +22,15 @@ export class Webhooks {
     receivers: readonly AlarmReceiver[],
     private readonly pools: readonly string[],
     clusterName: string | undefined,
+    store?: Store<Record<string, unknown>>,
   ) {
-    this.pagers = receivers.map((receiver) => new Pager(receiver, warn, Date.now, clusterName));
+    this.pagers = receivers.map((receiver) => {
+      const part = `pages-${receiver.id}`;
+      return new Pager(receiver, warn, Date.now, clusterName, {
+        kept: store?.read(part) as KeptPages | undefined,
+        save: (kept) => store?.write(part, kept),
+      });
+    });
     for (const receiver of receivers) if (receiver.ends === "resolved") void this.readEarlier(receiver, true);
   }
 
@@ -31,8 +38,18 @@ export class Webhooks {
     for (const pager of this.pagers) pager.handle(event, report, origin);
   }
 
-  reword(incident: Incident, report: Report, owner: AlertOwner): void {
-    for (const pager of this.pagers) pager.reword(incident, report, owner);
+  /** Keeps each receiver up to date on an open incident. */
+  remind(incident: Incident, report: Report, origin: EventOrigin): void {
+    for (const pager of this.pagers) {
+      pager.catchUp(incident, report, origin);
+      pager.reword(incident, report, origin.owner);
+    }
+  }
+
+  /** Goes on with the pages that are kept for a cluster, and returns their incidents. */
+  restore(isOwn: (incident: Incident) => boolean): Incident[] {
+    const incidents = this.pagers.flatMap((pager) => pager.restore(isOwn));
+    return [...new Map(incidents.map((incident) => [incident.id, incident])).values()];
   }
 
   flush(): void {

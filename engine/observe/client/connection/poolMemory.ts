@@ -1,5 +1,6 @@
-/** What a watch keeps of a pool for its next start: a few members to ask, the sides of a merge, and a second set of servers. */
+/** What a watch keeps of a pool for its next start: a few members to ask, when members failed, the sides of a merge, and a second set of servers. */
 import { ipOf } from "../../../base/hostPort.ts";
+import { hasRaft } from "../../../base/products.ts";
 import { ORIGINS } from "../../../view/pool/columns.ts";
 import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
 import { isForeign, roleOf } from "../../../view/members/role.ts";
@@ -36,7 +37,12 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
   const members = [...kept.values()].slice(0, EACH_MAX).flat();
 
   const observers = (view.observers ?? []).map(({ name }) => name);
-  const memory = { members, secondSet: view.census?.secondSet, ...(observers.length > 0 && { observers }) };
+  const memory = {
+    members,
+    secondSet: view.census?.secondSet,
+    ...failuresIn(view),
+    ...(observers.length > 0 && { observers }),
+  };
   if (view.edges.every(({ expected }) => expected)) return memory;
 
   const entryOf = (id: MemberId) =>
@@ -50,10 +56,20 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
 }
 
 /** Undefined while no server of the agent's own datacenter names its peers. */
-export function memoryOfApi({ raftAnswers = [], census }: PoolView): PoolMemory | undefined {
+export function memoryOfApi(view: PoolView): PoolMemory | undefined {
+  const { raftAnswers = [], census } = view;
   const peers = raftAnswers.flatMap(({ peers, forwardedTo }) => (forwardedTo === undefined ? peers : []));
   const peerIps = [...new Set(peers.map(({ address }) => ipOf(address)))].sort();
-  return peerIps.length === 0 ? undefined : { members: [], peerIps, secondSet: census?.secondSet };
+  if (peerIps.length === 0 && hasRaft(view.info.kind)) return undefined;
+  return { members: [], peerIps, secondSet: census?.secondSet, ...failuresIn(view) };
+}
+
+function failuresIn(view: PoolView): Pick<PoolMemory, "failedAtMs"> {
+  const { state, stateSinceMs } = view.columns;
+  const failedAtMs = idsWith(view, state, stateCode("failed"))
+    .map((id) => [memberName(view, id), stateSinceMs[id] ?? 0] as const)
+    .filter(([, atMs]) => atMs > 0);
+  return failedAtMs.length === 0 ? {} : { failedAtMs };
 }
 
 export function originKey(name: string, address: string): string {

@@ -42,7 +42,11 @@ export class ViewBuilder {
   private events: PoolEvent[] = [];
   private lists: WholeParts;
 
-  constructor(info: PoolInfo) {
+  /** `failedAtMs` has the failures that an earlier watch has seen, by name. */
+  constructor(
+    info: PoolInfo,
+    private readonly failedAtMs: ReadonlyMap<string, number> = new Map(),
+  ) {
     const none = { accusations: [], reporters: [], edges: [], findings: [], problems: [] };
     this.lists = { info, traffic: NO_TRAFFIC, ...none };
   }
@@ -88,7 +92,9 @@ export class ViewBuilder {
       const wasJustDown =
         columns.wasDown[id] === 1 && nowMs - (columns.stateSinceMs[id] ?? 0) < RETURNED_WITHIN_MS;
       columns.wasDown[id] = Number(isDown(this.state(id)) || (state === "suspect" && wasJustDown));
-      columns.stateSinceMs[id] = sinceMs;
+      const earlierMs =
+        state === "failed" && sinceMs === 0 ? this.failedAtMs.get(this.table.name(id)) : undefined;
+      columns.stateSinceMs[id] = earlierMs ?? sinceMs;
     }
     if (state === "alive") columns.wasRemoved[id] = 0;
     columns.state[id] = stateCode(state);

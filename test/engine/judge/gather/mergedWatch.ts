@@ -89,7 +89,10 @@ export class MergedWatch {
     const { merges = [] } = tracking;
     this.story = {
       ...this.story,
-      tracking: { ...tracking, merges: endedByUser(merges, merges[0]?.sinceMs ?? 0, answer === "clean") },
+      tracking: {
+        ...tracking,
+        merges: endedByUser(merges, [{ sinceMs: merges[0]?.sinceMs ?? 0, isClean: answer === "clean" }]),
+      },
     };
     return this;
   }

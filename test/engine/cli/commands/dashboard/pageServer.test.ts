@@ -78,6 +78,7 @@ const wan = {
 const handlers = pageHandlers({
   poolOf: (id) => (id === "WAN" ? wan : { view, words }),
   readers: () => [],
+  acceptCommand: () => undefined,
   cluster: () => expect.unreachable(),
   sendSnapshot: () => undefined,
 });

@@ -38,7 +38,7 @@ it("ends an earlier alert at every receiver, whichever has listed it, while anot
     webhooks.handle({ kind: "ended", incident, endedAtMs: origin.atMs }, reportOn(samplePool(3)), origin);
   webhooks.flush();
   await vi.advanceTimersByTimeAsync(1);
-  expect(sent).toEqual(["a", "b", "c"].map((name) => `${name} prod (dc1): Over: Server down: s3`));
+  expect(sent).toEqual(["a", "b", "c"].map((name) => `${name} prod: Over: Server down: s3`));
 });
 
 const [A, B, C] = ["http://a.invalid/x,y", "http://b.invalid", "http://c.invalid"] as const;

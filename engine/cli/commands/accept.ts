@@ -1,0 +1,202 @@
+/**
+ * `lanekeeper accept CLUSTER [CONDITION]`: adds to the answers in a cluster's folder, takes one back, or lists them. It
+ * contacts nobody. Exit codes: 0 done, 2 wrong use, or nothing to accept.
+ */
+import { userInfo } from "node:os";
+import path from "node:path";
+import { InvalidArgumentError, type Command } from "commander";
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { listed, t } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { parseGoDurationMs, utcText } from "../../base/time.ts";
+import { withLock } from "../../io/files/fileLock.ts";
+import { FolderStore } from "../../io/files/stateFolder.ts";
+import { WriterLock } from "../../io/files/writerLock.ts";
+import { attachRequest } from "../../io/network/access/clusterAccess.ts";
+import {
+  ANSWER_WORDS,
+  Answers,
+  topicOf,
+  wordOf,
+  type Answer,
+  type Statement,
+} from "../../observe/monitor/answers.ts";
+import type { StoredParts } from "../../observe/monitor/store.ts";
+import { parseCondition } from "../../view/report/background.ts";
+import { clustersFolder, keptCluster, keptNames, placeOf, type KeptCluster } from "../input/keptClusters.ts";
+import { stateDirOption } from "../options.ts";
+import { exitWith, streams, warn } from "../terminal.ts";
+
+interface AcceptOptions {
+  /** In ms. */
+  readonly for?: number;
+  readonly why?: string;
+  readonly undo?: boolean;
+  readonly stateDir?: string;
+}
+
+const NOTHING_TO_ANSWER: Readonly<Record<string, string>> = {
+  [ANSWER_WORDS.onePool]:
+    "the watcher has no doubt about this pool that one-pool would settle. A merge that is certain must be separated",
+  [ANSWER_WORDS.bothClean]:
+    "the watcher has no merge whose sides may be clean. If an agent still lists the other side, force-leave those members first",
+  [ANSWER_WORDS.newId]: "the watcher has seen no new ID",
+};
+
+type Folder = FolderStore<StoredParts>;
+
+export function addCommand(program: Command): void {
+  program
+    .command("accept")
+    .argument("<cluster>", "the --cluster-name of a watcher, or one of its addresses")
+    .argument(
+      "[condition]",
+      "what --accept takes; or one-pool, both-clean or new-id, for a merge or a changed ID; without it, list what is accepted",
+    )
+    .description(
+      "tell a cluster's watchers and checks what you already know, so that they report only what is new",
+    )
+    .option("--for <duration>", "accept it only this long, such as 4h", parseDuration)
+    .option("--why <text>", "the reason, which the list shows")
+    .option("--undo", "stop accepting it")
+    .addOption(stateDirOption())
+    .action(async (cluster: string, condition: string | undefined, options: AcceptOptions) => {
+      const lines = await accept(cluster, condition, options);
+      if (lines.ok)
+        streams().stdout.write(lines.value.map((line) => `${escapeControlChars(line)}\n`).join(""));
+      else process.exitCode = exitWith(2, lines.error);
+    });
+}
+
+function parseDuration(text: string): number {
+  const durationMs = parseGoDurationMs(text);
+  if (durationMs === undefined || durationMs <= 0)
+    throw new InvalidArgumentError("Give a duration such as 30m or 4h.");
+  return durationMs;
+}
+
+/** Returns the lines to print. */
+async function accept(
+  cluster: string,
+  condition: string | undefined,
+  options: AcceptOptions,
+): Promise<Result<string[], string>> {
+  const kept = await find(cluster, clustersFolder(options.stateDir));
+  if (!kept.ok) return kept;
+  const { folder } = kept.value;
+  const store: Folder = new FolderStore(folder, { mayWrite: () => true, warn });
+
+  if (condition === undefined) {
+    if ((options.for ?? options.why ?? options.undo) !== undefined)
+      return fail(t`name the condition after the cluster, as in \`lanekeeper accept ${cluster} web-7\``);
+    const lines = linesOf(new Answers(store).holding(Date.now()));
+    return ok(lines.length === 0 ? [t`Nothing is accepted for ${cluster}.`] : lines);
+  }
+
+  const words = condition.split(",").map((word) => word.trim());
+  const change = options.undo === true ? () => takeBack(words, store) : () => give(words, store, options);
+  const locked = await withLock(path.join(folder, "answers.lock"), change);
+  const failure = locked.ok ? store.failure : locked.error;
+  return locked.ok && failure === undefined
+    ? locked.value
+    : fail(t`cannot write ${folder}: ${failure ?? ""}`);
+}
+
+async function find(cluster: string, root: string): Promise<Result<KeptCluster, string>> {
+  const named = keptCluster(root, cluster, []);
+  if (named.index !== undefined) return ok(named);
+
+  const request = await attachRequest(cluster, { plane: "lan", cidr: [] }, {});
+  const byPlace = keptCluster(root, undefined, [cluster, ...(request.ok ? [placeOf(request.value)] : [])]);
+  if (byPlace.index !== undefined) return ok(byPlace);
+
+  const names = keptNames(root);
+  const others = names.length === 0 ? "" : t` It has ${listed(names, 10)}.`;
+  return fail(
+    t`${path.dirname(root)} has no cluster ${cluster}.${others} For a watcher with another folder, add its --state-dir, and run this as its user or as root.`,
+  );
+}
+
+function give(words: readonly string[], store: Folder, options: AcceptOptions): Result<string[], string> {
+  const statements: Statement[] = [];
+  for (const word of words) {
+    const meant = statementsOf(word, store);
+    if (!meant.ok) return meant;
+    statements.push(...meant.value);
+  }
+  if (options.for !== undefined && statements.some(({ kind }) => kind === "change"))
+    return fail(t`a new ID, or members of another cluster, are accepted for good. Leave out --for`);
+
+  const atMs = Date.now();
+  const [known, another] = store.read("clusters") ?? [];
+  const given = statements.map((statement) => ({
+    ...statement,
+    ...(known && !another && { clusterId: known.id }),
+    ...(options.why !== undefined && { why: options.why }),
+    ...(options.for !== undefined && { untilMs: atMs + options.for }),
+    by: userName(),
+    atMs,
+  }));
+
+  const answers = new Answers(store);
+  for (const answer of given) answers.add(answer, true);
+  return ok(linesOf(given).map((line) => t`Accepted: ${line}`));
+}
+
+function takeBack(words: readonly string[], store: Folder): Result<string[], string> {
+  const answers = new Answers(store);
+  const isNamed = (answer: Answer, word: string): boolean =>
+    word === wordOf(answer) || word === topicOf(answer);
+  const holding = answers.holding(Date.now());
+  const unknown = words.find((word) => !holding.some((answer) => isNamed(answer, word)));
+  if (unknown !== undefined)
+    return fail(t`${unknown} isn't accepted. Without a condition, this command lists what is`);
+
+  answers.remove((answer) => words.some((word) => isNamed(answer, word)));
+  return ok(words.map((word) => t`No longer accepted: ${word}`));
+}
+
+/** An answer about a merge or an ID covers what the watcher has last reported, and nothing that comes later. */
+function statementsOf(word: string, store: Folder): Result<Statement[], string> {
+  if (!Object.hasOwn(NOTHING_TO_ANSWER, word)) {
+    const condition = parseCondition(word);
+    return condition.ok ? ok([{ kind: "condition", condition: condition.value }]) : condition;
+  }
+
+  const questions = store.read("questions") ?? [];
+  const fitting = questions.filter((each) => wordOf(each) === word);
+  if (fitting.length > 0) return ok(fitting);
+
+  // A single check may have seen the new ID while no watcher ran.
+  if (
+    word === ANSWER_WORDS.newId &&
+    store.read("clusters")?.length === 1 &&
+    !new WriterLock(store.folder).isAnothers()
+  )
+    return ok([{ kind: "change", isNewId: true }]);
+
+  return fail(NOTHING_TO_ANSWER[word] ?? "");
+}
+
+/** One line for each condition, such as `web-2, by kim, until …: disk swap`. */
+function linesOf(answers: readonly Answer[]): string[] {
+  const lines = answers.map(({ by, why, atMs, untilMs, ...statement }) => {
+    const sides = statement.kind === "meant" && statement.meant.sides.length > 0 ? statement.meant.sides : [];
+    const parts = [
+      sides.length === 0 ? wordOf(statement) : t`${wordOf(statement)} (${listed(sides)})`,
+      t`by ${by ?? ""} at ${utcText(atMs)}`,
+      ...(untilMs === undefined ? [] : [t`until ${utcText(untilMs)}`]),
+    ];
+    return `${parts.join(", ")}${why === undefined ? "" : `: ${why}`}`;
+  });
+  return [...new Set(lines)];
+}
+
+/** A container's user may have no name. */
+function userName(): string {
+  try {
+    return process.env["SUDO_USER"] ?? userInfo().username;
+  } catch {
+    return t`user ${process.getuid?.() ?? ""}`;
+  }
+}

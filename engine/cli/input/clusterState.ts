@@ -1,0 +1,210 @@
+/** What one command remembers of its cluster. A watcher reads and writes the cluster's folder, and a single check only reads it. */
+import path from "node:path";
+import { listed, msg, t, type Message } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { FolderStore } from "../../io/files/stateFolder.ts";
+import { WriterLock } from "../../io/files/writerLock.ts";
+import { holdingAmong, wordOf } from "../../observe/monitor/answers.ts";
+import type { StoredParts } from "../../observe/monitor/store.ts";
+import { isAnswering } from "../../view/members/poolFacts.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import { acceptWords } from "../../view/text/commandWords.ts";
+import { durationText } from "../../view/text/formatting.ts";
+import { setCommandWords, warn } from "../terminal.ts";
+import {
+  clustersFolder,
+  isDevAgent,
+  isLasting,
+  keptCluster,
+  placeOf,
+  removeExpired,
+  type ClusterIndex,
+  type KeptCluster,
+  type KeptWay,
+} from "./keptClusters.ts";
+import type { LocalSession } from "./localSession.ts";
+
+export interface StateOptions {
+  readonly stateDir?: string;
+  readonly clusterName?: string;
+  readonly mcpPools?: readonly string[];
+}
+
+/** How often the time of the last reading is noted. */
+const INDEX_MS = 15_000;
+const WAYS_MAX = 50;
+
+export class ClusterState {
+  readonly store: FolderStore<StoredParts & { index: ClusterIndex }>;
+  /** Has each webhook's pages. Those have no single writer, since they belong to whoever has that webhook. */
+  readonly pages: FolderStore<Record<string, unknown>>;
+  private readonly lock: WriterLock | undefined;
+  private readonly earlier: ClusterIndex | undefined;
+  /** False until an address has shown that it is worth remembering. */
+  private isKept: boolean;
+  private readonly warned = new Set<string>();
+
+  /** Undefined for a test cluster, whose addresses are used again and again, and for a check that finds nothing. */
+  static open(
+    requests: readonly AttachRequest[],
+    role: "watcher" | "check",
+    options: StateOptions,
+  ): ClusterState | undefined {
+    if (requests.some(({ testCluster }) => testCluster)) return undefined;
+
+    const root = clustersFolder(options.stateDir);
+    if (role === "watcher") removeExpired(root);
+    const kept = keptCluster(root, options.clusterName, requests.map(placeOf));
+    return role === "check" && kept.index === undefined
+      ? undefined
+      : new ClusterState(requests, role, options, kept);
+  }
+
+  private constructor(
+    private readonly requests: readonly AttachRequest[],
+    role: "watcher" | "check",
+    private readonly options: StateOptions,
+    { folder, index }: KeptCluster,
+  ) {
+    this.earlier = index;
+    this.isKept = (index ?? options.clusterName) !== undefined;
+    this.lock = role === "watcher" ? new WriterLock(folder) : undefined;
+    const warnOnce = (text: string): void => this.warnOnce(text);
+    this.store = new FolderStore(folder, {
+      mayWrite: () => this.isWriter(),
+      warn: warnOnce,
+      shared: ["answers"],
+    });
+    this.pages = new FolderStore(folder, { mayWrite: () => this.isKept, warn: warnOnce });
+    this.adviseOnAnswers();
+  }
+
+  /** The ids under which earlier watchers knew this pool's cluster. A name takes them all along to a new address. */
+  waysOf(poolId: string): string[] {
+    const request = this.requests.find((each) => each.poolId === poolId);
+    if (request === undefined) return [];
+
+    const clusters = this.earlier?.ways ?? [];
+    const isAt = (each: AttachRequest) => (ways: readonly KeptWay[]) =>
+      ways.some((way) => isWayOf(way, each));
+    const isMoved =
+      this.options.clusterName !== undefined && !this.requests.some((each) => clusters.some(isAt(each)));
+    return (isMoved ? clusters : clusters.filter(isAt(request))).flat().map((way) => way.poolId);
+  }
+
+  /** Notes through which addresses each cluster is read, and writes what is still unsaved. */
+  save(clusters: readonly (readonly LocalSession[])[]): void {
+    const sessions = clusters.flat();
+    const [first] = sessions;
+    const isWorthKeeping =
+      this.options.clusterName !== undefined || (first && this.placeToKeep(first)) !== undefined;
+    const wasKept = this.isKept;
+    this.isKept = isWorthKeeping && !sessions.some(({ view }) => view && isDevAgent(view));
+    if (this.isKept !== wasKept) this.adviseOnAnswers();
+
+    const before = this.store.read("index");
+    const isRead = sessions.some(({ view }) => view && isAnswering(view));
+    const ways = this.waysToKeep(clusters);
+    const isDue = isRead && Date.now() - (before?.readAtMs ?? 0) >= INDEX_MS;
+    if (isDue || JSON.stringify(ways) !== JSON.stringify(before?.ways)) {
+      const readAtMs = isRead ? Date.now() : (before?.readAtMs ?? Date.now());
+      this.store.write("index", { name: this.options.clusterName ?? this.earlier?.name, ways, readAtMs });
+    }
+    this.flush();
+  }
+
+  end(): void {
+    this.lock?.release();
+  }
+
+  get isWatcher(): boolean {
+    return this.lock !== undefined;
+  }
+
+  /** The command that gives an answer about this cluster, without the answer. Undefined if nothing is kept of it. */
+  get acceptCommand(): string | undefined {
+    const { clusterName = this.earlier?.name, stateDir } = this.options;
+    const [first] = this.requests;
+    if (!this.isKept || first === undefined) return undefined;
+
+    const folder = stateDir === undefined ? [] : ["--state-dir", path.resolve(stateDir)];
+    return ["lanekeeper accept", ...[...folder, clusterName ?? placeOf(first)].map(quoteIfNeeded)].join(" ");
+  }
+
+  /** For a single check: what it takes from a watcher's memory, and how old that is. */
+  get taken(): Message | undefined {
+    const { store, earlier } = this;
+    if (earlier === undefined) return undefined;
+
+    const trackings = Object.values(store.read("stories") ?? {}).map(({ tracking }) => tracking);
+    const answers = holdingAmong(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());
+    const parts = [
+      store.read("clusters")?.length ? msg`the cluster's ID` : [],
+      trackings.some(({ merges = [] }) => merges.length > 0) ? msg`a merge` : [],
+      store.read("pools")?.length ? msg`members` : [],
+      answers.length > 0 ? msg`your answers (${listed([...new Set(answers.map(wordOf))])})` : [],
+    ].flat();
+    const age = durationText(Date.now() - earlier.readAtMs);
+    return parts.length === 0
+      ? undefined
+      : msg`using what a watcher remembered ${age} ago: ${listed(parts, parts.length)}`;
+  }
+
+  private isWriter(): boolean {
+    if (!this.isKept || this.lock === undefined) return false;
+    const isHeld = this.lock.hold();
+    if (!isHeld)
+      this.warnOnce(
+        t`another watcher keeps this cluster's memory in ${this.store.folder}. While it runs, this one keeps its own in RAM.`,
+      );
+    return isHeld;
+  }
+
+  private flush(): void {
+    this.isWriter();
+    for (const store of [this.store, this.pages]) store.flush();
+    const failure = this.store.failure ?? this.pages.failure;
+    if (failure !== undefined)
+      this.warnOnce(
+        t`cannot write ${this.store.folder}: ${failure}. Lanekeeper goes on, but will forget this cluster when it restarts. --state-dir names another folder.`,
+        "unwritable",
+      );
+  }
+
+  /** The clusters that are read now, and those of earlier watchers that have nothing to do with them. */
+  private waysToKeep(clusters: readonly (readonly LocalSession[])[]): ClusterIndex["ways"] {
+    const earlier = this.earlier?.ways ?? [];
+    const inherited = this.requests.flatMap(({ poolId }) => this.waysOf(poolId));
+    const current = clusters.map((sessions) => {
+      const ways = sessions.map((session) => ({ poolId: session.pool.id, place: this.placeToKeep(session) }));
+      // A watcher of fewer addresses leaves the others in the list.
+      const alike = earlier.filter((each) =>
+        each.some((way) => sessions.some(({ request }) => isWayOf(way, request))),
+      );
+      const unused = alike.flat().filter((way) => !this.requests.some((request) => isWayOf(way, request)));
+      return [...ways, ...unused].slice(0, WAYS_MAX);
+    });
+    return [...current, ...earlier.filter((ways) => !ways.some(({ poolId }) => inherited.includes(poolId)))];
+  }
+
+  private placeToKeep({ request, view }: LocalSession): string | undefined {
+    const place = placeOf(request);
+    const wasKept = this.earlier?.ways.flat().some((way) => way.place === place) === true;
+    const isUnread = view?.reporters[0]?.member === undefined;
+    return isLasting(request, view) || (isUnread && wasKept) ? place : undefined;
+  }
+
+  private adviseOnAnswers(): void {
+    // An MCP server checks several clusters at once.
+    if (this.options.mcpPools === undefined) setCommandWords(acceptWords(this.acceptCommand));
+  }
+
+  private warnOnce(text: string, topic = text): void {
+    if (!this.warned.has(topic)) warn(text);
+    this.warned.add(topic);
+  }
+}
+
+function isWayOf({ poolId, place }: KeptWay, request: AttachRequest): boolean {
+  return place === undefined ? poolId === request.poolId : place === placeOf(request);
+}

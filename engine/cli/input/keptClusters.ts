@@ -1,0 +1,117 @@
+/**
+ * Finds a cluster's folder in the state folder. A cluster is kept under its name, or else under its first address. Each
+ * folder lists the addresses through which its cluster was read, so that a command finds it by any of them.
+ */
+import { readdirSync, rmSync } from "node:fs";
+import path from "node:path";
+import { isLoopback } from "../../base/address.ts";
+import { withPort } from "../../base/hostPort.ts";
+import { formatVia } from "../../base/via.ts";
+import { FolderStore, hashOf, usualStateFolder } from "../../io/files/stateFolder.ts";
+import { ownAddresses } from "../../io/network/transport/addresses.ts";
+import { LISTED_MS } from "../../view/members/timings.ts";
+import { memberRow, type PoolView } from "../../view/pool/poolView.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+
+export interface KeptWay {
+  readonly poolId: string;
+  /** As `placeOf` writes it. Absent for an address that may lead elsewhere tomorrow. */
+  readonly place?: string | undefined;
+}
+
+export interface ClusterIndex {
+  readonly name?: string | undefined;
+  /** One list for each cluster. A command may watch several. */
+  readonly ways: readonly (readonly KeptWay[])[];
+  readonly readAtMs: number;
+}
+
+export interface KeptCluster {
+  readonly folder: string;
+  /** Undefined for a folder that doesn't exist yet. */
+  readonly index: ClusterIndex | undefined;
+}
+
+export function clustersFolder(stateDir: string | undefined): string {
+  return path.join(path.resolve(stateDir ?? usualStateFolder()), "clusters");
+}
+
+/** The folder of the cluster with this name. Without a name, that of the latest watcher of one of these places. */
+export function keptCluster(root: string, name: string | undefined, places: readonly string[]): KeptCluster {
+  const isAtPlace = ({ ways }: ClusterIndex): boolean =>
+    ways.flat().some(({ place = "" }) => places.includes(place));
+  const found = allIn(root).find(
+    ({ index }) => !isExpired(index) && (name ? index.name === name : isAtPlace(index)),
+  );
+
+  const key = name ?? places[0] ?? "";
+  const folder = `${key.replaceAll(/[^\w.-]+/g, "_").slice(0, 60)}-${hashOf(`${name === undefined} ${key}`)}`;
+  return found ?? { folder: path.join(root, folder), index: undefined };
+}
+
+/** The names of the clusters that are kept, and the first address of each that has no name. */
+export function keptNames(root: string): string[] {
+  const kept = allIn(root).filter(({ index }) => !isExpired(index));
+  return kept.flatMap(({ index }) => index.name ?? index.ways[0]?.[0]?.place ?? []);
+}
+
+export function removeExpired(root: string): void {
+  for (const { folder, index } of allIn(root))
+    try {
+      if (isExpired(index)) rmSync(folder, { recursive: true });
+    } catch {
+      // It isn't read any more, so it only takes up room.
+    }
+}
+
+/** An address in one spelling, with the tunnel or the context that gives it its meaning. */
+export function placeOf({ api, seed, via }: Pick<AttachRequest, "api" | "seed" | "via">): string {
+  if (api?.kind === "kubernetes") return `kube://${api.context}/${api.target}`;
+
+  const hostPort = withPort(seed.host, seed.port);
+  const address = api === undefined ? hostPort : "url" in api ? api.url : `rpc://${hostPort}`;
+  return via === undefined ? address : `${address}@${formatVia(via)}`;
+}
+
+/** Whether the address will mean the same cluster tomorrow. On loopback, it may be a tunnel; `view` shows that. */
+export function isLasting({ api, seed, via }: AttachRequest, view: PoolView | undefined): boolean {
+  if (api?.kind === "kubernetes") return api.context !== "";
+  if (via !== undefined || !isLoopback(seed.host)) return true;
+
+  const ip = view && agentIp(view);
+  return ip !== undefined && ((ip === seed.host && ip !== "127.0.0.1") || ownAddresses().includes(ip));
+}
+
+/** An agent in development mode is alone at 127.0.0.1, and has new data at each start. */
+export function isDevAgent(view: PoolView): boolean {
+  return view.count === 1 && view.raftAnswers !== undefined && memberRow(view, 0).ip === "127.0.0.1";
+}
+
+function agentIp(view: PoolView): string | undefined {
+  const id = view.reporters[0]?.member;
+  return id === undefined ? undefined : memberRow(view, id).ip;
+}
+
+function isExpired({ name, readAtMs }: ClusterIndex): boolean {
+  return name === undefined && Date.now() - readAtMs > LISTED_MS;
+}
+
+/** The latest first. */
+function allIn(root: string): { folder: string; index: ClusterIndex }[] {
+  const quiet = { mayWrite: () => false, warn: () => undefined };
+  return foldersIn(root)
+    .flatMap((folder) => {
+      const index = new FolderStore<{ index: ClusterIndex }>(folder, quiet).read("index");
+      return index === undefined ? [] : { folder, index };
+    })
+    .sort((a, b) => b.index.readAtMs - a.index.readAtMs);
+}
+
+/** None if the folder can't be read. A watcher says so when it can't write there. */
+function foldersIn(root: string): string[] {
+  try {
+    return readdirSync(root).map((name) => path.join(root, name));
+  } catch {
+    return [];
+  }
+}

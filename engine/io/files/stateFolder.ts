@@ -1,0 +1,157 @@
+/**
+ * Keeps plain JSON in a folder that only its user can read, one file for each part. A file is replaced in one step, so a
+ * process that is killed, or a full disk, leaves the earlier one whole.
+ */
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { homedir } from "node:os";
+import path from "node:path";
+import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
+import { t } from "../../base/message.ts";
+import type { Store } from "../../observe/monitor/store.ts";
+import { reasonOf } from "./fileReason.ts";
+
+const VERSION = 1;
+
+/** A relative path in the environment is ignored, because it could lead into a cloned folder. */
+export function usualStateFolder(): string {
+  const named = [process.env["XDG_STATE_HOME"], process.env["LOCALAPPDATA"]];
+  const base = named.find((folder) => folder !== undefined && path.isAbsolute(folder));
+  return path.join(base ?? path.join(homeFolder(), ".local", "state"), "lanekeeper");
+}
+
+/** A service's user may have none. It can't write to the root either, and is told so. */
+function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return path.sep;
+  }
+}
+
+export function hashOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}
+
+interface FolderOptions {
+  /** While this is false, what is written stays in RAM. */
+  readonly mayWrite: () => boolean;
+  /** Tells the user of a file that can't be used. */
+  readonly warn: (text: string) => void;
+  /** The parts that other processes write, and that are therefore read again. */
+  readonly shared?: readonly string[];
+}
+
+export class FolderStore<Parts> implements Store<Parts> {
+  private readonly values = new Map<string, { readonly value: unknown; readonly stamp: string }>();
+  private readonly unsaved = new Set<string>();
+  /** Files that must not be replaced: a newer release has written them, or they couldn't be read. */
+  private readonly untouchable = new Set<string>();
+  /** They are moved aside before their part is written. */
+  private readonly damaged = new Set<string>();
+  /** Why the latest write failed. */
+  failure: string | undefined;
+
+  constructor(
+    readonly folder: string,
+    private readonly options: FolderOptions,
+  ) {}
+
+  read<Part extends keyof Parts & string>(part: Part): Parts[Part] | undefined {
+    const known = this.values.get(part);
+    const isOwn = this.unsaved.has(part) || this.options.shared?.includes(part) !== true;
+    const stamp = known && isOwn ? known.stamp : stampOf(this.fileOf(part));
+    if (known?.stamp !== stamp)
+      this.values.set(part, { value: stamp === "" ? undefined : this.load(part), stamp });
+    return this.values.get(part)?.value as Parts[Part] | undefined;
+  }
+
+  write<Part extends keyof Parts & string>(part: Part, value: Parts[Part]): void {
+    this.read(part);
+    this.values.set(part, { value, stamp: "written" });
+    this.unsaved.add(part);
+    this.flush();
+  }
+
+  /** Writes what couldn't be written before. */
+  flush(): void {
+    if (this.unsaved.size === 0 || !this.options.mayWrite()) return;
+    try {
+      for (const part of this.unsaved) {
+        if (this.untouchable.has(part)) continue;
+        this.save(part);
+        this.unsaved.delete(part);
+      }
+      const [left] = this.unsaved;
+      this.failure = left && t`${this.fileOf(left)} is left as it is`;
+    } catch (error) {
+      this.failure = reasonOf(error);
+    }
+  }
+
+  private save(part: string): void {
+    const file = this.fileOf(part);
+    const value = JSON.stringify(this.values.get(part)?.value);
+    if (this.damaged.has(part)) fs.renameSync(file, `${file}.damaged-${Date.now()}`);
+    this.damaged.delete(part);
+    replaceFile(file, `{"version":${VERSION},"hash":"${hashOf(value)}","value":${value}}\n`);
+  }
+
+  private load(part: string): unknown {
+    const file = this.fileOf(part);
+    const { warn } = this.options;
+    let text: string;
+    try {
+      text = fs.readFileSync(file, "utf8");
+    } catch (error) {
+      this.untouchable.add(part);
+      return void warn(t`cannot read ${file}: ${reasonOf(error)}. What it remembers isn't used.`);
+    }
+
+    const parsed = parseJson(text);
+    const stored = parsed.ok ? asRecord(parsed.value) : undefined;
+    const value = field(stored, "value");
+    if (Number(field(stored, "version")) > VERSION) {
+      this.untouchable.add(part);
+      return void warn(t`a newer Lanekeeper has written ${file}. Upgrade to use what it remembers.`);
+    }
+    if (value !== undefined && field(stored, "hash") === hashOf(JSON.stringify(value))) return value;
+
+    this.damaged.add(part);
+    return void warn(t`${file} is damaged, so what it remembers isn't used.`);
+  }
+
+  private fileOf(part: string): string {
+    return path.join(this.folder, `${part}.json`);
+  }
+}
+
+/** Throws if it can't. The file gets the folder's owner, so that a service can read what root has written for it. */
+export function replaceFile(file: string, text: string): void {
+  const folder = path.dirname(file);
+  fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+
+  // One name for all tries, so that kills leave no pile of them. `wx` follows no link that was put there.
+  const temporary = `${file}.new`;
+  fs.rmSync(temporary, { force: true });
+  const descriptor = fs.openSync(temporary, "wx", 0o600);
+  try {
+    fs.writeFileSync(descriptor, text);
+    const { uid, gid } = fs.statSync(folder);
+    if (process.getuid?.() === 0) fs.fchownSync(descriptor, uid, gid);
+    fs.fsyncSync(descriptor);
+  } finally {
+    fs.closeSync(descriptor);
+  }
+  fs.renameSync(temporary, file);
+}
+
+/** Changes with the file. "" if there is none that we may look at. */
+function stampOf(file: string): string {
+  try {
+    const { ino, mtimeMs, size } = fs.statSync(file);
+    return `${ino} ${mtimeMs} ${size}`;
+  } catch {
+    return "";
+  }
+}

@@ -1,0 +1,93 @@
+/** Keeps the monitor's memory in the workspace's state. No VS Code here. */
+import type { Memento } from "vscode";
+import { withMigratedKinds } from "../../engine/incidents/incident.ts";
+import type { Story } from "../../engine/incidents/story.ts";
+import type { Answer, MeantPool, Statement, Store, StoredParts } from "../../engine/index.ts";
+import { renameFields } from "../../engine/view/kinds/publicNames.ts";
+import type { KnownMerge } from "../../engine/view/separation/knownMerge.ts";
+
+/** The editor answers its questions by itself, so those have no entry. */
+const ENTRIES: Readonly<Partial<Record<keyof StoredParts, string>>> = {
+  stories: "lanekeeper.stories",
+  pools: "lanekeeper.poolMemories",
+  clusters: "lanekeeper.clusterIds",
+  answers: "lanekeeper.answers",
+  lapsed: "lanekeeper.lapsedAnswers",
+};
+/** Up to 0.5.0, some answers had this entry, by pool id. The others were part of the stories. */
+const MEANT = "lanekeeper.meantPools";
+
+export class WorkspaceStore implements Store {
+  private readonly parts: { -readonly [Part in keyof StoredParts]?: StoredParts[Part] } = {};
+
+  constructor(private readonly memento: Pick<Memento, "get" | "update">) {
+    for (const [part, entry] of Object.entries(ENTRIES))
+      Object.assign(this.parts, { [part]: memento.get(entry) });
+    this.parts.stories = eachStory(this.parts.stories, (story) =>
+      withMergeField(withKinds(story), "poolType", "plane"),
+    );
+
+    const earlier =
+      this.parts.answers === undefined ? earlierAnswers(this.parts.stories, memento.get(MEANT, {})) : [];
+    if (earlier.length > 0) this.write("answers", earlier);
+  }
+
+  read<Part extends keyof StoredParts>(part: Part): StoredParts[Part] | undefined {
+    return this.parts[part];
+  }
+
+  write<Part extends keyof StoredParts>(part: Part, value: StoredParts[Part]): void {
+    Object.assign(this.parts, { [part]: value });
+    const entry = ENTRIES[part];
+    const stored =
+      part === "stories"
+        ? eachStory(this.parts.stories, (story) => withMergeField(story, "plane", "poolType"))
+        : value;
+    if (entry !== undefined) void this.memento.update(entry, stored);
+  }
+}
+
+function earlierAnswers(
+  stories: StoredParts["stories"],
+  meant: Readonly<Record<string, readonly MeantPool[] | undefined>>,
+): Answer[] {
+  const about = (pool: string, statements: readonly Statement[]): Answer[] =>
+    statements.map((statement) => ({ ...statement, pool, atMs: 0 }));
+
+  const ofStories = Object.entries(stories).flatMap(([pool, { tracking }]) =>
+    about(pool, [
+      ...(tracking.accepted ?? []).map(({ condition }) => ({ kind: "condition", condition }) as const),
+      ...(tracking.merges ?? [])
+        .filter(({ isSaidClean, isSaidOne }) => isSaidClean === true || isSaidOne === true)
+        .map(
+          ({ sinceMs, isSaidClean = false }) => ({ kind: "merge", sinceMs, isClean: isSaidClean }) as const,
+        ),
+    ]),
+  );
+  const ofPools = Object.entries(meant).flatMap(([pool, all = []]) =>
+    about(
+      pool,
+      all.map((each) => ({ kind: "meant", meant: each })),
+    ),
+  );
+  return [...ofStories, ...ofPools];
+}
+
+function eachStory(
+  stories: StoredParts["stories"] = {},
+  change: (story: Story) => Story,
+): StoredParts["stories"] {
+  return Object.fromEntries(Object.entries(stories).map(([id, story]) => [id, change(story)]));
+}
+
+function withKinds({ tracking, ...story }: Story): Story {
+  return { ...story, tracking: { ...tracking, open: tracking.open.map(withMigratedKinds) } };
+}
+
+/** In the stored format, a merge's `plane` is called `poolType`. */
+function withMergeField(story: Story, from: string, to: string): Story {
+  const merges = story.tracking.merges?.map(
+    (merge) => renameFields(merge, new Map([[from, to]])) as KnownMerge,
+  );
+  return merges === undefined ? story : { ...story, tracking: { ...story.tracking, merges } };
+}

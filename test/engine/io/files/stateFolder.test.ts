@@ -1,0 +1,91 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { hostname, tmpdir } from "node:os";
+import path from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { FolderStore } from "../../../../engine/io/files/stateFolder.ts";
+import { WriterLock } from "../../../../engine/io/files/writerLock.ts";
+import { itOnUnix } from "../../../support/system.ts";
+
+function newFolder() {
+  const root = mkdtempSync(path.join(tmpdir(), "lanekeeper-state-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const folder = path.join(root, "prod");
+  const warnings: string[] = [];
+  const open = (mayWrite = () => true) =>
+    new FolderStore<Record<"names" | "answers", string[]>>(folder, {
+      mayWrite,
+      warn: (text) => warnings.push(text),
+      shared: ["answers"],
+    });
+  return { folder, file: path.join(folder, "names.json"), warnings, open };
+}
+
+itOnUnix("is for its user alone", () => {
+  const { folder, file, open } = newFolder();
+  open().write("names", ["web-1"]);
+  expect([folder, file].map((each) => statSync(each).mode & 0o777)).toEqual([0o700, 0o600]);
+  expect(open().read("names")).toEqual(["web-1"]);
+});
+
+it("sees what another process has written into a shared part", () => {
+  const { open } = newFolder();
+  const watcher = open();
+  expect(watcher.read("answers")).toBeUndefined();
+  open().write("answers", ["web-2"]);
+  expect(watcher.read("answers")).toEqual(["web-2"]);
+});
+
+it.each([
+  ["cut off", (text: string) => text.slice(0, 30)],
+  ["changed", (text: string) => text.replace("web-1", "web-9")],
+  ["empty", () => ""],
+])("moves a file aside that is %s", (_, damage) => {
+  const { folder, file, warnings, open } = newFolder();
+  open().write("names", ["web-1"]);
+  const damaged = damage(readFileSync(file, "utf8"));
+  writeFileSync(file, damaged);
+
+  const store = open();
+  expect([store.read("names"), warnings]).toEqual([undefined, [expect.stringContaining("is damaged")]]);
+  store.write("names", ["web-2"]);
+
+  const aside = readdirSync(folder).filter((name) => name.includes("damaged"));
+  expect(aside.map((name) => readFileSync(path.join(folder, name), "utf8"))).toEqual([damaged]);
+  expect(open().read("names")).toEqual(["web-2"]);
+});
+
+it("leaves a newer release's file alone, and still writes the others", () => {
+  const { file, open } = newFolder();
+  open().write("names", []);
+  writeFileSync(file, '{"version":2}');
+
+  const store = open();
+  store.write("names", ["web-1"]);
+  store.write("answers", ["web-2"]);
+  expect([readFileSync(file, "utf8"), store.read("names")]).toEqual(['{"version":2}', ["web-1"]]);
+  expect(open().read("answers")).toEqual(["web-2"]);
+});
+
+it("keeps in RAM what it can't write, and writes it later", () => {
+  const { folder, open } = newFolder();
+  writeFileSync(folder, "a file is in the way");
+  const store = open();
+  store.write("names", ["web-1"]);
+  expect([store.read("names"), store.failure]).toEqual([["web-1"], expect.any(String)]);
+
+  rmSync(folder);
+  store.flush();
+  expect([open().read("names"), store.failure]).toEqual([["web-1"], undefined]);
+});
+
+it.each([
+  ["a running process", `${hostname()} ${process.ppid}`, 0, false],
+  ["a process on another host", "elsewhere 1", 0, false],
+  ["one that has stopped renewing it", "elsewhere 1", 31_000, true],
+  ["a process that was killed", `${hostname()} 99999999`, 0, true],
+])("whether the lock of %s is taken over", (_, holder, ageMs, isTaken) => {
+  const { folder, open } = newFolder();
+  open().write("names", []);
+  writeFileSync(path.join(folder, "writer"), `${holder} ${Date.now() - ageMs}\n`);
+  expect(new WriterLock(folder).hold()).toBe(isTaken);
+});
