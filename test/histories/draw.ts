@@ -23,6 +23,8 @@ export interface History {
   readonly source: Source;
   readonly episodes: readonly Episode[];
   readonly checksAtS: readonly number[];
+  /** When the watcher is stopped, and for how long. */
+  readonly restarts?: readonly { readonly atS: number; readonly downS: number }[];
   readonly lengthS: number;
 }
 
@@ -46,11 +48,27 @@ const LENGTH_S = 900;
 const LONG_S = 1_500;
 /** The last minutes have no acts, so that every incident can end. */
 const CALM_S = 240;
+const RESTARTS_SEED = 1_000_000_000;
 const CLIENTS = 12;
 const SPARE_SERVERS = servers(HOME, 5).slice(3);
 
 export function drawHistory(seed: number): History {
-  return new Drawing(seed).history();
+  const history = new Drawing(seed).history();
+  return { ...history, restarts: drawRestarts(seed, history.lengthS) };
+}
+
+/** Up to three, with numbers of their own, so that a seed has the same acts with and without them. */
+function drawRestarts(seed: number, lengthS: number): NonNullable<History["restarts"]> {
+  const random = new SeededRandom(seed + RESTARTS_SEED);
+  const count = random.below(4);
+  const shareS = Math.floor((lengthS - CALM_S) / 3);
+  return Array.from({ length: count }, () => random.below(3))
+    .filter((share, at, all) => all.indexOf(share) === at)
+    .sort()
+    .map((share) => ({
+      atS: share * shareS + 10 + random.below(shareS - 80),
+      downS: [1, 10, 60][random.below(3)] ?? 1,
+    }));
 }
 
 class Drawing {

@@ -31,6 +31,7 @@ export function explain(history: History, { history: least, course, failure }: F
 export function timeline(history: History, course: Course, failures: readonly Failure[]): string {
   const lines: Line[] = [
     ...history.episodes.flat().map((act) => ({ atS: act.atS, truth: `> ${describeAct(act)}` })),
+    ...(course.restarts ?? []).map(({ atS, downS }) => ({ atS, said: `> the watcher stops for ${downS} s` })),
     ...truthLines(course),
     ...saidLines(course, failures),
     ...failures.map((failure) => ({ atS: failure.atS, said: `^^^ ${kindOf(failure)}` })),

@@ -42,15 +42,22 @@ interface Span {
   untilS: number;
   /** For each of its seconds, for how long the asked agent has been able to show it. */
   readonly shownForS: number[];
+  /** The same, but counted anew when the watcher starts. */
+  readonly watchedForS: number[];
 }
+
+/** Whether no watcher runs in this second. That excuses only a delay: pages and ends are owed as without a restart. */
+type IsDown = (atS: number) => boolean;
 
 /** A page may come this long after its trouble has ended, since it rests on readings from before. */
 const LAG_S = 45;
 /** Elections within this time are in a row. */
 const IN_A_ROW_S = 300;
 
-export function findFailures(source: Source, { moments, pages, checks }: Course): Failure[] {
-  const spans = spansOf(moments);
+export function findFailures(source: Source, { moments, pages, checks, restarts = [] }: Course): Failure[] {
+  const isDown = (atS: number): boolean =>
+    restarts.some((each) => atS >= each.atS && atS <= each.atS + each.downS);
+  const spans = spansOf(moments, isDown);
   const pageable = spans.filter(({ trouble }) => mayPage(trouble));
   const incidents = [...groupBy(pages, ({ incident }) => incident).values()];
 
@@ -59,8 +66,8 @@ export function findFailures(source: Source, { moments, pages, checks }: Course)
     ...pageable.flatMap((span) => missingPage(span, pages, spans, source)),
     ...unfoundedPages(incidents, pageable, spans),
     ...pageable.flatMap((span) => earlyEnd(span, pages)),
-    ...incidents.flatMap((incident) => lateEnd(incident, moments)),
-    ...incidents.flatMap((incident) => missingOwnEnd(incident, moments)),
+    ...incidents.flatMap((incident) => lateEnd(incident, moments, isDown)),
+    ...incidents.flatMap((incident) => missingOwnEnd(incident, moments, isDown)),
     ...checks.flatMap((check) => needlessError(check, moments)),
   ].sort((a, b) => a.atS - b.atS);
 }
@@ -100,7 +107,7 @@ function missingPage(span: Span, pages: readonly Page[], spans: readonly Span[],
   if (!shownBy.includes(source.reach) || trouble.acceptance === "lapsing") return [];
 
   const outages = spans.filter((each) => each !== span && OUTAGES.includes(each.trouble.kind));
-  const dueAfterS = span.shownForS.findIndex((shownS, second) => {
+  const dueAfterS = span.watchedForS.findIndex((shownS, second) => {
     const nowS = span.fromS + second;
     const followsOutage = outages.some((outage) => meets(outage, nowS - shownS - AFTER_OUTAGE_S, nowS));
     return shownS > noticedS + waitS + (followsOutage ? AFTER_OUTAGE_S : 0);
@@ -177,19 +184,19 @@ function earlyEnd({ trouble, fromS, untilS }: Span, pages: readonly Page[]): Fai
 }
 
 /** Rule 3: an incident ends soon after the repair can be read. */
-function lateEnd(incident: readonly Page[], moments: readonly Moment[]): Failure[] {
+function lateEnd(incident: readonly Page[], moments: readonly Moment[], isDown: IsDown): Failure[] {
   const [first] = incident as [Page];
   const claims = incident.flatMap(({ updates }) => updates.flatMap((update) => update.claims));
   const endedAtS = Math.max(...incident.map((page) => page.endedAtS));
   const keepsOpen = (trouble: Trouble): boolean =>
     hindersReading(trouble) || (mayPage(trouble) && claims.some((claim) => mayExplain(trouble, claim)));
 
-  const atS = calmAtS(first.atS, endedAtS, moments, keepsOpen);
+  const atS = calmAtS(first.atS, endedAtS, moments, keepsOpen, isDown);
   return atS === undefined ? [] : [{ rule: "lateEnd", about: topicOf(first), atS }];
 }
 
 /** Rule 3: the page about a further server ends when that server is back, even if the first is still down. */
-function missingOwnEnd(incident: readonly Page[], moments: readonly Moment[]): Failure[] {
+function missingOwnEnd(incident: readonly Page[], moments: readonly Moment[], isDown: IsDown): Failure[] {
   const namesIn = (page: Page): string[] =>
     claimsAt(page, page.atS).flatMap(({ kind, names }) => (kind === "serversDown" ? names : []));
 
@@ -202,7 +209,7 @@ function missingOwnEnd(incident: readonly Page[], moments: readonly Moment[]): F
       hindersReading(trouble) ||
       trouble.kind === "datacenterUnreachable" ||
       own.includes(trouble.member ?? "");
-    const atS = calmAtS(page.atS, page.endedAtS, moments, keepsOpen);
+    const atS = calmAtS(page.atS, page.endedAtS, moments, keepsOpen, isDown);
     const isOtherOpen = atS !== undefined && earlier.some(({ endedAtS }) => endedAtS > atS);
     return isOtherOpen ? { rule: "noOwnEnd", about: "serverDown", atS } : [];
   });
@@ -214,10 +221,11 @@ function calmAtS(
   untilS: number,
   moments: readonly Moment[],
   isSuch: (trouble: Trouble) => boolean,
+  isDown: IsDown,
 ): number | undefined {
   let goodForS = 0;
   for (const [second, moment] of moments.slice(fromS, untilS).entries()) {
-    goodForS = moment.some(isSuch) ? 0 : goodForS + 1;
+    goodForS = moment.some(isSuch) || isDown(fromS + second) ? 0 : goodForS + 1;
     if (goodForS > ENDS_WITHIN_S) return fromS + second;
   }
   return undefined;
@@ -270,7 +278,7 @@ function meets(span: Span, fromS: number, untilS: number): boolean {
   return span.fromS <= untilS && span.untilS >= fromS;
 }
 
-function spansOf(moments: readonly Moment[]): Span[] {
+function spansOf(moments: readonly Moment[], isDown: IsDown): Span[] {
   const spans: Span[] = [];
   const latest = new Map<string, Span>();
 
@@ -278,13 +286,14 @@ function spansOf(moments: readonly Moment[]): Span[] {
     for (const trouble of moment.filter(({ mayBeOver }) => mayBeOver !== true)) {
       let span = latest.get(nameOf(trouble));
       if (span?.untilS !== atS - 1) {
-        span = { trouble, fromS: atS, untilS: atS, shownForS: [] };
+        span = { trouble, fromS: atS, untilS: atS, shownForS: [], watchedForS: [] };
         latest.set(nameOf(trouble), span);
         spans.push(span);
       }
 
       span.untilS = atS;
       span.shownForS.push(trouble.isHidden ? 0 : (span.shownForS.at(-1) ?? 0) + 1);
+      span.watchedForS.push(trouble.isHidden || isDown(atS) ? 0 : (span.watchedForS.at(-1) ?? 0) + 1);
     }
   return spans;
 }

@@ -2,6 +2,9 @@
 import { inVirtualTime } from "./clock.ts";
 
 import { Command } from "commander";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -31,11 +34,13 @@ export interface Check {
 export interface Course {
   /** One for each second. */
   readonly moments: readonly Moment[];
+  readonly restarts?: History["restarts"];
   readonly pages: readonly Page[];
   readonly checks: readonly Check[];
 }
 
 const WEBHOOK = "http://127.77.99.1:9093";
+const TEMPORARY = tmpdir();
 const LONG_AGO_S = 300;
 const REACH = { url: [], federation: ["--federation"], cidr: ["--cidr=127.77.0.0/16"] };
 
@@ -60,7 +65,13 @@ async function run(history: History): Promise<Course> {
       ? receiver.answer(secondsSoFar(), body)
       : api.answer(url, headers["x-consul-token"] === TOKEN),
   );
-  process.env = { CONSUL_HTTP_ADDR: urlOf(source), CONSUL_HTTP_TOKEN: TOKEN, LANEKEEPER_NO_LOCAL_AGENT: "1" };
+  const state = mkdtempSync(path.join(TEMPORARY, "lanekeeper-history-"));
+  process.env = {
+    CONSUL_HTTP_ADDR: urlOf(source),
+    CONSUL_HTTP_TOKEN: TOKEN,
+    LANEKEEPER_NO_LOCAL_AGENT: "1",
+    XDG_STATE_HOME: state,
+  };
 
   const moments: Moment[] = [];
   const checks: Promise<Check>[] = [];
@@ -75,9 +86,17 @@ async function run(history: History): Promise<Course> {
     }
   };
 
-  const code = await watch(source, playActs());
-  if (moments.length < history.lengthS) throw new Error(`observe ended with ${code} in seed ${history.seed}`);
-  return { moments, pages: receiver.pages, checks: await Promise.all(checks) };
+  const acts = playActs();
+  const restarts = (history.restarts ?? []).filter(({ atS, downS }) => atS + downS < history.lengthS);
+  for (const { atS, downS } of [...restarts, { atS: history.lengthS, downS: 0 }]) {
+    const code = await watch(source, downS === 0 ? acts : sleep(1_000 * (atS - secondsSoFar())));
+    if (moments.length < atS) throw new Error(`observe ended with ${code} in seed ${history.seed}`);
+    await sleep(1_000 * downS);
+  }
+
+  const course = { moments, restarts, pages: receiver.pages, checks: await Promise.all(checks) };
+  rmSync(state, { recursive: true });
+  return course;
 }
 
 function watch(source: Source, stopped: Promise<void>): Promise<number> {
