@@ -7,6 +7,7 @@ export { escapeControlChars } from "./base/controlChars.ts";
 export { formatVia, parseVia, type Via } from "./base/via.ts";
 export { splitList } from "./base/shell.ts";
 export { series } from "./base/message.ts";
+export { decodeText } from "./io/files/decodeText.ts";
 export { parseDatacenters } from "./simulate/testCluster/topology.ts";
 export { parseApiUrl } from "./protocol/products/apiUrl.ts";
 export type { FirewallFormat, RuleFile } from "./remediate/firewall/format.ts";

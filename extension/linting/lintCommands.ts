@@ -1,6 +1,11 @@
 /** The commands of linting, and what the quick fixes and lenses call. */
 import * as vscode from "vscode";
-import type { FindingLocation, FindingStart, LaneConflict } from "../../engine/index.ts";
+import {
+  decodeText,
+  type FindingLocation,
+  type FindingStart,
+  type LaneConflict,
+} from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { COMMANDS, CONTEXTS, LINT_ACTIONS, SETTINGS, VIEWS } from "../contributions.ts";
@@ -131,9 +136,7 @@ async function createBaseline(linting: Linting, add?: FindingStart): Promise<voi
   const { baseline } = readLintSettings();
   const name = baseline === "" ? BASELINE : baseline;
   const uri = inWorkspace(name);
-  const before = (await exists(uri))
-    ? new TextDecoder().decode(await vscode.workspace.fs.readFile(uri))
-    : undefined;
+  const before = (await exists(uri)) ? decodeText(await vscode.workspace.fs.readFile(uri)) : undefined;
   const problem = before === undefined ? undefined : await whyKeepFile(before, add !== undefined);
   if (problem !== undefined) throw new Error(`${name}: ${problem}`);
   if (baseline === "" && !(await maySetBaseline(name))) return;

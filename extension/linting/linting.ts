@@ -3,19 +3,20 @@
  * runs in a thread, which reads files itself; open documents are sent to it.
  */
 import * as vscode from "vscode";
-import type {
-  EditorJoinLine,
-  FileFindings,
-  FindingLocation,
-  FleetSummary,
-  JoinLines,
-  LintCommand,
-  LintQuestions,
-  LintReply,
-  LintRoot,
-  LivePool,
-  MergedPool,
-  RehearsalPage,
+import {
+  decodeText,
+  type EditorJoinLine,
+  type FileFindings,
+  type FindingLocation,
+  type FleetSummary,
+  type JoinLines,
+  type LintCommand,
+  type LintQuestions,
+  type LintReply,
+  type LintRoot,
+  type LivePool,
+  type MergedPool,
+  type RehearsalPage,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Log } from "../workbench/log.ts";
@@ -276,7 +277,7 @@ async function sendVirtualFile(thread: LintWorker, uri: vscode.Uri): Promise<voi
   const bytes = await vscode.workspace.fs.readFile(uri).then(undefined, () => undefined);
   if (path === undefined || !isLintedName(path)) return;
   if (bytes === undefined) thread.send({ kind: "gone", path });
-  else thread.send({ kind: "text", path, text: new TextDecoder().decode(bytes), version: undefined });
+  else thread.send({ kind: "text", path, text: decodeText(bytes), version: undefined });
 }
 
 /** `onCrash` is called at most once, with the reason, if the thread ends by itself. */

@@ -1,5 +1,6 @@
 /** The stored description of a pool, and the request to attach it. Keys and tokens are stored elsewhere. */
 import {
+  decodeText,
   formatAddress,
   formatVia,
   type AttachRequest,
@@ -123,11 +124,12 @@ export async function readTlsFiles(api: KnownApi | undefined): Promise<TlsIdenti
   if (api?.kind !== "consulHttp") return {};
   // Imported only when needed, so that activation stays fast.
   const { readFile } = await import("node:fs/promises");
+  const read = (file: string): Promise<string> => readFile(file).then(decodeText);
   const { caFile, clientCertFile, clientKeyFile, serverName } = api;
   return {
-    ...(caFile === undefined ? {} : { ca: await readFile(caFile, "utf8") }),
-    ...(clientCertFile === undefined ? {} : { clientCertificate: await readFile(clientCertFile, "utf8") }),
-    ...(clientKeyFile === undefined ? {} : { clientKey: await readFile(clientKeyFile, "utf8") }),
+    ...(caFile === undefined ? {} : { ca: await read(caFile) }),
+    ...(clientCertFile === undefined ? {} : { clientCertificate: await read(clientCertFile) }),
+    ...(clientKeyFile === undefined ? {} : { clientKey: await read(clientKeyFile) }),
     ...(serverName === undefined ? {} : { serverName }),
   };
 }

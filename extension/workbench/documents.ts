@@ -7,6 +7,7 @@
 import { homedir } from "node:os";
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
+import { decodeText } from "../../engine/index.ts";
 import type { ShownResult } from "../../webview/protocol.ts";
 import { COMMANDS, HCL } from "../contributions.ts";
 import { showInformation } from "./showMessage.ts";
@@ -95,8 +96,7 @@ export async function writeInFolder(folder: vscode.Uri, files: readonly FileToWr
   const written = writeFiles(
     located.map(({ uri, text, replaces }) => ({
       ...generatedFile(uri.fsPath, text),
-      whyKeep: (existing) =>
-        new TextDecoder().decode(existing) === replaces ? undefined : t`there is a file already`,
+      whyKeep: (existing) => (decodeText(existing) === replaces ? undefined : t`there is a file already`),
     })),
     { createFolders: true },
   );

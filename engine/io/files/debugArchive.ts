@@ -122,7 +122,7 @@ async function* readWantedFiles(bytes: AsyncIterable<Uint8Array>) {
   const entries = ReadableStream.from(bytes).pipeThrough(createTarDecoder({ strict: true }));
   for await (const { header, body } of explainDamage(entries)) {
     if (header.type === "file" && WANTED.test(header.name))
-      yield { file: header.name, parts: explainDamage(body.pipeThrough(new TextDecoderStream())) };
+      yield { file: header.name, parts: explainDamage(textParts(body)) };
     // In modern-tar 0.8.7, `body.cancel()` can cut off a later file, whose reader then waits forever.
     else await body.pipeTo(new WritableStream()).catch(() => undefined); // The next entry reports the error.
   }

@@ -2,6 +2,7 @@
 import path from "node:path";
 import { t } from "../../base/message.ts";
 import type { OutputFile } from "./writeFiles.ts";
+import { decodeText } from "./decodeText.ts";
 
 /** How generated files begin, in this release and in earlier ones. */
 const HEADERS: readonly RegExp[] = [
@@ -29,7 +30,7 @@ export function generatedFilesIn(
 }
 
 function whyKeep(existing: Buffer): string | undefined {
-  const text = existing.toString();
+  const text = decodeText(existing);
   return HEADERS.some((header) => header.test(text))
     ? undefined
     : t`it exists, and Lanekeeper didn't write it. Move it away, or choose another place for the output`;

@@ -1,15 +1,14 @@
-/** Reads texts of any size piece by piece, in whatever encoding, also compressed with gzip. */
+/** Reads texts of any size piece by piece, also compressed with gzip. */
 import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import { pipeline } from "node:stream";
-import { StringDecoder } from "node:string_decoder";
 import { createGunzip } from "node:zlib";
 import { PasteStream, type Paste } from "../../diagnose/input/paste.ts";
-import { decoderFor, encodingOf, type Encoding } from "./decodeText.ts";
+import { decoderFor } from "./decodeText.ts";
 
 /** What can be read of a file or of standard input, and of an archive when it is unpacked. */
 export const TEXT_BYTES_MAX = 8 * 1024 ** 3;
 const TOO_LARGE = `it has more than ${TEXT_BYTES_MAX / 1024 ** 3} GB. Give the part from the time of the merge`;
-/** The minimum size of the first part, which is used to detect the encoding. */
+/** The minimum size of the first part, which shows what kind of file it is. */
 const FIRST_PART_BYTES = 1_048_576;
 /** Each read costs a trip to another thread. */
 const READ_BYTES = 524_288;
@@ -36,21 +35,15 @@ export function isPipe(file: string): boolean {
 }
 
 export async function* textParts(bytes: Bytes): AsyncGenerator<string> {
-  let decode: ((part: Uint8Array) => string) | undefined;
+  let decoder: ReturnType<typeof decoderFor> | undefined;
   for await (const part of plainBytes(bytes)) {
-    decode ??= textDecoderFor(part);
-    yield decode(part);
+    if (decoder === undefined) {
+      decoder = decoderFor(part);
+      refuseBinary(part, decoder.encoding);
+    }
+    yield decoder.decode(part, { stream: true });
   }
-}
-
-function textDecoderFor(beginning: Uint8Array): (part: Uint8Array) => string {
-  const encoding = encodingOf(beginning);
-  refuseBinary(beginning, encoding);
-  // `StringDecoder` returns one-byte strings where possible, which are faster to search than `TextDecoder`'s.
-  const utf8 = new StringDecoder("utf8");
-  if (encoding === "utf-8") return (part) => utf8.write(part);
-  const other = decoderFor(beginning);
-  return (part) => other.decode(part, { stream: true });
+  if (decoder !== undefined) yield decoder.decode();
 }
 
 /** Magic bytes of formats that users mistake for plain logs, with advice on extracting the text. */
@@ -68,7 +61,7 @@ const SAMPLE_BYTES = 8_192;
 /** Random bytes have twice this share of control characters, and programs more. A damaged log has a few. */
 const CONTROL_SHARE_MAX = 0.05;
 
-function refuseBinary(beginning: Uint8Array, encoding: Encoding): void {
+function refuseBinary(beginning: Uint8Array, encoding: string): void {
   const bytes = Buffer.from(beginning.subarray(0, SAMPLE_BYTES)).toString("latin1");
   const known = SIGNATURES.find(([signature]) => signature.test(bytes));
   if (known !== undefined) throw new UnreadableText(`it is ${known[1]}`);
@@ -76,7 +69,9 @@ function refuseBinary(beginning: Uint8Array, encoding: Encoding): void {
   const sample = bytes.replace(/\0+/g, "\0");
   const controls = sample.match(/[\0-\x06\x0e-\x1a\x1c-\x1f]/g)?.length ?? 0;
   if (!encoding.startsWith("utf-16") && controls > 1 + CONTROL_SHARE_MAX * sample.length)
-    throw new UnreadableText("it isn't text. Give a log, or the output of a command");
+    throw new UnreadableText(
+      "it isn't text in UTF-8, or in UTF-16 with a byte order mark. Give a log, or the output of a command",
+    );
 }
 
 /** `name` is the text's name for people. */

@@ -9,6 +9,7 @@ import { FIREWALL_FORMAT_IDS, type RuleFile } from "../../remediate/firewall/for
 import { t } from "../../base/message.ts";
 import { POOL_KINDS } from "../../base/products.ts";
 import { withLock } from "./fileLock.ts";
+import { decodeText } from "./decodeText.ts";
 import { reasonOf } from "./fileReason.ts";
 import { generatedFile } from "./generatedFiles.ts";
 import { writeFiles, type OutputFile } from "./writeFiles.ts";
@@ -84,7 +85,7 @@ function readStored(folder: string): Result<{ readonly journal: Journal; readonl
     const hint = isMissing ? "; `lanekeeper unmix plan` makes such a folder" : "";
     return fail(`cannot read ${file}: ${reasonOf(error)}${hint}`);
   }
-  const journal = parseJournal(bytes.toString());
+  const journal = parseJournal(decodeText(bytes));
   return journal.ok
     ? ok({ journal: correctClockSetback(journal.value, Date.now()), bytes })
     : fail(`${file}: ${journal.error}`);

@@ -1,5 +1,4 @@
 /** Finds and reads the files that may configure an agent, and reports those that can't be read. */
-import { isUtf8 } from "node:buffer";
 import {
   closeSync,
   openSync,
@@ -11,17 +10,18 @@ import {
   type Stats,
 } from "node:fs";
 import path from "node:path";
+import { fail, ok, type Result } from "../../base/result.ts";
 import { reasonOf } from "./fileReason.ts";
 import { SNAPSHOT_PATH } from "../../lint/model/snapshot.ts";
 import { FOLDERS_IGNORED } from "../../lint/fileNames.ts";
 import { isRecognizedByContent, dependsOnContent, mayMatter } from "../../lint/session.ts";
-import { decoderFor, encodeText, encodingOf } from "./decodeText.ts";
+import { decoderFor, decodeText } from "./decodeText.ts";
 
 /** Larger than any agent's config, and small enough to read a thousand of them. */
 export const FILE_BYTES_MAX = 2 * 1_048_576;
 const FILES_MAX = 50_000;
 const DEPTH_MAX = 40;
-export const NOT_TEXT = "not a text file";
+export const NOT_TEXT = "not a text file in UTF-8, or in UTF-16 with a byte order mark";
 /** How much of a larger file is searched for signs of an agent's config. */
 const SEARCHED_BYTES_MAX = 64 * 1_048_576;
 const AGENT_SETTINGS = [
@@ -187,7 +187,10 @@ class Walk {
       );
       if (text !== undefined) {
         if (isNamed || isRecognizedByContent(name, text)) this.texts.set(name, text);
-      } else if (isNamed || (!dependsOnContent(name) && /[-_]join\b|\bdatacenter\b/.test(bytes.toString())))
+      } else if (
+        isNamed ||
+        (!dependsOnContent(name) && /[-_]join\b|\bdatacenter\b/.test(searchableText(bytes)))
+      )
         this.leaveOut(file, NOT_TEXT);
     }
   }
@@ -209,11 +212,16 @@ function mayConfigureAgent(file: string, sizeBytes: number): boolean {
   const descriptor = openSync(file, "r");
   try {
     const buffer = Buffer.allocUnsafe(Math.min(sizeBytes, SEARCHED_BYTES_MAX));
-    const text = buffer.toString("latin1", 0, readSync(descriptor, buffer));
+    const text = searchableText(buffer.subarray(0, readSync(descriptor, buffer)));
     return AGENT_SETTINGS.some((setting) => setting.test(text));
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** For a file that isn't read: without zeros, its words can be found even if it is UTF-16 without a mark. */
+function searchableText(bytes: Buffer): string {
+  return decodeText(bytes).replaceAll("\0", "");
 }
 
 function isFolder(file: string): boolean {
@@ -228,18 +236,28 @@ export function statOf(file: string): Stats | undefined {
   }
 }
 
-/** Returns undefined for binary data. A byte order mark is kept, so that offsets and fixes preserve it. */
-export function decodeConfig(bytes: Buffer): string | undefined {
-  if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString();
-  const encoding = encodingOf(bytes);
-  const isWide = encoding.startsWith("utf-16");
-  if (isWide ? bytes.length % 2 === 1 : bytes.includes(0)) return undefined;
-  return decoderFor(bytes, true).decode(bytes);
+/** The text of one file, or why it can't be read. */
+export function readConfigText(file: string): Result<string, string> {
+  try {
+    const text = decodeConfig(readFileSync(file));
+    return text === undefined ? fail(NOT_TEXT) : ok(text);
+  } catch (cause) {
+    return fail(reasonOf(cause));
+  }
 }
 
-/** Encodes the text as `like` is encoded; undefined if that encoding is unknown or would lose bytes. */
+/** Returns undefined for binary data. A byte order mark is kept, so that offsets and fixes preserve it. */
+export function decodeConfig(bytes: Uint8Array): string | undefined {
+  const text = decoderFor(bytes, { ignoreBOM: true }).decode(bytes);
+  return text.includes("\0") ? undefined : text;
+}
+
+/** Encodes the text as `like` is encoded; undefined if `like` has bytes that its own text doesn't give back. */
 export function encodeLike(text: string, like: Buffer): Buffer | undefined {
-  const encoding = encodingOf(like);
-  const isSafe = encodeText(decodeConfig(like) ?? "", encoding)?.equals(like) === true;
-  return isSafe ? encodeText(text, encoding) : undefined;
+  const { encoding } = decoderFor(like);
+  const encode = (each: string): Buffer => {
+    const bytes = Buffer.from(each, encoding === "utf-8" ? "utf8" : "utf16le");
+    return encoding === "utf-16be" ? bytes.swap16() : bytes;
+  };
+  return encode(decodeConfig(like) ?? "").equals(like) ? encode(text) : undefined;
 }

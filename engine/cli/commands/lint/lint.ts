@@ -3,6 +3,7 @@
  * codes: 0 nothing at or above `--fail-on`, 1 findings, 2 wrong use or something that could not be read.
  */
 import { reasonOf } from "../../../io/files/fileReason.ts";
+import { decodeText } from "../../../io/files/decodeText.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
 import path from "node:path";
 import { BaseCommit } from "../../../io/files/baseCommit.ts";
@@ -121,7 +122,7 @@ async function report(
       {
         path: args.writeBaseline,
         content: writeBaseline(kept, prints),
-        whyKeep: (existing) => whyKeepBaseline(existing.toString()),
+        whyKeep: (existing) => whyKeepBaseline(decodeText(existing)),
       },
     ]);
     if (!written.ok) return reportMisuse({ stderr }, `lanekeeper lint: ${written.error.message}`);

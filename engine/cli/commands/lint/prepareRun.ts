@@ -1,10 +1,8 @@
 /** What one run of `lanekeeper lint` works on: the files, how to filter their findings, and the baseline. */
-import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Readable } from "node:stream";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { reasonOf } from "../../../io/files/fileReason.ts";
 import { readBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
 import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../../../lint/config/config.ts";
 import { compileIgnore, createRefiner, type Refine } from "../../../lint/config/filterFindings.ts";
@@ -14,7 +12,14 @@ import { SourceText } from "../../../lint/model/source.ts";
 import { parseYaml } from "../../../lint/parse/yaml.ts";
 import { RULES } from "../../../lint/rules/index.ts";
 import { createSession, type SessionOptions } from "../../../lint/session.ts";
-import { discover, foldersAbove, rootOf, statOf, type Workspace } from "../../../io/files/workspaceFiles.ts";
+import {
+  discover,
+  foldersAbove,
+  readConfigText,
+  rootOf,
+  statOf,
+  type Workspace,
+} from "../../../io/files/workspaceFiles.ts";
 import { isPiped, withPipedInput } from "./pipedInput.ts";
 import type { Format } from "./render.ts";
 import { RULE_NAMES } from "../../../io/files/rulePages.ts";
@@ -73,9 +78,9 @@ export async function prepareRun(
   if (args.dryRun === true && !args.fix) return fail("--dry-run shows what --fix would do; give both");
 
   const root = rootOf(places);
-  const config = await loadConfig(args.config, root);
+  const config = loadConfig(args.config, root);
   if (!config.ok) return config;
-  const baseline = await loadBaseline(args.baseline);
+  const baseline = loadBaseline(args.baseline);
   if (!baseline.ok) return baseline;
 
   const globPath = globPathOf(config.value, root);
@@ -118,11 +123,11 @@ function globPathOf({ folder }: ConfigFile, root: string): (name: string) => str
   return (name) => path.posix.join(prefix, name);
 }
 
-async function loadBaseline(file: string | undefined): Promise<Result<readonly BaselineEntry[], string>> {
+function loadBaseline(file: string | undefined): Result<readonly BaselineEntry[], string> {
   if (file === undefined) return ok([]);
-  const text = await readFile(file, "utf8").catch((cause: unknown) => cause);
-  if (typeof text !== "string") return fail(`cannot read the baseline ${file}: ${reasonOf(text)}`);
-  const entries = readBaseline(text);
+  const text = readConfigText(file);
+  if (!text.ok) return fail(`cannot read the baseline ${file}: ${text.error}`);
+  const entries = readBaseline(text.value);
   return entries.ok ? entries : fail(`${file}: ${entries.error}`);
 }
 
@@ -135,12 +140,12 @@ interface ConfigFile {
 }
 
 /** The named file, else the nearest one from the workspace upwards; problems are lines of `file:line:column: what`. */
-async function loadConfig(named: string | undefined, root: string): Promise<Result<ConfigFile, string>> {
+function loadConfig(named: string | undefined, root: string): Result<ConfigFile, string> {
   const file = named ?? nearestConfig(root);
   if (file === undefined) return ok({ config: DEFAULT_CONFIG, folder: root });
-  const text = await readFile(file, "utf8").catch((cause: unknown) => cause);
-  if (typeof text !== "string") return fail(`cannot read ${file}: ${reasonOf(text)}`);
-  const source = new SourceText(file, text);
+  const text = readConfigText(file);
+  if (!text.ok) return fail(`cannot read ${file}: ${text.error}`);
+  const source = new SourceText(file, text.value);
   const { config, problems } = readConfig(parseYaml(source.text), RULE_NAMES);
   const lines = problems.map(({ message, span }) => {
     const { line, column } = source.position(span.start);

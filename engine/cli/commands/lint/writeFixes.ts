@@ -52,7 +52,7 @@ function writeFixedText(
   read: string | undefined,
 ): string | undefined {
   const content = encodeLike(text, was);
-  if (content === undefined) return "it is neither UTF-8 nor UTF-16";
+  if (content === undefined) return "it has bytes that aren't UTF-8. Save it as UTF-8, and run this again";
   // The same file was already fixed under another name, through a link.
   if (content.equals(was)) return undefined;
   const changed = "another program changed it at the same time";

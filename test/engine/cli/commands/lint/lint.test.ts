@@ -253,16 +253,17 @@ it("--fix goes on after a file that may not be written, names it, and ends with 
   expect(err).toContain("not fixed b.hcl: there is no permission");
 });
 
-it("--fix keeps each file's encoding and byte order mark", async () => {
+it("--fix keeps each file's encoding and byte order mark, and leaves a file with other bytes alone", async () => {
   const text = '# Grüße\r\ndatacenter = "OSL"\r\nretry_join = ["10.1.0.11"]\r\n';
   const root = workspace({ "a.hcl": "", "b.hcl": `\ufeff${text}`, "c.hcl": "" });
   writeFileSync(path.join(root, "a.hcl"), `\ufeff${text}`, "utf16le");
   writeFileSync(path.join(root, "c.hcl"), text, "latin1");
-  await lint({ places: [root], fix: true });
+  const { err } = await lint({ places: [root], fix: true });
   const fixed = `\ufeff${text.replace("OSL", "osl")}`;
   expect(readFileSync(path.join(root, "a.hcl"), "utf16le")).toBe(fixed);
   expect(readFileSync(path.join(root, "b.hcl"), "utf8")).toBe(fixed);
-  expect(readFileSync(path.join(root, "c.hcl"), "latin1")).toBe(text.replace("OSL", "osl"));
+  expect(readFileSync(path.join(root, "c.hcl"), "latin1")).toBe(text);
+  expect(err).toContain("not fixed c.hcl: it has bytes that aren't UTF-8. Save it as UTF-8");
 });
 
 it("--dry-run prints what --fix would do, without secrets, and writes nothing", async () => {
