@@ -12,6 +12,7 @@
  */
 import { withoutPort } from "../../../base/hostPort.ts";
 import { reasonOf } from "../../files/fileReason.ts";
+import { decodeText } from "../../files/decodeText.ts";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -372,7 +373,7 @@ async function tlsIdentity(
 }
 
 async function certificatesOf(files: readonly string[]): Promise<string[]> {
-  const texts = await Promise.all(files.map((file) => readFile(file, "utf8").catch(() => "")));
+  const texts = await Promise.all(files.map((file) => readFile(file).then(decodeText, () => "")));
   return texts.filter((text) => text.includes("-----BEGIN CERTIFICATE-----"));
 }
 
@@ -427,7 +428,7 @@ async function serfTarget(
 /** The error names the file, but never its content. */
 async function readPem(file: string): Promise<Result<string, string>> {
   try {
-    return ok(await readFile(file, "utf8"));
+    return ok(decodeText(await readFile(file)));
   } catch (error) {
     return fail(`cannot read the PEM file ${file}: ${reasonOf(error)}`);
   }

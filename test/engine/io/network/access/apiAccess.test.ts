@@ -229,3 +229,10 @@ it.each([
   const place = await resolveApiTarget(named, {});
   expect(place.ok ? "" : place.error).toContain(words);
 });
+
+it.each(["utf8", "utf16le"] as const)("reads certificates in %s with a byte order mark", async (encoding) => {
+  const authorities = mkdtempSync(path.join(folder, "marked-"));
+  writeFileSync(path.join(authorities, "ca.pem"), `\ufeff${PEM}`, encoding);
+  expect(await caWith({ CONSUL_CACERT: path.join(authorities, "ca.pem") })).toBe(PEM);
+  expect(await caWith({ CONSUL_CAPATH: authorities })).toBe(PEM);
+});
