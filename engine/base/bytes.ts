@@ -1,6 +1,6 @@
 /** Byte arrays: joined, compared, and converted to text and back without loss. */
 import { fail, ok, type Result } from "./result.ts";
-import { t } from "./message.ts";
+import { msg, t } from "./message.ts";
 
 export const EMPTY_BYTES = new Uint8Array(0);
 
@@ -48,6 +48,14 @@ export function bytesFromText(text: string): Uint8Array {
   }
   return concatBytes(parts);
 }
+
+/** Whether the text has U+FFFD, which stands for bytes that we, an editor or a terminal couldn't read as UTF-8. */
+export function hasLostBytes(text: string): boolean {
+  return text.includes("\ufffd");
+}
+
+/** Follows the file and line of a name or an address that `hasLostBytes`. */
+export const LOST_BYTES = msg`This line has bytes that aren't UTF-8. Save the file as UTF-8, with the right characters.`;
 
 function decodeWithEscapes(bytes: Uint8Array): string {
   let text = "";

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { cidrContains, formatCidr } from "../../base/address.ts";
+import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { joinMessages, listed, msg, series, t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { sideArguments } from "../../diagnose/census/sidePairs.ts";
@@ -122,6 +123,9 @@ export async function readRoster(
       `${name} has no list of members${plane}; paste what \`consul members\` or \`serf members\` prints, or the page /memberlist`,
     );
   }
+
+  const lost = found.roster.unread.find(({ text }) => hasLostBytes(text));
+  if (lost !== undefined) return fail(t`${lost.from}: line ${lost.line}: ${LOST_BYTES}`);
 
   const kind = kindOf(found.roster, evidence, options.ring);
   if (!kind.ok) return fail(`${name} ${kind.error}`);

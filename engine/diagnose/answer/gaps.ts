@@ -12,6 +12,7 @@
  *   `ring: "members"` for the gossip pool's.
  */
 import { ipOf } from "../../base/hostPort.ts";
+import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/text/commandWords.ts";
@@ -184,7 +185,7 @@ export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Di
     others.length === 0
       ? msg`${from}, line ${line} may name a member, but was not read completely: "${text}".`
       : msg`${from}, line ${line} may name a member, but was not read completely, like ${others.length}{one other|# others}: "${text}".`;
-  return [{ kind: "unread", what, ask }];
+  return [{ kind: "unread", what: joinMessages([what, hasLostBytes(text) ? LOST_BYTES : ""]), ask }];
 }
 
 /**

@@ -34,7 +34,16 @@ import { hasColumns, isOtherHead, mayBeRow } from "./text/cells.ts";
 import type { PartCursor, LogLine } from "./text/line.ts";
 import { timeIn } from "./logs/logLine.ts";
 import type { ParsedMessage } from "./logs/logMessage.ts";
-import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./lists/openTable.ts";
+import {
+  MEMBERS,
+  NO_HEAD,
+  OpenTable,
+  PEERS,
+  SHOWN_MAX,
+  splitAtKnown,
+  type RowKind,
+  type TableStart,
+} from "./lists/openTable.ts";
 import type { Output } from "./cleanup/separateOutputs.ts";
 import { deployedPeers } from "./lists/podTable.ts";
 
@@ -217,11 +226,23 @@ export class EvidenceBuilder {
     for (const store of stores) if (this.stores.length < LISTS_MAX) this.stores.push({ ...store, from });
 
     const between = unreadAt.map((at) => cursor.moveTo(at).quote());
-    const coverageOf = (values: readonly string[]): InputCoverage => ({
-      unread: [...values.map((text) => cursor.quote(text)), ...between],
-      truncated: [],
-    });
+    const sortOut = <Value>(
+      { lostName }: RowKind<Value>,
+      all: readonly Value[],
+      unread: readonly string[],
+    ) => {
+      const lost = all
+        .flatMap((value) => lostName(value) ?? [])
+        .slice(0, SHOWN_MAX)
+        .map((name) => cursor.find(name, next).quote(name));
+      const coverage = {
+        unread: [...lost, ...unread.map((text) => cursor.quote(text)), ...between],
+        truncated: [],
+      };
+      return { values: all.filter((value) => lostName(value) === undefined), coverage };
+    };
     for (const { members, unread, command, isCatalog, ring } of lists) {
+      const { values, coverage } = sortOut(MEMBERS, members, unread);
       this.hasListOfCommand = true;
       this.keep({
         from,
@@ -232,13 +253,14 @@ export class EvidenceBuilder {
         ...(isCatalog ? { isCatalog } : {}),
         ...(ring === undefined ? {} : { ring }),
         beganAs: "",
-        members: members.map((member) => (member.ip === "" ? { ...member, row: cursor.quote() } : member)),
-        coverage: coverageOf(unread),
+        members: values.map((member) => (member.ip === "" ? { ...member, row: cursor.quote() } : member)),
+        coverage,
       });
     }
 
     for (const { unread, ...answer } of raft) {
-      this.keepRaft({ from, ...answer, coverage: coverageOf(unread) });
+      const { values, coverage } = sortOut(PEERS, answer.peers, unread);
+      this.keepRaft({ from, ...answer, peers: values, coverage });
     }
   }
 

@@ -3,6 +3,7 @@ import { EventEmitter } from "node:events";
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { t } from "../../base/message.ts";
+import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
 import { keysIn, parseKeyFile } from "../../protocol/wire/encryption.ts";
@@ -35,6 +36,9 @@ export async function readKeysAgain(file: string | undefined): Promise<Secret[]>
 export async function readTokenFile(file: string, what = "token"): Promise<Result<string, string>> {
   const text = await readText(file, what, readFile(file));
   if (!text.ok) return text;
+  const line = text.value.split("\n").findIndex(hasLostBytes) + 1;
+  if (line > 0) return fail(t`${file}: line ${line}: ${LOST_BYTES}`);
+
   const token = text.value.trim();
   if (token === "") secretFiles.emit("empty", file);
   else secretFiles.emit("read", token);

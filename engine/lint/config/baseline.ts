@@ -3,6 +3,7 @@
  * entry has a path, a rule, a fingerprint and a message. The message is for reviewers and is never compared.
  */
 import { jsonText } from "../../base/json.ts";
+import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
@@ -54,12 +55,16 @@ export function readBaseline(text: string): Result<readonly BaselineEntry[], str
   if (!Array.isArray(findings) || !findings.every(isEntry)) {
     return fail(t`\`findings\` isn't a list of entries with path, rule, and fingerprint`);
   }
-  return ok(findings);
+  const damaged = findings.find(({ path }) => hasLostBytes(path));
+  if (damaged === undefined) return ok(findings);
+  const line = text.split("\n").findIndex((each) => each.includes(damaged.path)) + 1;
+  return fail(t`line ${line}: ${LOST_BYTES}`);
 }
 
 function parseJson(text: string): { readonly version?: unknown; readonly findings?: unknown } | undefined {
   try {
-    return (JSON.parse(text) ?? {}) as object;
+    // `trimStart` removes a byte order mark, which `JSON.parse` refuses.
+    return (JSON.parse(text.trimStart()) ?? {}) as object;
   } catch {
     return undefined;
   }

@@ -3,7 +3,8 @@
  * settings still apply.
  */
 import { newerFormat } from "../../base/newerFormat.ts";
-import { t } from "../../base/message.ts";
+import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
+import { t, textOf } from "../../base/message.ts";
 import { NO_SETTINGS, type FleetSettings } from "../model/facts.ts";
 import type { ConfigNode, ConfigEntry, ObjectNode, Parsed, SyntaxProblem } from "../parse/tree.ts";
 import { closestName, type RuleNames } from "./ruleNames.ts";
@@ -219,8 +220,8 @@ class ConfigReader {
   private textsOf(node: ConfigNode, wanted: string): readonly string[] {
     const items = node.kind === "list" ? node.items : [node];
     return items.flatMap((item) => {
-      if (item.kind === "string") return [item.value];
-      this.problem(item, wanted);
+      if (item.kind === "string" && !hasLostBytes(item.value)) return [item.value];
+      this.problem(item, item.kind === "string" ? textOf(LOST_BYTES) : wanted);
       return [];
     });
   }

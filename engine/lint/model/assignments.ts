@@ -4,6 +4,7 @@
  */
 import type { ConfigEntry, ConfigNode, Key, ObjectNode, Span } from "../parse/tree.ts";
 import { addTo, flattened } from "../../base/collections.ts";
+import { hasLostBytes } from "../../base/bytes.ts";
 import { hasPlaceholder } from "./placeholder.ts";
 import type { Located, Scalar, SettingLocation, SourceText, Location } from "./source.ts";
 
@@ -39,7 +40,7 @@ export function innerSpan(text: string, { start, end }: Span): Span {
   return line === -1 || line >= end ? { start, end } : { start: line + 1, end };
 }
 
-/** Reads a scalar; `undefined` for null, lists and objects. A value with a placeholder in it is unknown. */
+/** Reads a scalar; `undefined` for null, lists and objects. A value with a placeholder or lost bytes is unknown. */
 export function readScalar(
   node: ConfigNode,
   document: ConfigDocument,
@@ -49,7 +50,8 @@ export function readScalar(
   const at = document.locate(innerSpan(document.text, node.span));
   switch (node.kind) {
     case "string":
-      if (hasPlaceholder(node.value)) return { known: false, text: node.value, at, entry, written };
+      if (hasPlaceholder(node.value) || hasLostBytes(node.value))
+        return { known: false, text: node.value, at, entry, written };
       return { known: true, value: node.value, at, entry, written };
     case "number":
     case "boolean":

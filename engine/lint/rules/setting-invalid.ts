@@ -1,10 +1,12 @@
 /** GM310: a value that the agent refuses. */
-import { msg, listed, t } from "../../base/message.ts";
+import { msg, listed, t, textOf } from "../../base/message.ts";
+import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Fix } from "../finding.ts";
 import { wrongNameFixes } from "../fixes/moveSetting.ts";
 import { keyLocation, programName, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
+import type { Location } from "../model/source.ts";
 import { stringOf } from "../parse/tree.ts";
 import type { Rule, RuleReport, Texts } from "../rule.ts";
 import { flagOf } from "../settings/flags.ts";
@@ -23,6 +25,7 @@ export const settingInvalid: Rule = {
   *check(agent, texts) {
     const { product, settings } = agent;
     for (const word of settings.history(STRAY_WORD)) yield strayReport(product, word);
+    for (const at of lostBytesOf(agent)) yield { at, message: textOf(LOST_BYTES) };
 
     for (const assignment of settings.all) {
       const { key, node, written } = assignment;
@@ -41,6 +44,15 @@ export const settingInvalid: Rule = {
     }
   },
 };
+
+/** The values with bytes that aren't UTF-8. Free-form blocks don't count, except for a tag that names the cluster. */
+function lostBytesOf({ product, settings, cluster }: Agent): Location[] {
+  const keys = [...settings.keys()].filter((key) => rowOf(product, key) !== undefined);
+  const values = keys.flatMap((key) => settings.list(key)).map(({ value }) => value);
+  return [...values, cluster.kind === "unknown" ? cluster.setting : undefined].flatMap((value) =>
+    value?.known === false && hasLostBytes(value.text) ? value.at : [],
+  );
+}
 
 function reportOf(agent: Agent, assignment: Assignment, problem: ValueProblem): RuleReport {
   const { at, written } = assignment;

@@ -3,6 +3,7 @@
  * example that a real agent refuses, in `test/support/lint/slips/examples.ts`.
  */
 import { series, t } from "../../base/message.ts";
+import { hasLostBytes } from "../../base/bytes.ts";
 import { parseGoDurationMs } from "../../base/time.ts";
 import { closestName } from "../config/ruleNames.ts";
 import type { GossipProduct } from "../model/agent.ts";
@@ -20,6 +21,7 @@ export function valueProblem(
 ): ValueProblem | undefined {
   const setting = rowOf(product, key);
   if (setting === undefined || setting.isRemoved === true) return undefined;
+  if (node.kind === "string" && hasLostBytes(node.value)) return undefined;
   if (isFilledInLater(node))
     return isVerbatim === true && product !== "memberlist"
       ? typeProblem(product, key, setting, node, document)

@@ -14,6 +14,7 @@
  * script `cure.sh`. The driver decides which input is accepted, and leaves the steps to `runbook.ts`.
  */
 import { t, textOf } from "../../base/message.ts";
+import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
 import type { RunbookAnswer } from "../../view/separation/runbookPage.ts";
@@ -129,9 +130,10 @@ export class RunbookDriver implements RunbookContext {
     const warnings = [...evidence.lists, ...evidence.raft]
       .flatMap(({ coverage }) => coverage.unread)
       .slice(0, 3)
-      .map(
-        ({ from, line, text: row }) =>
-          t`${from}, line ${line}: Lanekeeper can't read this line, so the list doesn't prove that any member is gone: ${row}`,
+      .map(({ from, line, text: row }) =>
+        hasLostBytes(row)
+          ? t`${from}, line ${line}: ${LOST_BYTES}`
+          : t`${from}, line ${line}: Lanekeeper can't read this line, so the list doesn't prove that any member is gone: ${row}`,
       );
     return hasReadings(seen) ? ok(warnings) : fail([...warnings, whatCounts(runbookCase)].join(" "));
   }

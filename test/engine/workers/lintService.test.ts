@@ -30,7 +30,7 @@ beforeEach(async () => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function write(name: string, text: string): void {
+function write(name: string, text: string | Buffer): void {
   mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
   writeFileSync(path.join(folder, name), text);
 }
@@ -164,6 +164,13 @@ it("a baseline hides what it knows, and nothing else", async () => {
   void service.handle({ kind: "read", path: "dc2/c.hcl" });
   await nextRound();
   expect(rulesOf("dc2/c.hcl")).toContain("lan-join-wan-port");
+});
+
+it("reads a baseline that PowerShell has saved", async () => {
+  write("known.json", Buffer.from(`\ufeff${await service.baselineText()}`, "utf16le"));
+  expect(rulesOf("dc2/b.hcl")).not.toEqual([]);
+  await start("known.json");
+  expect(rulesOf("dc2/b.hcl")).toEqual([]);
 });
 
 it("a finding about a live pool can be silenced by a comment, lanekeeper.yaml and the baseline", async () => {

@@ -9,6 +9,7 @@
  * are recorded as "unread" in its `coverage`, so that the diagnosis knows that a member may be missing.
  */
 import type { RaftPeer } from "../../../view/pool/poolView.ts";
+import { hasLostBytes } from "../../../base/bytes.ts";
 import type { InputCoverage, MemberList, TextLine } from "../../evidence/evidence.ts";
 import type { Member } from "../../evidence/member.ts";
 import type { ParsedRow, ParsedRows, TableForm, TableHead } from "../text/block.ts";
@@ -16,7 +17,7 @@ import { hasColumns, mayBeRow } from "../text/cells.ts";
 import type { PartCursor, Line } from "../text/line.ts";
 
 /** Only about this many unread lines keep their text. The others keep just their line number. */
-const SHOWN_MAX = 200;
+export const SHOWN_MAX = 200;
 
 /** What a table needs to know of its rows. */
 export interface RowKind<Value> {
@@ -27,14 +28,22 @@ export interface RowKind<Value> {
    * row `above`.
    */
   readonly isCopy: (value: Value, above: Value) => boolean;
+  /** A name or an address in the row that has lost bytes. Such a row counts as unread, because no command may spell it. */
+  readonly lostName: (value: Value) => string | undefined;
 }
 
 export const MEMBERS: RowKind<Member> = {
   // A masked name such as `xxxxx` or `web-***` isn't a key, since different members may look the same.
   key: ({ name }) => (/^[xX*#•█….?-]+$|X{3}|x{4}|\*{2}|#{2}|[•█…]|<\w+>/.test(name) ? "" : name),
   isCopy: ({ name, ip }, above) => above.name === name && above.ip !== ip,
+  lostName: ({ name, row, zone = "", agent: { datacenter, region, segment, partition } }) =>
+    [name, zone, datacenter, region, segment, partition, row?.text ?? ""].find(hasLostBytes),
 };
-export const PEERS: RowKind<RaftPeer> = { key: ({ id, address }) => `${id} ${address}`, isCopy: () => false };
+export const PEERS: RowKind<RaftPeer> = {
+  key: ({ id, address }) => `${id} ${address}`,
+  isCopy: () => false,
+  lostName: ({ node, id, address }) => [node, id, address].find(hasLostBytes),
+};
 
 /** The columns to assume for a table whose first row couldn't be parsed. */
 export const NO_HEAD = {
@@ -123,12 +132,14 @@ export class OpenTable<Value> implements TableHead {
 
   /** Adds a row. Returns false instead if the table already has the row's key, which means that another table begins. */
   add({ value, isTruncated }: ParsedRow<Value>, cursor: PartCursor): boolean {
-    const key = this.kind.key(value);
+    const lostName = this.kind.lostName(value);
+    const key = lostName === undefined ? this.kind.key(value) : "";
     const above = this.values.at(-1);
     if (this.keys.has(key) && (above === undefined || !this.kind.isCopy(value, above))) return false;
     if (key !== "") this.keys.add(key);
     this.takeLinesBelow();
-    this.values.push(value);
+    if (lostName === undefined) this.values.push(value);
+    else this.unread.push(cursor.quote(lostName));
     if (isTruncated === true) this.truncated.push(cursor.quote());
     this.extendTo(cursor);
     return true;

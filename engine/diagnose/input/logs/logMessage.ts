@@ -8,6 +8,7 @@
  * `connection refused`.
  */
 import { copyText, memoize, memoizeByText } from "../../../base/collections.ts";
+import { hasLostBytes } from "../../../base/bytes.ts";
 import type { RaftPeer } from "../../../view/pool/raft.ts";
 import { matchCauses } from "../../catalog/causes.ts";
 import type { BareFact, CatalogEntry } from "../../catalog/entry.ts";
@@ -123,6 +124,25 @@ export function readMessage(message: string): ParsedMessage {
   return message.length <= REMEMBERED_CHARS_MAX ? readRemembered(message) : readAnew(copyText(message));
 }
 
+/** The fields of a message or a fact that hold a name or an address, and no free text such as an error. */
+const NAME_FIELDS = new Set([
+  "member",
+  "by",
+  "name",
+  "node",
+  "server",
+  "datacenter",
+  "region",
+  "address",
+  "from",
+]);
+
+function hasLostName(records: readonly object[]): boolean {
+  return records
+    .flatMap((record) => Object.entries(record))
+    .some(([field, value]) => NAME_FIELDS.has(field) && hasLostBytes(String(value)));
+}
+
 function readAnew(message: string): ParsedMessage {
   const { text, more } = splitMessage(message);
   const whole = [text, ...more].join("\n");
@@ -130,6 +150,9 @@ function readAnew(message: string): ParsedMessage {
   const causes = matchCauses(whole);
   const fact = factOf(text, match);
   const facts = fact === undefined ? nestedFacts(whole, { match, causes }) : [fact];
+  if (hasLostBytes(whole) && hasLostName([match?.names ?? {}, ...facts]))
+    return { ...NOTHING, match, causes, isUnread: true };
+
   const turns = turnsOf(text, facts);
   const own = OWN_ADDRESS.exec(text);
 

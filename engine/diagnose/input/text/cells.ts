@@ -19,6 +19,9 @@ export interface PastedCell {
 
 export const STATE_CELL = new RegExp(`^${STATE}$`);
 
+/** A port and a state with no-break spaces between them, in a file that isn't UTF-8. */
+const LOST_GAP = new RegExp(String.raw`:\d{4,5} *\ufffd[ \ufffd]*${STATE}`);
+
 const LINE_CHARS_MAX = 4_000;
 /** What people put in place of an address, or of a part of it. */
 const MASK = /[*#•█…?<>[\]()]|x{2}|\bx\b|\.\.\.|redact|remov|hidden|mask/i;
@@ -97,6 +100,7 @@ export function mayBeRow(line: string, above: "columns" | "words" | "nothing"): 
   if (NO_NAME.test(text) || SPEAKER.test(text) || (above === "nothing" && / with: /.test(text))) return false;
   // Dots stand for rows that were left out.
   if (/^(?:\.{3,}|…|\[(?:\.{3}|…|snip)\])$/.test(text)) return above !== "nothing";
+  if (LOST_GAP.test(text)) return true;
   const cells = cellsOf(text);
   const hasState = cells.some(({ text: cell }, index) => index > 0 && STATE_CELL.test(cell));
   if (hasColumns(text)) return above !== "nothing" || hasState || ADDRESS.test(cells[1]?.text ?? "");

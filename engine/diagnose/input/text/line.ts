@@ -127,6 +127,12 @@ export class PartCursor {
     return new PartCursor(this.part, at);
   }
 
+  /** The first line from here to before `end` that has the text; else this one. */
+  find(text: string, end: number): PartCursor {
+    const below = this.part.lines.slice(this.at, end).findIndex((line) => line.text.includes(text));
+    return this.moveTo(this.at + Math.max(0, below));
+  }
+
   /**
    * The text above this line, which may show that the line holds a secret. It is the previous line or, in a YAML list,
    * all lines back to the list's key, such as `tokens:`.
