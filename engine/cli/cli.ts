@@ -11,7 +11,6 @@ import { VERSION } from "../base/version.ts";
 import { guardSecrets } from "./secretGuard.ts";
 import { hintAtOptions, withMeantCommand } from "./guesses.ts";
 import { secretFiles } from "../io/files/secretFiles.ts";
-import { expandWildcards } from "./input/wildcards.ts";
 
 type Load = () => Promise<{ addCommand(program: Command): void }>;
 type Group = Readonly<Record<string, readonly [summary: string, load: Load]>>;
@@ -95,8 +94,10 @@ async function parseAndRun(words: readonly string[]): Promise<number> {
   const program = await programFor(called);
   noteTypedCommand(words);
   program.hook("preAction", () => startProgress(called));
-  if (process.platform === "win32")
+  if (process.platform === "win32") {
+    const { expandWildcards } = await import("./input/wildcards.ts");
     program.hook("preAction", (_program, command) => expandWildcards(command));
+  }
   const noteEmpty = (file: string): void => warn(`note: ${file} is empty, so no token from it is sent`);
   secretFiles.once("empty", noteEmpty);
   try {

@@ -1,8 +1,14 @@
 /** Expands `*.log`, which the shells of Windows leave to the program. */
-import { readdirSync } from "node:fs";
 import path from "node:path";
 import type { Command } from "commander";
-import { wildcardPattern } from "../../base/shell.ts";
+import { escapePath, globSync } from "tinyglobby";
+
+const AS_IN_A_SHELL = {
+  caseSensitiveMatch: false,
+  expandDirectories: false,
+  globstar: false,
+  onlyFiles: false,
+};
 
 /** Only where the command takes several words, so that `--a dev-*` stays a pattern of names. */
 export function expandWildcards(command: Command): void {
@@ -24,23 +30,15 @@ function expandEach(words: unknown): unknown {
   });
 }
 
-function findMatches(pattern: string): string[] {
-  const { dir, base } = path.parse(pattern);
-  if (base === "" || !/[*?]/.test(pattern)) return [pattern];
+/** Only `*` and `?` are wildcards, since the name of a file on Windows may have any other sign of a glob. */
+function findMatches(word: string): string[] {
+  const end = word.search(/[*?]/) + 1;
+  if (end === 0) return [];
 
-  const wanted = wildcardPattern(base);
-  const fits = (name: string): boolean => wanted.test(name) && name.startsWith(".") === base.startsWith(".");
-  return findMatches(dir).flatMap((folder) =>
-    namesIn(folder)
-      .filter(fits)
-      .map((name) => path.join(folder, name)),
-  );
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder || ".").sort();
-  } catch {
-    return [];
-  }
+  // The walk starts in the last folder without a wildcard, which may be on another drive.
+  const { dir, base } = path.parse(word.slice(0, end));
+  const rest = word.slice(end - base.length).replaceAll(path.sep, "/");
+  const pattern = rest.replace(/[^*?]+/g, (literal) => escapePath(literal));
+  const names = globSync(pattern, { ...AS_IN_A_SHELL, cwd: dir });
+  return names.sort().map((name) => path.join(dir, name.replace(/\/$/, "")));
 }

@@ -1,6 +1,8 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { Command } from "commander";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { expandWildcards } from "../../../../engine/cli/input/wildcards.ts";
 
 function received(...words: string[]): object {
@@ -27,4 +29,16 @@ it("expands wildcards in files and folders, in any case, but not in a side", () 
 it("keeps what matches no file, or only hidden ones", () => {
   const files = ["-", "*.missing", "http://consul.example/?dc=a", "*ignore"];
   expect(received(...files)).toEqual({ files });
+});
+
+it("takes brackets and braces as they are, and finds folders and links under their own names", () => {
+  const root = mkdtempSync(path.join(tmpdir(), "logs (old) "));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const at = (name: string): string => path.join(root, name);
+  mkdirSync(at("dc1"));
+  for (const name of ["dc1/[a] {b,c}.log", "dc1/a b.log"]) writeFileSync(at(name), "");
+  symlinkSync(at("dc1/a b.log"), at("link.log"));
+
+  expect(received(at("dc?/[a] {b,c}.*"))).toEqual({ files: [at("dc1/[a] {b,c}.log")] });
+  expect(received(at("*"))).toEqual({ files: [at("dc1"), at("link.log")] });
 });
