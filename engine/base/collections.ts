@@ -113,6 +113,11 @@ export function majorityOf<T>(values: Iterable<T>): T | undefined {
   return first !== undefined && first[1] !== second?.[1] ? first[0] : undefined;
 }
 
+/** The middle value, or the upper one of two; undefined if there are none. */
+export function median(values: ArrayLike<number>): number | undefined {
+  return Float64Array.from(values).sort()[values.length >> 1];
+}
+
 export class UnionFind {
   private readonly parents: number[];
 

@@ -1,4 +1,5 @@
 /** Recognizes secrets in configs, logs and tags, by the name in front of a value and by its format. */
+import { escapeRegExp } from "./escape.ts";
 
 export const HIDDEN = "•••";
 
@@ -335,8 +336,4 @@ export function hideValues(text: string, values: readonly string[]): string {
       value.length < START_CHARS ? `(?<!\\w)${escapeRegExp(value)}(?!\\w)` : escapeRegExp(value),
     );
   return patterns.length === 0 ? text : text.replace(new RegExp(patterns.join("|"), "g"), HIDDEN);
-}
-
-function escapeRegExp(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\/-]/g, "\\$&");
 }

@@ -1,5 +1,6 @@
 /** Words to and from a shell. Names come from the network and may contain quotes, newlines or `$()`. */
 import { bytesFromText } from "./bytes.ts";
+import { escapeRegExp } from "./escape.ts";
 import { escapeControlChars } from "./controlChars.ts";
 
 /** `C:\My Repo\unmix`, without anything that a shell interprets between double quotes. */
@@ -41,8 +42,8 @@ export function splitList(text: string): string[] {
 
 /** `*` stands for any text and `?` for one character. */
 export function wildcardPattern(word: string): RegExp {
-  const plain = word.replace(/[\\^$.+()|{}[\]]/g, "\\$&");
-  return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
+  const parts = word.split(/\*+/).map((part) => part.split("?").map(escapeRegExp).join("."));
+  return new RegExp(`^${parts.join(".*")}$`, "i");
 }
 
 /** The URLs in one variable, with blanks or commas between them. A URL may have commas of its own. */

@@ -133,14 +133,19 @@ const WORD = / *(?:`[^`]*`|[^ ])+/g;
 export function wrapped(label: string, text: string, { width }: Terminal): string {
   const columns = (width ?? 0) - label.length;
   if (columns < COLUMNS_MIN) return `${label}${text}`;
+  return `${label}${wrapRows(text, columns).join(`\n${" ".repeat(label.length)}`)}`;
+}
+
+/** Breaks the text between words into rows of at most `columns`. The rows after the first begin with `indent`. */
+export function wrapRows(text: string, columns: number, indent = ""): string[] {
   const rows: string[] = [];
   let row = "";
   for (const [word] of text.matchAll(WORD)) {
     if (row === "" || row.length + word.length <= columns) row += word;
     else {
       rows.push(row);
-      row = word.trimStart();
+      row = indent + word.trimStart();
     }
   }
-  return `${label}${[...rows, row].join(`\n${" ".repeat(label.length)}`)}`;
+  return [...rows, row];
 }

@@ -1,6 +1,7 @@
 /**
  * The page's HTML: a strict CSP with one nonce, no inline script or style, and no files from other places.
  */
+import { escapeHtml } from "../../engine/index.ts";
 import type { Bundle } from "../../webview/l10n.ts";
 
 export interface PageAssets {
@@ -43,8 +44,4 @@ export function pageHtml(assets: PageAssets): string {
 <script nonce="${nonce}" src="${scriptUri}"></script>
 </body>
 </html>`;
-}
-
-function escapeHtml(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");
 }

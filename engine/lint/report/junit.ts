@@ -1,5 +1,6 @@
 /** `--format junit`: one suite for each file, one test case for each finding. Most CI servers can show it. */
 import { isErrorOrWarning, type LintFinding } from "../finding.ts";
+import { escapeHtml } from "../../base/escape.ts";
 import { byPath, type LintReport } from "./report.ts";
 import { sentencesOf, uncheckedSentences } from "./verdict.ts";
 
@@ -69,11 +70,7 @@ function testCase(finding: LintFinding): string {
 
 /** Characters that XML 1.0 has no way to write are left out. */
 function escapeXml(text: string): string {
-  return text
+  return escapeHtml(text)
     .replace(/[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu, "")
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;")
-    .replaceAll('"', "&quot;")
     .replaceAll("\n", "&#10;");
 }

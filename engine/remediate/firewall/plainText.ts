@@ -1,5 +1,6 @@
 /** Makes text from the network safe to print: names and tags may hold quotes, newlines or `$()`. */
 import { textOf, type Message } from "../../base/message.ts";
+import { wrapRows } from "../../base/terminal.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 
 /** Columns of a comment line. */
@@ -23,22 +24,11 @@ export function commentText(text: Message, lengthMax = Infinity): string {
 
 /** Comment lines of a readable width, with the rest of a long line indented. Names in them need `commentText`. */
 export function comments(lines: readonly Message[]): string[] {
-  return lines.flatMap((line) =>
-    line === "" ? ["#"] : wrapped(lineText(line, 1_000)).map((part) => `# ${part}`),
-  );
-}
-
-function wrapped(line: string): string[] {
-  const indent = /^ */.exec(line)?.[0] ?? "";
-  const rows: string[] = [];
-  let row = line;
-  while (row.length > WIDTH) {
-    const at = row.lastIndexOf(" ", WIDTH);
-    if (at <= indent.length + 2) break;
-    rows.push(row.slice(0, at));
-    row = `${indent}  ${row.slice(at + 1)}`;
-  }
-  return [...rows, row];
+  return lines.flatMap((line) => {
+    const text = lineText(line, 1_000);
+    const indent = `${/^ */.exec(text)?.[0] ?? ""}  `;
+    return line === "" ? ["#"] : wrapRows(text, WIDTH, indent).map((row) => `# ${row}`);
+  });
 }
 
 /** Keeps only ASCII letters, digits and `._:|-`, so the result is safe between double quotes in a ruleset. */

@@ -3,6 +3,7 @@
  * Nothing is pinged for this: the time is the median distance between the two groups' network coordinates, which Serf
  * computes for each member (Vivaldi).
  */
+import { median } from "../../../engine/base/collections.ts";
 import type { Coordinate } from "../../../engine/view/pool/poolView.ts";
 import { t } from "../../l10n.ts";
 import type { DrawnGroup } from "./groups.ts";
@@ -43,7 +44,8 @@ export class LinkRoundTrips {
     readonly to: DrawnGroup;
   }): number | undefined {
     const far = coordinatesOf(to);
-    const estimate = median(coordinatesOf(from).flatMap((a) => far.map((b) => estimatedMs(a, b))));
+    const estimates = coordinatesOf(from).flatMap((a) => far.map((b) => estimatedMs(a, b)));
+    const estimate = median(estimates.filter(Number.isFinite));
 
     const known = this.shown.get(key);
     if (
@@ -75,9 +77,4 @@ function coordinatesOf({ view, ids }: DrawnGroup): Coordinate[] {
     .slice(0, SAMPLE)
     .flatMap((id) => view.coordinates.get(id) ?? [])
     .filter(({ error }) => error <= ERROR_MAX);
-}
-
-function median(values: readonly number[]): number | undefined {
-  const sorted = Float64Array.from(values.filter(Number.isFinite)).sort();
-  return sorted[Math.floor(sorted.length / 2)];
 }

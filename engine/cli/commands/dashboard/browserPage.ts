@@ -1,4 +1,5 @@
 /** The dashboard's HTML for a plain browser, with a strict policy: nothing inline, nothing from other sites. */
+import { escapeHtml } from "../../../base/escape.ts";
 
 /** The UI toolkit puts this nonce on its style elements; the policy allows no other inline styles. */
 const NONCE = crypto.randomUUID();
@@ -38,8 +39,4 @@ export function browserPage(title: string): string {
 <script src="dashboard.js"></script>
 </body>
 </html>`;
-}
-
-function escapeHtml(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");
 }

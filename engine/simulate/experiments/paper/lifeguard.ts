@@ -3,6 +3,7 @@
  * because of it, under SWIM, under each part of Lifeguard alone and under all of it.
  * Source: Lifeguard §V: C members at once are blocked for D ms, run for I ms, and so on for at least 120 s.
  */
+import { median } from "../../../base/collections.ts";
 import type { GridCell, CellSample } from "../../world/experiment.ts";
 import { mean, tableText, rounded, type Table } from "./table.ts";
 
@@ -78,8 +79,8 @@ function totalsOf(grid: readonly Cells[]): Table {
         rounded(sums[index] ?? 0, 1),
         rounded((100 * (sums[index] ?? 0)) / (sums[0] ?? 0), 1),
         rounded(atHealthy, 1),
-        rounded(median(samples.flatMap(({ first }) => first)), 2),
-        rounded(median(samples.flatMap(({ full }) => full)), 2),
+        rounded(median(samples.flatMap(({ first }) => first)) ?? NaN, 2),
+        rounded(median(samples.flatMap(({ full }) => full)) ?? NaN, 2),
       ];
     }),
   };
@@ -88,8 +89,4 @@ function totalsOf(grid: readonly Cells[]): Table {
 /** Mean number of healthy members that anyone declared dead in a run. */
 function falsePositives(samples: readonly CellSample[]): number {
   return rounded(mean(samples.map(({ fp }) => fp)), 1);
-}
-
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? NaN;
 }
