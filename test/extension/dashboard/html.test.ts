@@ -24,7 +24,7 @@ it("has the nonce before the script that reads it", () => {
 });
 
 it("escapes a pool's name", () => {
-  expect(html).toContain("<title>dc1 &lt;b>&quot;LAN&quot;&lt;/b></title>");
+  expect(html).toContain("<title>dc1 &lt;b&gt;&quot;LAN&quot;&lt;/b&gt;</title>");
 });
 
 it("names its pool even before there is a view", () => {
@@ -35,5 +35,5 @@ it("brings the page its translation, as data and not as a script", () => {
   const bundle = { Keys: '<b>"Tasten"' };
   const translated = pageHtml({ ...assets, translation: { language: "de", bundle } });
   expect(translated).toContain('<html lang="de">');
-  expect(translated).toContain('data-words="{&quot;Keys&quot;:&quot;&lt;b>\\&quot;Tasten\\&quot;&quot;}"');
+  expect(translated).toContain('data-words="{&quot;Keys&quot;:&quot;&lt;b&gt;\\&quot;Tasten\\&quot;&quot;}"');
 });

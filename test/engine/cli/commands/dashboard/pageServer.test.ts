@@ -42,7 +42,7 @@ describe("the pages that a browser gets", () => {
     const url = await serve();
     expect(url.hostname).toBe("127.0.0.1");
     const page = await fetch(url);
-    expect(await page.text()).toContain("<title>&lt;dc1> LAN — Lanekeeper</title>");
+    expect(await page.text()).toContain("<title>&lt;dc1&gt; LAN — Lanekeeper</title>");
     expect(page.headers.get("content-security-policy")).toContain("default-src 'none'");
     expect((await fetch(new URL("/", url))).status).toBe(404);
     expect((await fetch(new URL(`/${"0".repeat(32)}/`, url))).status).toBe(404);
