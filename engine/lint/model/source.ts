@@ -1,6 +1,6 @@
 /**
  * The text of a file, and values that carry their location in it. Readers and rules see only line feeds,
- * whatever line endings the file has. Findings and edits are mapped back to the file as it was saved.
+ * whatever line endings the file has, and no byte order mark. Findings and edits are mapped back to the file as it was saved.
  */
 import type { FindingLocation, ResolvedEdit, TextEdit } from "../finding.ts";
 import type { Span } from "../parse/tree.ts";
@@ -32,8 +32,9 @@ export function indexAt(starts: readonly number[], offset: number): number {
 export type SourceOf = (path: string) => SourceText | undefined;
 
 export class SourceText {
-  /** `saved` with line feeds as line endings, and a space for any other carriage return. */
+  /** `saved` without a byte order mark, with line feeds as line endings, and a space for any other carriage return. */
   readonly text: string;
+  readonly hasMark: boolean;
   private readonly lineEnd: "\n" | "\r\n" | "\r";
   private lineStarts: number[] | undefined;
   private savedStarts: number[] | undefined;
@@ -47,7 +48,8 @@ export class SourceText {
     private readonly originOf?: (span: Span) => Location,
   ) {
     this.lineEnd = lineEndOf(saved);
-    this.text = saved.replaceAll(this.lineEnd, "\n").replaceAll("\r", " ");
+    this.hasMark = saved.startsWith("\uFEFF");
+    this.text = withoutMark(saved).replaceAll(this.lineEnd, "\n").replaceAll("\r", " ");
   }
 
   /** The first match in the text. Cached, because each of a file's thousands of documents may ask for it. */
@@ -172,9 +174,9 @@ export class SourceText {
   }
 
   private savedOffset({ line, column }: { readonly line: number; readonly column: number }): number {
-    if (this.lineEnd === "\n") this.savedStarts ??= this.lineStarts;
+    if (this.lineEnd === "\n" && !this.hasMark) this.savedStarts ??= this.lineStarts;
     const starts = (this.savedStarts ??= lineStarts(this.saved, this.lineEnd === "\r" ? "\r" : "\n"));
-    return (starts[line - 1] ?? 0) + column - 1;
+    return (starts[line - 1] ?? 0) + column - 1 + (this.hasMark && line === 1 ? 1 : 0);
   }
 
   /** The location for findings about the file as a whole. */
@@ -182,6 +184,10 @@ export class SourceText {
     const end = this.text.indexOf("\n");
     return this.where(0, end === -1 ? this.text.length : end);
   }
+}
+
+export function withoutMark(saved: string): string {
+  return saved.replace(/^\uFEFF/, "");
 }
 
 function lineEndOf(text: string): SourceText["lineEnd"] {

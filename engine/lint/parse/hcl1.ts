@@ -29,11 +29,9 @@ const FORBIDDEN = /[\0\uE123]/;
  * `paint` is an unknown value, not an error; see `template.ts`.
  */
 export function parseHcl1(text: string, paint?: string): Parsed {
-  if (/^(?!\uFEFF)\s*\{/.test(text)) return parseJsonConfig(text, "hcl");
+  if (/^\s*\{/.test(text)) return parseJsonConfig(text, "hcl");
   const problems = new Problems();
   const parser = new Hcl1Parser(text, problems, paint);
-  if (text.startsWith("\uFEFF"))
-    problems.add(t`The file starts with a byte order mark; the agent refuses it.`, 0, 1);
   const root = parser.root();
   const forbidden = FORBIDDEN.exec(text);
   if (forbidden !== null)
@@ -51,7 +49,6 @@ class Hcl1Parser {
     private readonly paint: string | undefined,
   ) {
     this.lexer = new Hcl1Lexer(text, problems);
-    if (text.startsWith("\uFEFF")) this.lexer.end = 1;
   }
 
   root(): ObjectNode {

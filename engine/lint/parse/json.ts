@@ -84,11 +84,6 @@ class JsonParser {
   root(): ObjectNode {
     const empty: ObjectNode = { kind: "object", span: { start: 0, end: this.text.length }, entries: [] };
     this.advance();
-    if (this.slice() === "\uFEFF") {
-      this.problem(t`The file starts with a byte order mark; the agent refuses it.`);
-      this.advance();
-    }
-
     this.skipPaint();
     if (this.token === END) {
       // For Consul, an empty file has no settings.

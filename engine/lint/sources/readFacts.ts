@@ -22,7 +22,7 @@ import type { FileFacts, Fragment, Launch } from "../model/facts.ts";
 import { hasPlaceholder, isFilledInLater, isPlaceholderAddress } from "../model/placeholder.ts";
 import { environmentWord } from "../model/site.ts";
 import { readSnapshotFile, SNAPSHOT_PATH } from "../model/snapshot.ts";
-import { VARIABLE, type SourceText } from "../model/source.ts";
+import { VARIABLE, withoutMark, type SourceText } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import { isForeignHcl, languageOf, parseConfig, type Language } from "../parse/language.ts";
 import { parseLiterals } from "../parse/literals.ts";
@@ -124,7 +124,7 @@ function kindIn(text: string): Language | "script" {
 
 /** The ending for a text that has no file name, such as standard input. */
 export function endingByContent(text: string): string {
-  const content = text.replace(/^\uFEFF/, "");
+  const content = withoutMark(text);
   if (/^\s*\{(?![{%#])/.test(content)) return "json";
   const kind = kindIn(content);
   return kind === "script" ? "sh" : kind;
@@ -136,7 +136,8 @@ export function endingByContent(text: string): string {
  */
 export function isRecognizedByContent(path: string, text: string): boolean {
   if (fileKind(path) === "program") return mentionsJoin(text);
-  return fileKind(path) !== "unnamed" || /^\uFEFF?#(?:!|cloud-config\b)/.test(text) || UNIT.test(text);
+  const content = withoutMark(text);
+  return fileKind(path) !== "unnamed" || /^#(?:!|cloud-config\b)/.test(content) || UNIT.test(content);
 }
 
 export interface ReadFile {
@@ -341,8 +342,13 @@ function readConfig(
     ? refusedBy(asWritten?.products[0], realProblems, source, parsed.root)
     : realProblems;
   const isUnchecked = parsed.isTemplate && parsed.problems.length === 0 && asWritten !== undefined;
-  const problems = isUnchecked ? problemsOfTemplate(source, parsed.root, context) : asPlainFile;
-  const fragment = problems.some(({ isDoubtful }) => isDoubtful !== true) ? read(true) : asWritten;
+  const inText = isUnchecked ? problemsOfTemplate(source, parsed.root, context) : asPlainFile;
+  const fragment = inText.some(({ isDoubtful }) => isDoubtful !== true) ? read(true) : asWritten;
+  const mark = {
+    message: t`The file starts with a byte order mark; the agent refuses it.`,
+    span: { start: 0, end: 0 },
+  };
+  const problems = source.hasMark ? [mark, ...inText] : inText;
 
   // Report syntax problems only in files that are certainly an agent's.
   const isKnown =
@@ -357,8 +363,7 @@ function readConfig(
     found = { fragments: [fragment], problems: problems.slice(0, 1), mayBeForeign: true };
   else if (fragment !== undefined) found = { fragments: [fragment] };
   else if (isJson) found = readOtherJson(source, document);
-  const isBroken = asPlainFile.some(({ span }) => source.slice(span) !== "\uFEFF");
-  return readAs(source, { problems: shown, ...found }, parsed.comments, isBroken);
+  return readAs(source, { problems: shown, ...found }, parsed.comments, asPlainFile.length > 0);
 }
 
 function readJsonManifest(source: SourceText, { root, problems }: Parsed, isNamed: boolean): ReadFile {

@@ -47,9 +47,38 @@ describe.each(Object.entries(WITH_MARK))("%s with a byte order mark", (_, encode
     expect(await write()).toMatchObject({ status: 0 });
   });
 
-  it("a config is read, and the mark that its agent refuses is reported", async () => {
-    const { stdout } = await runInProcess("lint", saved({ "agent.hcl": encode(AGENT) })());
-    expect(stdout).toContain("The file starts with a byte order mark");
+  it.each([
+    ["agent.hcl", 'retry_join = ["10.1.0.1:8302"]\ndatacenter = "fra"\n'],
+    ["agent.json", '{ "datacenter": "fra", "retry_join": ["10.1.0.1:8302"] }'],
+  ])("%s is read, and the mark that its agent refuses is reported", async (name, text) => {
+    const { stdout } = await runInProcess("lint", saved({ [name]: encode(text) })());
+    expect(stdout).toMatch(/1:1 +error +The file starts with a byte order mark; the agent refuses it/);
+    expect(stdout).toContain("lan-join-wan-port");
+  });
+
+  it.each<Record<string, string>>([
+    { Dockerfile: 'FROM hashicorp/consul\nCMD ["agent", "-retry-join", "10.1.0.1:8302"]\n' },
+    { consul: "[Service]\nExecStart=/usr/bin/consul agent -retry-join 10.1.0.1:8302\n" },
+    { "run.sh": "# lanekeeper-disable lan-join-wan-port\nconsul agent -retry-join 10.1.0.1:8302\n" },
+    {
+      ".env": "SEED=10.1.0.1:8302\n",
+      "compose.yaml":
+        "services:\n  c:\n    image: hashicorp/consul\n    command: agent -retry-join ${SEED}\n",
+    },
+  ])("the mark doesn't hide the first line of a file: %#", async (files) => {
+    const at = saved(files);
+    const lint = () => runInProcess("lint", at(), "--show", "information");
+    const clean = await lint();
+    for (const [name, text] of Object.entries(files)) writeFileSync(at(name), encode(text));
+    expect(clean.stdout).toMatch(/lan-join-wan-port|1 finding excused/);
+    expect(await lint()).toEqual(clean);
+  });
+
+  it("--fix changes a value in the first line, and no other byte", async () => {
+    const text = 'datacenter = "OSL" # Büro\nretry_join = ["10.1.0.11"]\n';
+    const at = saved({ "agent.hcl": encode(text) });
+    await runInProcess("lint", at(), "--fix");
+    expect(readFileSync(at("agent.hcl"))).toEqual(encode(text.replace("OSL", "osl")));
   });
 
   it("a file that is too large to be linted prevents an all-clear if it has a join", async () => {

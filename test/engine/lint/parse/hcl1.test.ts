@@ -54,7 +54,6 @@ describe("what Consul refuses is found at its place, and the rest is still read"
     ["a = <<-EOF\nx\nEOF\n", ["<<-EOF | This heredoc never ends. Close it with the indented line EOF, followed by a line break."], [["a", "x\nEOF\n"]]],
     ["a = 1,,\nb = 2", [", | Here the name of a setting is expected, not `,`."], [["a", 1], ["b", 2]]],
     ["a = 1 /* b", ["/* | This comment has no closing */."], [["a", 1]]],
-    ["\uFEFFa = 1", ["\uFEFF | The file starts with a byte order mark; the agent refuses it."], [["a", 1]]],
   ])("%j", (text, wrong, read) => {
     const parsed = parseHcl1(text);
     expect(complaints(text, parsed)).toEqual(wrong);

@@ -39,7 +39,6 @@ describe("what Go's encoding/json refuses is found at its place, and the rest is
     ['{"a": 1} {}', ["{ | Nothing may follow the end of the object."], [["a", 1]]],
     ['[1]', ["[ | A config file holds one object, in { }."], []],
     ['{"a": 1e999}', ["1e999 | `1e999` is too large a number."], [["a", "?1e999"]]],
-    ['\uFEFF{"a": 1}', ["\uFEFF | The file starts with a byte order mark; the agent refuses it."], [["a", 1]]],
     ["\n", ["\n | The object is missing."], []],
   ])("%j", (text, wrong, read) => {
     const parsed = parseJsonConfig(text);
