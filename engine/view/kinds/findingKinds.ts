@@ -503,12 +503,8 @@ export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
 const ROWS: ReadonlyMap<string, KindRow> = new Map(Object.entries(KINDS));
 
 export const FINDING_KINDS = [...ROWS.keys()];
-const EACH_KIND = FINDING_KINDS.map((kind) => ({ kind }));
-export const MERGE_KINDS = FINDING_KINDS.filter(
-  (kind): kind is MergeKind => ROWS.get(kind)?.runbook !== undefined,
-);
-
-export const HEALTH_KINDS = EACH_KIND.filter(isAboutHealth).map(({ kind }) => kind);
+export const MERGE_KINDS = FINDING_KINDS.filter((kind): kind is MergeKind => !!ROWS.get(kind)?.runbook);
+export const HEALTH_KINDS = FINDING_KINDS.filter((kind): kind is HealthKind => isAboutHealth({ kind }));
 
 export function isMerge({ kind }: { readonly kind: string }): boolean {
   return ROWS.get(kind)?.nature === "merge";

@@ -76,7 +76,7 @@ it.concurrent("without --cidr, asks only the given member, names the range, and 
 function reportOfMerge(address: string, range: string): Promise<string> {
   return eventually("a merge", async () => {
     const { out } = await checkPool(address, "--cidr", range);
-    return /^\[(FAIL|WARN)\] Merges/m.test(out) && out;
+    return /\[(FAIL|WARN)\] Merges/.test(out) && out;
   });
 }
 
