@@ -27,7 +27,6 @@
   ] as const;
 
   let scroller: HTMLElement | undefined = $state();
-  // svelte-ignore state_referenced_locally
   const rowHeightPx = 26;
   const rows = new RowWindow(() => scroller, rowHeightPx);
   const grid = gridOf(COLUMNS);

@@ -25,7 +25,7 @@
   let isPaused = $state(false);
   let chosen = $state.raw<MessageLine | undefined>();
 
-  const { filter, moment, pool } = dashboard;
+  const { filter, moment } = dashboard;
   const [isHeard, whose] = $derived(HEARD[view.info.attach]);
   const isPast = $derived(moment.atMs !== undefined);
   /** The address of the only member that matches the shared filter, if any. Only its messages are captured. */
