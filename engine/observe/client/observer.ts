@@ -87,12 +87,13 @@ export class Observer {
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
   constructor(info: PoolInfo, membersMax?: number, memory: Partial<PoolMemory> = {}) {
-    this.viewBuilder = new ViewBuilder(info, new Map(memory.failedAtMs));
+    const failedAtMs = new Map(memory.failedAtMs);
+    this.viewBuilder = new ViewBuilder(info, failedAtMs);
     this.accusations = new Accusations(this.viewBuilder);
     this.removals = new Removals(this.viewBuilder);
     this.contact = new Contact(this.viewBuilder);
-    this.findings = new LiveFindings(this.viewBuilder, this.contact, memory.secondSet);
-    this.raft = new KnownRaft(this.viewBuilder, this.findings);
+    this.findings = new LiveFindings(this.viewBuilder, this.contact, memory);
+    this.raft = new KnownRaft(this.viewBuilder, this.findings, failedAtMs);
     this.origins = new Origins(this.viewBuilder, memory.sides);
     this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
     this.observers = new JoinedObservers(this.viewBuilder, memory.observers ?? []);

@@ -35,6 +35,7 @@ const NOT_RECORDED = {
   removedDatacenters: undefined,
   hasLoneIngester: undefined,
   named: undefined,
+  peers: undefined,
   kube: undefined,
   links: undefined,
   federated: undefined,

@@ -16,6 +16,7 @@ import type { Message } from "../../base/message.ts";
 import type { PoolKind, Plane } from "../../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
+import type { KnownPeers } from "./knownPeers.ts";
 import type { Federated } from "./otherDatacenters.ts";
 import type { Certainty } from "../kinds/findingKinds.ts";
 import { peerName } from "./peerName.ts";
@@ -362,6 +363,8 @@ export interface PoolView {
   readonly links?: LinkCount;
   /** The host that the user gave. Only for a live pool without Raft, outside Kubernetes. Absent in recordings. */
   readonly named?: NamedHost;
+  /** Only for a pool that forgets its dead. Absent in recordings. */
+  readonly peers?: KnownPeers | undefined;
   /** The ring instances whose heartbeats have stopped. Present while a ring is read. Absent in recordings. */
   readonly deadInstances?: readonly DeadInstance[] | undefined;
   /** The rings according to the member whose address the user gave. Absent in recordings. */

@@ -21,6 +21,7 @@ import type { SecondSet } from "../pool/census.ts";
 import type { MemberOrigin } from "../pool/columns.ts";
 import type { ViewDelta } from "../pool/delta.ts";
 import type { PoolEvent } from "../pool/event.ts";
+import type { KnownPeers } from "../pool/knownPeers.ts";
 import type { KeyringAnswer } from "./keyring.ts";
 import type { SharedRaft } from "../cluster/sameCluster.ts";
 import type { PoolInfo, PoolKind, PoolProblem, Plane, PoolView } from "../pool/poolView.ts";
@@ -174,8 +175,10 @@ export interface PoolMemory {
   readonly peerIps?: readonly string[];
   /** Of an API: the cluster that a peer must show itself to be, before it is read in place of an agent that is down. */
   readonly cluster?: { readonly product: RaftKind; readonly id: ClusterId };
-  /** When each failed member was seen to fail, ms since 1970, by its name. */
+  /** When each failed member was seen to fail, ms since 1970, by its name; in another datacenter, `name.datacenter`. */
   readonly failedAtMs?: readonly (readonly [string, number])[];
+  /** Of a pool that forgets its dead. */
+  readonly peers?: KnownPeers;
   /** The names of Lanekeeper's own members. Soon after one has left, gossip no longer has its tags. */
   readonly observers?: readonly string[];
   /** Servers that the user was asked about. A new watch couldn't tell that they came at once. */

@@ -1,6 +1,10 @@
-/** What a watch keeps of a pool for its next start: a few members to ask, when members failed, the sides of a merge, and a second set of servers. */
+/**
+ * What a watch keeps of a pool for its next start: a few members to ask, when members failed, which peers are missing,
+ * the sides of a merge, and a second set of servers.
+ */
 import { ipOf } from "../../../base/hostPort.ts";
 import { hasRaft } from "../../../base/products.ts";
+import { fullName } from "../../../view/kinds/subject.ts";
 import { ORIGINS } from "../../../view/pool/columns.ts";
 import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
 import { isForeign, roleOf } from "../../../view/members/role.ts";
@@ -39,8 +43,7 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
   const observers = (view.observers ?? []).map(({ name }) => name);
   const memory = {
     members,
-    secondSet: view.census?.secondSet,
-    ...failuresIn(view),
+    ...pastOf(view),
     ...(observers.length > 0 && { observers }),
   };
   if (view.edges.every(({ expected }) => expected)) return memory;
@@ -57,19 +60,33 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
 
 /** Undefined while no server of the agent's own datacenter names its peers. */
 export function memoryOfApi(view: PoolView): PoolMemory | undefined {
-  const { raftAnswers = [], census } = view;
+  const { raftAnswers = [] } = view;
   const peers = raftAnswers.flatMap(({ peers, forwardedTo }) => (forwardedTo === undefined ? peers : []));
   const peerIps = [...new Set(peers.map(({ address }) => ipOf(address)))].sort();
   if (peerIps.length === 0 && hasRaft(view.info.kind)) return undefined;
-  return { members: [], peerIps, secondSet: census?.secondSet, ...failuresIn(view) };
+  return { members: [], peerIps, ...pastOf(view) };
 }
 
-function failuresIn(view: PoolView): Pick<PoolMemory, "failedAtMs"> {
+/** What no later list will show, whether it is read by gossip or through an API. */
+function pastOf(view: PoolView): Pick<PoolMemory, "secondSet" | "failedAtMs" | "peers"> {
+  const { census, peers } = view;
+  const failedAtMs = failuresIn(view).filter(([, atMs]) => atMs > 0);
+  return {
+    secondSet: census?.secondSet,
+    ...(failedAtMs.length > 0 && { failedAtMs }),
+    ...(peers && { peers }),
+  };
+}
+
+function failuresIn(view: PoolView): (readonly [name: string, atMs: number])[] {
   const { state, stateSinceMs } = view.columns;
-  const failedAtMs = idsWith(view, state, stateCode("failed"))
-    .map((id) => [memberName(view, id), stateSinceMs[id] ?? 0] as const)
-    .filter(([, atMs]) => atMs > 0);
-  return failedAtMs.length === 0 ? {} : { failedAtMs };
+  const own = idsWith(view, state, stateCode("failed")).map(
+    (id) => [memberName(view, id), stateSinceMs[id] ?? 0] as const,
+  );
+  const elsewhere = (view.federated?.datacenters ?? []).flatMap(({ name, failedClients, failedAtMs = [] }) =>
+    failedClients.map((client, at) => [fullName(client, name), failedAtMs[at] ?? 0] as const),
+  );
+  return [...own, ...elsewhere];
 }
 
 export function originKey(name: string, address: string): string {

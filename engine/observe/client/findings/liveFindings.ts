@@ -29,6 +29,7 @@ import type { AgentReading } from "../members/answer.ts";
 import { Claims } from "./addressClaims.ts";
 import { podReporters, separatePools } from "./disagreements.ts";
 import { edgesOf, withMemberIds } from "./edges.ts";
+import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
 import type { Contact } from "../connection/contact.ts";
 import { Returns } from "./returningNames.ts";
 import { withTestSteps } from "../../../view/testCluster/testClusterSteps.ts";
@@ -69,16 +70,18 @@ export class LiveFindings {
   private readonly ringCopies = new RingCopies();
   private stores: readonly SeenStore[] = [];
   private pods: readonly PodList[] = [];
+  private secondSet: SecondSet | undefined;
   private surprises: readonly Surprise[] = [];
   private voters: ReadonlySet<string> = new Set();
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
     private readonly contact: Contact,
-    private secondSet?: SecondSet,
+    memory: Partial<PoolMemory>,
   ) {
+    this.secondSet = memory.secondSet;
     this.ringTracker = new RingTracker(viewBuilder);
-    this.signals = new LiveSignals(viewBuilder, contact, () => this.members());
+    this.signals = new LiveSignals(viewBuilder, contact, () => this.members(), memory.peers);
     this.shown = new ShownFindings(viewBuilder);
   }
 

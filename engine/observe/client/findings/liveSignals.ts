@@ -18,6 +18,7 @@ import type { Finding } from "../../../diagnose/model/finding.ts";
 import { allWithoutUdp } from "../../../diagnose/health/blockedPorts.ts";
 import type { Complaint } from "../../../diagnose/model/tally.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
+import type { KnownPeers } from "../../../view/pool/knownPeers.ts";
 import { isRaftOnly, mayLackMembers } from "../../../view/members/poolFacts.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/members/ringRoles.ts";
 import type { ServerSummary } from "../../../view/pool/raft.ts";
@@ -58,7 +59,7 @@ export class LiveSignals {
   /** Autopilot marks a crashed server as left, which doesn't make it any less long gone. */
   private readonly failedAtMs = new Map<string, number>();
   private readonly refusals = new KeyRefusals();
-  private readonly lostPeers = new LostPeers();
+  private readonly lostPeers: LostPeers;
   private readonly unlisted = new UnlistedAddresses();
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
@@ -76,7 +77,10 @@ export class LiveSignals {
     private readonly viewBuilder: ViewBuilder,
     private readonly contact: Contact,
     private readonly listMembers: () => readonly Member[],
+    peers?: KnownPeers,
   ) {
+    this.lostPeers = new LostPeers(peers);
+    this.showPeers();
     this.coordinates = new StoredCoordinates(viewBuilder);
     this.departures = new Departures(contact);
     this.disagreements = new Disagreements(viewBuilder);
@@ -236,10 +240,15 @@ export class LiveSignals {
   private expectedPeers(nowMs: number, listed: readonly Member[], kind: PoolKind): Signal[] {
     const named = this.viewBuilder.get("named");
     const forgetsDead = !hasForceLeave(kind) || listed.some(({ system }) => system !== undefined);
-    return [
-      ...(forgetsDead ? this.lostPeers.update(nowMs, listed, named?.addresses ?? []) : []),
-      ...(named === undefined ? [] : this.unlisted.update(nowMs, listed, named)),
-    ];
+    const missing = forgetsDead ? this.lostPeers.update(nowMs, listed, named?.addresses ?? []) : [];
+    this.showPeers();
+    return [...missing, ...(named === undefined ? [] : this.unlisted.update(nowMs, listed, named))];
+  }
+
+  private showPeers(): void {
+    const { known } = this.lostPeers;
+    if (JSON.stringify(known) !== JSON.stringify(this.viewBuilder.get("peers")))
+      this.viewBuilder.set("peers", known);
   }
 
   private withAges(

@@ -12,63 +12,72 @@ import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import type { Signal } from "../../../diagnose/evidence/signals.ts";
 import { RESTART_MS } from "../../../view/members/namedPeers.ts";
 import { ALERTMANAGER } from "../../../view/members/ringRoles.ts";
+import type { KnownPeers, Loss, Peer } from "../../../view/pool/knownPeers.ts";
 import type { NamedAddress } from "../../../view/pool/poolView.ts";
 
 const LOSSES_MAX = 1_000;
 
-interface Loss {
-  /** As it was last listed. */
-  member: Member;
-  readonly sinceMs: number;
-  /** Once set, it stays, also if the address leaves DNS. */
-  isGone: boolean;
-}
-
 export class LostPeers {
   /** The maps are by `ip:port`, because such a peer takes a new name at each start. */
-  private running: ReadonlyMap<string, Member> | undefined;
-  private readonly losses = new Map<string, Loss>();
-  /** When each peer joined that hasn't taken another's place. */
-  private readonly newcomers = new Map<string, number>();
+  private running: ReadonlyMap<string, Peer> | undefined;
+  private readonly losses: Map<string, Loss>;
+  private readonly newcomers: Map<string, number>;
+
+  /** Goes on from what an `earlier` watch knew, so the first list shows who has come or gone since. */
+  constructor(earlier?: KnownPeers) {
+    this.running = earlier && byAddress(earlier.running);
+    this.losses = new Map(earlier?.losses.map((loss) => [formatAddress(loss.peer), loss]));
+    this.newcomers = new Map(earlier?.newcomers);
+  }
+
+  /** Undefined before the first list. */
+  get known(): KnownPeers | undefined {
+    const { running, losses, newcomers } = this;
+    return (
+      running && { running: [...running.values()], losses: [...losses.values()], newcomers: [...newcomers] }
+    );
+  }
 
   update(nowMs: number, listed: readonly Member[], named: readonly NamedAddress[]): Signal[] {
-    this.compare(nowMs, listed.filter(isPresent));
+    const peers = listed.map(peerOf);
+    const present = peers.filter(isPresent);
+    this.compare(nowMs, byAddress(present));
     this.replace(nowMs);
 
-    const byName = new Map(listed.map((member) => [member.name, member]));
-    const runningIps = new Set(listed.filter(isPresent).map(({ ip }) => ip));
+    const byName = new Map(peers.map((peer) => [peer.name, peer]));
+    const runningIps = new Set(present.map(({ ip }) => ip));
     const signals: Signal[] = [];
 
     for (const [address, loss] of this.losses) {
-      loss.member = byName.get(loss.member.name) ?? loss.member;
-      const { name, ip, port, state } = loss.member;
+      const peer = byName.get(loss.peer.name) ?? loss.peer;
+      const { name, ip, port, state } = peer;
       const isNamed = !runningIps.has(ip) && named.some((each) => each.ip === ip);
       const isOverdue = nowMs - loss.sinceMs >= RESTART_MS[state === "left" ? "announced" : "unannounced"];
-      loss.isGone ||= (state === "failed" && !byName.has(name)) || (isNamed && isOverdue);
+      const isGone = loss.isGone || (state === "failed" && !byName.has(name)) || (isNamed && isOverdue);
+      this.losses.set(address, { ...loss, peer, isGone });
 
-      if (state === "failed" && !loss.isGone) continue;
-      if (loss.isGone || isNamed || mayHaveCrashed(loss.member))
-        signals.push({ kind: "missing", member: name, ip, port, isGone: loss.isGone });
+      if (state === "failed" && !isGone) continue;
+      if (isGone || isNamed || (state !== "left" && peer.leavesNoTrace))
+        signals.push({ kind: "missing", member: name, ip, port, isGone });
       else if (nowMs - loss.sinceMs >= RESTART_MS.announced) this.losses.delete(address);
     }
     return signals;
   }
 
-  private compare(nowMs: number, present: readonly Member[]): void {
-    const running = new Map(present.map((member) => [formatAddress(member), member]));
+  private compare(nowMs: number, running: ReadonlyMap<string, Peer>): void {
     const before = this.running ?? running;
     this.running = running;
 
     // The members of a pool that has merged with this one neither replace a peer, nor are missed.
-    for (const [address, { origin }] of running)
-      if (!before.has(address) && !this.losses.delete(address) && origin !== "elsewhere")
+    for (const [address, { isStranger }] of running)
+      if (!before.has(address) && !this.losses.delete(address) && !isStranger)
         this.newcomers.set(address, nowMs);
 
-    for (const [address, member] of before) {
+    for (const [address, peer] of before) {
       if (running.has(address)) continue;
       this.newcomers.delete(address);
-      if (member.origin !== "elsewhere" && this.losses.size < LOSSES_MAX)
-        this.losses.set(address, { member, sinceMs: nowMs, isGone: false });
+      if (!peer.isStranger && this.losses.size < LOSSES_MAX)
+        this.losses.set(address, { peer, sinceMs: nowMs, isGone: false });
     }
   }
 
@@ -83,7 +92,17 @@ export class LostPeers {
   }
 }
 
-/** Whether a crash and a scale-down look alike. A ring keeps a crashed instance, and Kubernetes its pod. */
-function mayHaveCrashed({ state, system, release }: Member): boolean {
-  return state !== "left" && system === ALERTMANAGER && release === undefined;
+function peerOf({ name, ip, port, state, origin, system, release }: Member): Peer {
+  return {
+    name,
+    ip,
+    port,
+    state,
+    ...(origin === "elsewhere" && { isStranger: true }),
+    ...(system === ALERTMANAGER && release === undefined && { leavesNoTrace: true }),
+  };
+}
+
+function byAddress(peers: readonly Peer[]): Map<string, Peer> {
+  return new Map(peers.map((peer) => [formatAddress(peer), peer]));
 }

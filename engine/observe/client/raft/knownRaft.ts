@@ -13,7 +13,7 @@ const KNOWN_MS = 600_000;
 
 export class KnownRaft {
   private readonly answers = new RaftAnswers();
-  private readonly failureDates = new FailureDates();
+  private readonly failureDates: FailureDates;
   private ofServers: readonly RaftReport[] = [];
   private ofApis: readonly RaftReport[] = [];
   private shared: SharedRaft["answers"] = [];
@@ -23,7 +23,10 @@ export class KnownRaft {
   constructor(
     private readonly viewBuilder: ViewBuilder,
     private readonly findings: LiveFindings,
-  ) {}
+    failedAtMs: ReadonlyMap<string, number>,
+  ) {
+    this.failureDates = new FailureDates(failedAtMs);
+  }
 
   /** Takes the answers of the APIs that the view is read through. */
   handleApis(nowMs: number, reports: readonly RaftReport[]): void {

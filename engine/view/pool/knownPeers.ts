@@ -1,0 +1,28 @@
+/** Who is and was in a pool that forgets its dead. It is plain JSON, and is stored for the pool's next watch. */
+import type { Address } from "../../base/address.ts";
+import type { MemberState } from "./poolView.ts";
+
+export interface KnownPeers {
+  readonly running: readonly Peer[];
+  /** The earliest first. */
+  readonly losses: readonly Loss[];
+  /** When each peer joined that hasn't taken another's place, by `ip:port`. */
+  readonly newcomers: readonly (readonly [address: string, joinedAtMs: number])[];
+}
+
+export interface Peer extends Address {
+  readonly name: string;
+  readonly state: MemberState;
+  /** It is of a pool that has merged with this one. */
+  readonly isStranger?: true;
+  /** Its crash would look like a scale-down. A ring keeps a crashed instance, and Kubernetes its pod. */
+  readonly leavesNoTrace?: true;
+}
+
+export interface Loss {
+  /** As it was last listed. */
+  readonly peer: Peer;
+  readonly sinceMs: number;
+  /** Once set, it stays, also if the address leaves DNS. */
+  readonly isGone: boolean;
+}
