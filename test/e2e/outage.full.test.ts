@@ -269,8 +269,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await reload();
     await expectOutage();
     await members(page, "5 alive").waitFor();
-    // This window did not see the client fail.
-    await workbench.row(/^ams2 members$/).waitFor();
+    await workbench.row(/^ams1 failed$/).waitFor();
     await look("5-reloaded", "1 of 3 servers");
     expect(await page.locator(".group-title").allInnerTexts()).toEqual(["fra", "ams"]);
   });

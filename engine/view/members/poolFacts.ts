@@ -58,10 +58,13 @@ export function hasCrashed(view: PoolView, id: MemberId, nowMs = view.atMs): boo
   return hasServerJustLeft(view, id, nowMs) || isMissed(view, id);
 }
 
-/** How long ago we saw the member enter its state. Undefined if it already had that state when it was first listed. */
+/**
+ * How long ago we, or an earlier watch, saw the member enter its state. Undefined if it already had that state when it was
+ * first listed.
+ */
 export function seenForMs({ columns }: PoolView, id: MemberId, nowMs: number): number | undefined {
   const sinceMs = columns.stateSinceMs[id] ?? 0;
-  return sinceMs > (columns.firstSeenMs[id] ?? 0) ? nowMs - sinceMs : undefined;
+  return sinceMs === 0 || sinceMs === columns.firstSeenMs[id] ? undefined : nowMs - sinceMs;
 }
 
 /** Whether only Consul's catalog has this member, and no agent that was asked. */

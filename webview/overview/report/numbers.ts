@@ -14,7 +14,14 @@ import { stateAt, type WholeCluster } from "../../../engine/view/cluster/wholeCl
 import { isKind } from "../../../engine/view/kinds/problemKinds.ts";
 import type { Check } from "../../../engine/view/kinds/reportParts.ts";
 import type { EventLog } from "../../../engine/view/pool/event.ts";
-import { countStates, memberDatacenter, type MemberId } from "../../../engine/view/pool/poolView.ts";
+import {
+  countStates,
+  idsWith,
+  memberDatacenter,
+  memberName,
+  stateCode,
+  type MemberId,
+} from "../../../engine/view/pool/poolView.ts";
 import { isLeaderRead, type Leadership } from "../../../engine/view/pool/raft.ts";
 import { linkMark } from "../../../engine/view/report/linkMarks.ts";
 import {
@@ -201,11 +208,16 @@ function suspicions({ view, pools, isOld }: WholeCluster, { events }: EventLog):
   if (isOld) return { ...count, value: UNKNOWN, detail: t`not checked` };
 
   const nowMs = pools[0]?.nowMs ?? view.atMs;
+  const isRecent = (atMs: number): boolean => atMs > 0 && atMs <= nowMs && nowMs - atMs < RECENT_MS;
   const suspected = events
     .filter(({ kind }) => kind === "memberSuspected" || kind === "memberRefuted")
-    .filter(({ atMs }) => atMs <= nowMs && nowMs - atMs < RECENT_MS);
+    .filter(({ atMs }) => isRecent(atMs));
+  // Every failure begins with a suspicion. Its time outlasts a reload, and the events don't.
+  const failed = idsWith(view, view.columns.state, stateCode("failed"))
+    .filter((id) => isRecent(view.columns.stateSinceMs[id] ?? 0))
+    .map((id) => memberName(view, id));
   const { suspect } = countStates(view);
-  const total = Math.max(suspect, new Set(suspected.map(({ member }) => member)).size);
+  const total = Math.max(suspect, new Set([...suspected.map(({ member }) => member), ...failed]).size);
   const open = suspect === 0 ? t`none now` : t`${wholeText(suspect)} now`;
   return {
     ...count,

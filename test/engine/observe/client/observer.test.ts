@@ -7,6 +7,7 @@ import type { ListedMember, SerfStatus } from "../../../../engine/protocol/serf/
 import { type PoolInfo, memberRow, stateOf } from "../../../../engine/view/pool/poolView.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPullColumns.ts";
+import { reportOn } from "../../view/judged.ts";
 
 const INFO: PoolInfo = {
   id: "p",
@@ -46,6 +47,41 @@ it("reports no leave of a member that had left before we heard of it", () => {
   expect(news(observer, 3_000, { a: "alive", web: "alive", db: "failed" })).toEqual(["memberJoined web"]);
   expect(news(observer, 4_000, { a: "alive", web: "left", db: "failed" })).toEqual(["memberLeft web"]);
 });
+
+it.each([
+  [60_000, "failed", 58_000],
+  [700_000, "leftovers", 698_000],
+])(
+  "%d ms after the start, a restarted watch has a client that the first saw fail as %s",
+  (atMs, kind, forMs) => {
+    const read = (observer: Observer, nowMs: number, status: SerfStatus) => {
+      const client = {
+        ip: "10.0.0.1",
+        port: 8301,
+        tags: [
+          ["role", "node"],
+          ["dc", "fra"],
+        ],
+        versions: [],
+      } as const;
+      const members = [
+        { ...client, name: "a", status: "alive" },
+        { ...client, name: "web", ip: "10.0.0.2", status },
+      ] as const;
+      const rest = { partial: undefined, isEncrypted: false, problems: [], raft: undefined, coordinates: [] };
+      observer.handleReading(nowMs, { reporter: "10.0.0.1:8500", self: "a", members, ...rest });
+      return observer.viewBuilder.snapshot(nowMs);
+    };
+    const info = { ...INFO, kind: "consul" } as const;
+    const first = new Observer(info);
+    read(first, 1_000, "alive");
+    const memory = memoryOf(read(first, 2_000, "failed"), "10.0.0.1", []);
+
+    const view = read(new Observer(info, undefined, memory), atMs, "failed");
+    const { problems } = reportOn(view);
+    expect(problems).toContainEqual(expect.objectContaining({ kind, names: ["web"], failedForMs: forMs }));
+  },
+);
 
 it("reports no second leave of a reaped member when another pool still remembers it", () => {
   const observer = new Observer(INFO);

@@ -66,6 +66,12 @@ it("counts nothing as current once the pool is silent", () => {
   ]);
 });
 
+it("counts a fresh failure as suspected, also if a reload has lost its events", () => {
+  const view = poolOf("lan", { east: "east-s1 east-c1:failed east-c2:failed east-c3:failed" });
+  view.columns.stateSinceMs.set([0, SAMPLE_MS - 90_000, SAMPLE_MS - 700_000, 0]);
+  expect(shown([view])[3]).toContain("1 member · none now");
+});
+
 it("counts each member that was suspected lately once, and none that an API can't see", () => {
   const suspected = (member: string, agoMs: number): PoolEvent => ({
     ...{ kind: "memberSuspected", member, atMs: SAMPLE_MS - agoMs, by: "", incarnation: 1, detail: "" },
