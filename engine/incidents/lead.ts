@@ -22,7 +22,7 @@ import { linkMark } from "../view/report/linkMarks.ts";
 import { placesOf, rowFor } from "../view/report/places.ts";
 import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
 import { type Incident, type Tracked } from "./incident.ts";
-import { forgottenIn } from "./missing.ts";
+import { areClients, forgottenIn } from "./missing.ts";
 import { recoveryOf, steadySinceMs } from "./recovery.ts";
 import { arePlacedAlike, isOutage, symptomOf } from "./symptom.ts";
 import { belongsTo, isAccepted, isUnlisted } from "./track.ts";
@@ -62,7 +62,7 @@ export function troublesOf(report: Report, incidents: readonly Incident[], nowMs
 
   // `pastTroubles` are the troubles that only the incidents know, and `listed` are those in the report.
   const pastTroubles = incidents.flatMap((incident) => ofIncident(incident, report, nowMs) ?? []);
-  const listed = report.problems.map((problem) => ofProblem(problem, incidents, pastTroubles, nowMs));
+  const listed = report.problems.map((problem) => ofProblem(problem, incidents, pastTroubles, report, nowMs));
   const added = pastTroubles.filter((each) => isWorthShowing(each, listed, nowMs));
 
   return [...added, ...listed].sort((a, b) => RANKS.indexOf(rankOf(a)) - RANKS.indexOf(rankOf(b)));
@@ -100,10 +100,11 @@ function ofProblem(
   problem: Problem,
   incidents: readonly Incident[],
   pastTroubles: readonly Lead[],
+  report: Report,
   nowMs: number,
 ): Lead {
   const [repaired] = pastTroubles
-    .filter((each) => isTrace(problem, each, nowMs))
+    .filter((each) => isTrace(problem, each, report, nowMs))
     .sort((a, b) => (b.goodSinceMs ?? 0) - (a.goodSinceMs ?? 0));
   if (repaired !== undefined) return { ...repaired, problem };
 
@@ -195,26 +196,32 @@ function isCrossed(problem: Problem, report: Report): boolean {
 }
 
 /** Whether the problem is only what a repair leaves behind, while the member lists and the diagnosis catch up. */
-function isTrace(problem: Problem, { problem: repaired, goodSinceMs }: Lead, nowMs: number): boolean {
+function isTrace(
+  problem: Problem,
+  { problem: repaired, goodSinceMs }: Lead,
+  report: Report,
+  nowMs: number,
+): boolean {
   if (goodSinceMs === undefined) return false;
   if (nowMs - goodSinceMs >= (problem.status === "error" ? WAIT_MS.aftermath : TRACES_MS)) return false;
 
   const before = symptomOf(repaired);
   const isNear = arePlacedAlike(before, symptomOf(problem));
   const wasCut = hasNature(repaired, "cut");
-  // That web-2 has come back is no trace of a blocked port on web-1.
-  const isOfOthers =
-    repaired.names.length > 0 && !problem.names.some((name) => repaired.names.includes(name));
-  if (problem.kind === "returned" && before.topic === "members" && !wasCut && isOfOthers) return false;
-  // These two kinds say that members have just come back, or were just suspected.
-  if (isKind(problem, "returned", "unsteady")) return isNear || wasCut;
+  const isOfRepaired = problem.names.some((name) => repaired.names.includes(name));
+  // These two kinds say that members have just come back, or were just suspected. Of web-2, that is no trace of a blocked
+  // port on web-1, nor of a lost quorum.
+  if (isKind(problem, "returned", "unsteady")) {
+    const isOfOthers =
+      before.topic === "servers"
+        ? !hasNature(repaired, "split") && areClients(symptomOf(problem), report)
+        : repaired.names.length > 0;
+    return wasCut || (isNear && (isOfRepaired || !isOfOthers));
+  }
   // A server that is still catching up is a trace after a network failure between datacenters (`wasCut`), or after trouble
   // of that server or its datacenter's servers.
   if (problem.kind === "serverUnready")
-    return (
-      wasCut ||
-      (isNear && (before.topic === "servers" || problem.names.some((name) => repaired.names.includes(name))))
-    );
+    return wasCut || (isNear && (before.topic === "servers" || isOfRepaired));
 
   // The WAN pool is slow to list servers as alive again, and during a cut, each side has declared the other's failed.
   const isOfWan = isOfWanGossip(problem) && isKind(problem, "offWan", "cutOff", "flapping");

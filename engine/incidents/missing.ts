@@ -147,6 +147,14 @@ export function isAlive(name: string, symptom: Pick<Symptom, "subject">, { whole
   return whole !== undefined && stateIn(whole, rowOf(name, symptom, whole)) === "alive";
 }
 
+/** Whether the lists have all of the symptom's members, and none of them as a server. */
+export function areClients(symptom: Symptom, { whole }: Report): boolean {
+  return symptom.names.every((name) => {
+    const row = whole && rowOf(name, symptom, whole);
+    return whole !== undefined && row !== undefined && !isServer(whole.view, row);
+  });
+}
+
 /** What the user could accept to end the wait for forgotten members: their datacenters, or their full names. */
 export function forgottenIn(symptoms: readonly (Symptom & Headcount & Needs)[], report: Report): string[] {
   const names = symptoms

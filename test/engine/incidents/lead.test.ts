@@ -97,6 +97,7 @@ it("lists that are catching up are part of the recovery, unless they last", () =
 it.each([
   ["serverUnready", "fra-s1"],
   ["returned", "fra-c2"],
+  ["unsteady", "fra-c2"],
 ] as const)("%s of %s is no trace of another member's repair", (kind, name) => {
   const page = after(reportOn(withFinding(FRA, "udpBlocked", /c1/), WAN));
   page.see(WELL, 40);
@@ -106,6 +107,25 @@ it.each([
   const unready = makeReport({ cluster: wholeOf(FRA, WAN), gaps });
   expect(page.see(unready, 5)).toEqual(plain(unready));
 });
+
+it.each(["returned", "unsteady"] as const)(
+  "%s is a trace of a lost quorum only if it is of a server",
+  (kind) => {
+    const pool = poolOf("lan", { fra: "fra-s1 fra-s2 fra-s3 fra-c1" });
+    const page = after(reportOn(withFinding(pool, "quorumLost", /s2/), WAN));
+    page.see(reportOn(pool, WAN), 40);
+
+    const about = (name: string): Report => {
+      const subject = { kind: "members", names: [name], datacenters: ["fra"] } as const;
+      return makeReport({
+        cluster: wholeOf(pool, WAN),
+        gaps: [{ kind, sentence: `${name} is back.`, subject }],
+      });
+    };
+    expect(page.see(about("fra-c1"), 5)).toEqual(plain(about("fra-c1")));
+    expect(page.see(about("fra-s3"), 5)).toEqual(["recovering: fra is recovering"]);
+  },
+);
 
 it("a weaker sign of the trouble is no recovery", () => {
   const subject = { kind: "link", between: ["ams", "nyc"] } as const;
