@@ -39,9 +39,9 @@ export interface Course {
   readonly checks: readonly Check[];
 }
 
-const WEBHOOK = "http://127.77.99.1:9093";
+export const WEBHOOK = "http://127.77.99.1:9093";
 const TEMPORARY = tmpdir();
-const LONG_AGO_S = 300;
+export const LONG_AGO_S = 300;
 const REACH = { url: [], federation: ["--federation"], cidr: ["--cidr=127.77.0.0/16"] };
 
 export function play(history: History): Promise<Course> {
@@ -126,7 +126,7 @@ async function check(source: Source): Promise<Check> {
 }
 
 /** Leaves out the command's action, which would take the signals and the exit code of this process. */
-function parsed(addCommand: (program: Command) => void, words: readonly string[]): Command {
+export function parsed(addCommand: (program: Command) => void, words: readonly string[]): Command {
   const program = new Command();
   addCommand(program);
   return (program.commands[0] as Command).action(() => undefined).parse(words, { from: "user" });
@@ -139,14 +139,14 @@ function acceptances({ acceptedLeftovers, acceptedDatacenter }: Source): string[
   ];
 }
 
-function urlOf({ asked }: Source): string {
+export function urlOf({ asked }: Source): string {
   return `http://${identify(asked).ip}:8500`;
 }
 
-function streamsTo(stdout: PassThrough): StandardStreams {
+export function streamsTo(stdout: PassThrough): StandardStreams {
   return { stdin: new PassThrough(), stdout, stderr: new PassThrough().resume() };
 }
 
-function secondsSoFar(): number {
+export function secondsSoFar(): number {
   return Math.floor(performance.now() / 1_000);
 }

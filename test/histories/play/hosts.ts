@@ -1,0 +1,147 @@
+/**
+ * Plays one history to `observe`, `dashboard` and the built extension side by side, and restarts them together. Prints the
+ * incidents that each has stored, as JSON.
+ *
+ *   node test/script.mjs test/histories/play/hosts.ts SEED
+ */
+import { inVirtualTime } from "./clock.ts";
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { PassThrough } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import { textOf } from "../../../engine/base/message.ts";
+import { addCommand as addDashboard, runDashboard } from "../../../engine/cli/commands/dashboard/index.ts";
+import { addCommand as addObserve } from "../../../engine/cli/commands/observe/index.ts";
+import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
+import { clustersFolder, keptCluster } from "../../../engine/cli/input/keptClusters.ts";
+import { redirectedStreams } from "../../../engine/cli/terminal.ts";
+import { FolderStore } from "../../../engine/io/files/stateFolder.ts";
+import type { Store, StoredParts } from "../../../engine/observe/monitor/store.ts";
+import { poolId } from "../../../extension/pools/pool.ts";
+import { WorkspaceStore } from "../../../extension/pools/workspaceStore.ts";
+import { Editor, Memento } from "../../support/vscode/editor.ts";
+import { drawHistory, type History } from "../draw.ts";
+import { Api, TOKEN } from "../model/api.ts";
+import { Federation } from "../model/federation.ts";
+import { json } from "../model/reply.ts";
+import { LONG_AGO_S, parsed, secondsSoFar, streamsTo, urlOf, WEBHOOK } from "./play.ts";
+import { runWorkersHere } from "./threads.ts";
+import { connectTo } from "./transport.ts";
+
+/** Times count from the start of the watch. */
+export interface Told {
+  /** Entries with the same number are phases of one incident. */
+  readonly incident: number;
+  readonly label: string;
+  readonly state: string;
+  readonly fromS: number;
+  readonly toS: number | undefined;
+}
+
+export type ToldByHosts = Record<"observe" | "dashboard" | "editor", Told[]>;
+
+interface Host {
+  /** Goes on from what the last call has stored. */
+  watch(stopped: Promise<void>): Promise<unknown>;
+  store(): Store;
+}
+
+async function play(history: History, folder: string): Promise<ToldByHosts> {
+  const startMs = Date.now();
+  const url = urlOf(history.source);
+  const model = new Federation(history.agents, history.seed, history.expected);
+  model.perform({ kind: "crash", agents: history.longDead });
+  model.advance(LONG_AGO_S);
+
+  const api = new Api(model);
+  connectTo(({ url: asked, headers }) =>
+    asked.origin === WEBHOOK ? json([]) : api.answer(asked, headers["x-consul-token"] === TOKEN),
+  );
+  runWorkersHere();
+  process.env = { CONSUL_HTTP_ADDR: url, CONSUL_HTTP_TOKEN: TOKEN, LANEKEEPER_NO_LOCAL_AGENT: "1" };
+
+  const observe = command(url, path.join(folder, "observe"), (words, stopped) =>
+    runObserve([url], parsed(addObserve, [...words, `--webhook=${WEBHOOK}`]).opts(), stopped),
+  );
+  const dashboard = command(url, path.join(folder, "dashboard"), (words, stopped) =>
+    runDashboard([url], parsed(addDashboard, words).opts(), stopped),
+  );
+  const editor = extension(url, folder);
+
+  const playActs = async (): Promise<void> => {
+    for (let atS = 0; atS < history.lengthS; atS += 1) {
+      for (const act of history.episodes.flat()) if (act.atS === atS) model.perform(act);
+      await sleep(1_000);
+      model.advance(1);
+    }
+  };
+  void playActs();
+
+  const restarts = (history.restarts ?? []).filter(({ atS, downS }) => atS + downS < history.lengthS);
+  for (const { atS, downS } of [...restarts, { atS: history.lengthS, downS: 0 }]) {
+    const stopped = sleep(1_000 * (atS - secondsSoFar()));
+    await Promise.all([stopped, ...[observe, dashboard, editor].map((host) => host.watch(stopped))]);
+    await sleep(1_000 * downS);
+  }
+  return {
+    observe: toldBy(observe, startMs),
+    dashboard: toldBy(dashboard, startMs),
+    editor: toldBy(editor, startMs),
+  };
+}
+
+function command(
+  url: string,
+  stateDir: string,
+  run: (words: string[], stopped: Promise<void>) => Promise<number>,
+): Host {
+  const readOnly = { mayWrite: () => false, warn: console.error };
+  return {
+    // The editor always reads the other datacenters.
+    watch: (stopped) => run(["--federation", `--state-dir=${stateDir}`], stopped),
+    store: () =>
+      new FolderStore<StoredParts>(keptCluster(clustersFolder(stateDir), undefined, [url]).folder, readOnly),
+  };
+}
+
+function extension(url: string, folder: string): Host {
+  const api = { kind: "consulHttp", url } as const;
+  const place = { host: new URL(url).hostname, port: 8500, plane: "lan", label: "", api } as const;
+  const pool = { ...place, id: poolId(place), name: "fra LAN", kind: "consul", confirmedCidrs: [] };
+  let state = new Memento({ "lanekeeper.knownPools": [pool], "lanekeeper.attachedPools": [pool.id] });
+
+  return {
+    async watch(stopped) {
+      const editor = new Editor(folder, {
+        workspace: Object.fromEntries(state.keys().map((key) => [key, state.get(key)])),
+      });
+      state = editor.workspaceState;
+      await stopped;
+      await editor.close();
+    },
+    store: () => new WorkspaceStore(state),
+  };
+}
+
+function toldBy(host: Host, startMs: number): Told[] {
+  const stories = Object.values(host.store().read("stories") ?? {});
+  const entries = stories.flatMap((story) => story.entries).filter((entry) => entry.kind === "incident");
+  const ids = [...new Set(entries.map(({ incident }) => incident))];
+  const secondsAt = (atMs: number): number => Math.round((atMs - startMs) / 1_000);
+  return entries.map(({ incident, label, state, fromMs, toMs }) => ({
+    incident: ids.indexOf(incident) + 1,
+    label: textOf(label),
+    state,
+    fromS: secondsAt(fromMs),
+    toS: state === "over" && toMs !== undefined ? secondsAt(toMs) : undefined,
+  }));
+}
+
+const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-hosts-"));
+const told = await redirectedStreams.run(streamsTo(new PassThrough().resume()), () =>
+  inVirtualTime(() => play(drawHistory(Number(process.argv[2])), folder)),
+);
+rmSync(folder, { recursive: true });
+console.log(JSON.stringify(told));
