@@ -149,10 +149,9 @@ export function isAlive(name: string, symptom: Pick<Symptom, "subject">, { whole
 
 /** Whether the lists have all of the symptom's members, and none of them as a server. */
 export function areClients(symptom: Symptom, { whole }: Report): boolean {
-  return symptom.names.every((name) => {
-    const row = whole && rowOf(name, symptom, whole);
-    return whole !== undefined && row !== undefined && !isServer(whole.view, row);
-  });
+  if (whole === undefined || symptom.names.length === 0) return false;
+  const rows = symptom.names.map((name) => rowOf(name, symptom, whole));
+  return rows.every((row) => row !== undefined && !isServer(whole.view, row));
 }
 
 /** What the user could accept to end the wait for forgotten members: their datacenters, or their full names. */

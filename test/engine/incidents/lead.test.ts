@@ -12,7 +12,7 @@ import {
 } from "../../../engine/incidents/story.ts";
 import { toneOf, type Report } from "../../../engine/view/report/report.ts";
 import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts";
-import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { idsOf, poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { SAMPLE_MS } from "../../webview/samplePool.ts";
 import { reportOn, wholeOf } from "../view/judged.ts";
 
@@ -97,7 +97,6 @@ it("lists that are catching up are part of the recovery, unless they last", () =
 it.each([
   ["serverUnready", "fra-s1"],
   ["returned", "fra-c2"],
-  ["unsteady", "fra-c2"],
 ] as const)("%s of %s is no trace of another member's repair", (kind, name) => {
   const page = after(reportOn(withFinding(FRA, "udpBlocked", /c1/), WAN));
   page.see(WELL, 40);
@@ -108,22 +107,26 @@ it.each([
   expect(page.see(unready, 5)).toEqual(plain(unready));
 });
 
-it.each(["returned", "unsteady"] as const)(
-  "%s is a trace of a lost quorum only if it is of a server",
-  (kind) => {
-    const pool = poolOf("lan", { fra: "fra-s1 fra-s2 fra-s3 fra-c1" });
-    const page = after(reportOn(withFinding(pool, "quorumLost", /s2/), WAN));
-    page.see(reportOn(pool, WAN), 40);
+it.each([
+  ["quorumLost", /s2/, "fra-c2", false],
+  ["quorumLost", /s2/, "fra-s3", true],
+  ["udpBlocked", /c1/, "fra-c2", false],
+  ["udpBlocked", /c1/, "fra-c1", true],
+] as const)(
+  "after %s of %s, a refuted suspicion of %s is part of the recovery: %s",
+  (kind, who, name, isTrace) => {
+    const pool = () => poolOf("lan", { fra: "fra-s1 fra-s2 fra-s3 fra-c1 fra-c2" });
+    const page = after(reportOn(withFinding(pool(), kind, who), WAN));
+    page.see(reportOn(pool(), WAN), 40);
 
-    const about = (name: string): Report => {
-      const subject = { kind: "members", names: [name], datacenters: ["fra"] } as const;
-      return makeReport({
-        cluster: wholeOf(pool, WAN),
-        gaps: [{ kind, sentence: `${name} is back.`, subject }],
-      });
-    };
-    expect(page.see(about("fra-c1"), 5)).toEqual(plain(about("fra-c1")));
-    expect(page.see(about("fra-s3"), 5)).toEqual(["recovering: fra is recovering"]);
+    const view = pool();
+    for (const id of idsOf(view, new RegExp(name))) {
+      view.columns.wasDown[id] = 1;
+      view.columns.stateSinceMs[id] = SAMPLE_MS - 1_000;
+    }
+    expect(page.see(reportOn(view, WAN), 5)).toEqual([
+      isTrace ? "recovering: fra is recovering" : "trouble: Gossip in fra is unsteady",
+    ]);
   },
 );
 

@@ -1,6 +1,6 @@
 /**
  * Plays one history to `observe`, `dashboard` and the built extension side by side, and restarts them together. Prints the
- * incidents that each has stored, as JSON.
+ * incidents that each has stored, as JSON in the last line.
  *
  *   node test/script.mjs test/histories/play/hosts.ts SEED
  */
@@ -37,7 +37,7 @@ export interface Told {
   readonly label: string;
   readonly state: string;
   readonly fromS: number;
-  readonly toS: number | undefined;
+  readonly toS?: number | undefined;
 }
 
 export type ToldByHosts = Record<"observe" | "dashboard" | "editor", Told[]>;

@@ -24,7 +24,7 @@ it("knows after a restart when a client failed, until that client has been back"
   const read = (observer: Observer, nowMs: number, failedClients: string[]) => {
     const ams = { name: "ams", servers: [], size: 1, mayFail: 0, failedClients, areClientsRead: true };
     const federated = { datacenters: [ams], areClientsCounted: true };
-    observer.raft.handleApis(nowMs, [{ reporter: "10.1.0.1:8500", federated }]);
+    observer.raft.handleApis(nowMs, [{ reporter: "10.1.0.1:8500", self: undefined, federated }]);
     return observer.viewBuilder.get("federated")?.datacenters[0]?.failedAtMs;
   };
   const { info } = samplePool(3);
