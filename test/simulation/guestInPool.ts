@@ -53,6 +53,7 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
     const options = { seed: seed.node.address, security, budget: guestBudget(intervalMs), ...times };
     const guest = new Guest(this.transport, options, new SeededRandom(random));
     this.machine = new Apart(guest, (event) => this.hear(event));
+    this.observer.partition.onListWanted = (address) => this.machine.commands.push({ kind: "read", address });
     pool.world.add({ name: "guest", address: ADDRESS }, this.machine);
   }
 
@@ -99,6 +100,8 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
 /** Lets a guest live in a world of Serf nodes, whose commands and events mean nothing to it. */
 class Apart<Command, Event> implements Machine<Command, Event> {
   streamBytes = 0;
+  /** They reach the guest after its present step, as with sockets. */
+  readonly commands: GuestCommand[] = [];
 
   constructor(
     private readonly guest: Machine<GuestCommand, GuestEvent>,
@@ -112,12 +115,14 @@ class Apart<Command, Event> implements Machine<Command, Event> {
   step(now: Instant, input: Input<Command>, out: Outbox<Event>): void {
     if (input.kind === "command") return;
     if (input.kind === "streamData") this.streamBytes += input.bytes.length;
-    this.guest.step(now, input, {
+    const own: Outbox<GuestEvent> = {
       send: (to, bytes) => out.send(to, bytes),
       dial: (to) => out.dial(to),
       write: (stream, bytes) => out.write(stream, bytes),
       close: (stream) => out.close(stream),
       event: this.hear,
-    });
+    };
+    this.guest.step(now, input, own);
+    for (const command of this.commands.splice(0)) this.guest.step(now, { kind: "command", command }, own);
   }
 }

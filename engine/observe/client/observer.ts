@@ -49,6 +49,7 @@ import { addForgotten } from "./members/forgotten.ts";
 import { JoinedObservers } from "./members/joinedObservers.ts";
 import { Removals } from "./members/removals.ts";
 import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
+import { UnheardFailures } from "./members/unheardFailures.ts";
 import { datacenterOf } from "./members/viewTable.ts";
 import { SeenIdentities } from "./members/seenIdentities.ts";
 import { MemberLimit } from "./members/memberLimit.ts";
@@ -83,6 +84,9 @@ export class Observer {
   private poolProblems: readonly PoolProblem[] = [];
   private readonly limit: MemberLimit;
   private readonly observers: JoinedObservers;
+  private readonly unheard = new UnheardFailures(this.partition, (nowMs, id, { by, report, via }) =>
+    this.apply(nowMs, id, by, report, via),
+  );
   onSuspicion: (member: string) => void = () => undefined;
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
@@ -125,15 +129,18 @@ export class Observer {
       (id) => stateIn(this.viewBuilder, id, rows, serf),
       isRing,
     );
-    if (isAcross || this.partition.mayBeAcross(reporter, listedStates)) {
+    if (isAcross) {
       this.rememberAnswer(nowMs, reporter, listedStates(), rings !== undefined);
+      this.partition.handleOtherSide(reporter, this.viewBuilder);
       return this.findings.evaluate(nowMs);
     }
-    if (this.partition.isHome(reporter)) this.handleOwnSide(nowMs, reporter, listedStates(), true);
+    if (this.partition.isHome(reporter))
+      for (const [id, report] of this.partition.corrections(listedStates(), this.viewBuilder))
+        this.apply(nowMs, id, reporter, report);
+    this.unheard.handleList(nowMs, reporter, listedStates);
 
     const answer = this.handleRows(nowMs, reporter, rows, serf);
     if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, rows, serf);
-    this.handleOwnSide(nowMs, reporter, answer, false);
 
     if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, this.contact.pauses))
       this.findings.touch();
@@ -141,6 +148,7 @@ export class Observer {
     if (serf !== undefined) this.raft.handleUserState(rows.userState);
 
     this.rememberAnswer(nowMs, reporter, answer, rings !== undefined);
+    this.unheard.pursue(nowMs);
     this.findings.evaluate(nowMs);
   }
 
@@ -151,6 +159,7 @@ export class Observer {
 
     if (message.kind === "alive") this.handleAlive(nowMs, by, message);
     else this.handleSuspectOrDead(nowMs, by, message);
+    this.unheard.pursue(nowMs);
     this.findings.evaluate(nowMs);
   }
 
@@ -167,8 +176,9 @@ export class Observer {
   handleProbe(nowMs: number, name: string, probe: OwnProbe): void {
     const { over, outcome, rttMs, waitedMs = rttMs ?? 0 } = probe;
     const id = this.viewBuilder.table.find(name);
-    if (id !== undefined && outcome === "silent" && this.viewBuilder.state(id) === "suspect")
-      this.partition.lose(this.viewBuilder.address(id));
+    const isAccused = id !== undefined && (this.viewBuilder.state(id) === "suspect" || this.unheard.has(id));
+    if (isAccused && outcome === "silent") this.partition.lose(this.viewBuilder.address(id));
+    this.unheard.pursue(nowMs);
 
     // A request that spans a break in our own contact says nothing about the member.
     const count = (): void => {
@@ -251,6 +261,7 @@ export class Observer {
     if (this.viewBuilder.get("info").attach === "api") this.reporters.keepOnly([reporter]);
     this.reporters.setProblem(reporter, problem);
     this.contact.failed(nowMs, reporter, problem, this.reporters.isAnyAnswering);
+    this.unheard.pursue(nowMs);
     this.publishReporters();
   }
 
@@ -260,13 +271,15 @@ export class Observer {
     this.publishReporters();
   }
 
-  /** The only way in which a member's state changes. `by` is where the report comes from. */
-  private apply(nowMs: number, id: MemberId, by: string, report: MemberReport): void {
+  /** The only way in which a member's state changes. `by` is where the report comes from, and `via` who told us. */
+  private apply(nowMs: number, id: MemberId, by: string, report: MemberReport, via = by): void {
     for (const { belief, event } of transition(this.viewBuilder.belief(id, nowMs), report)) {
       const before = this.viewBuilder.state(id);
+      const isFailure = belief.state === "failed" && isPresent({ state: before });
+      if (isFailure && this.unheard.holdsBack(id, belief.incarnation, { report, by, via })) return;
+
       const suspectedBy = before === "suspect" ? this.accusations.firstAccuser(id) : undefined;
       this.setBelief(nowMs, id, belief);
-      this.partition.noteChange(id, belief.state, by);
       if (event === undefined) continue;
 
       // An event without a new state is about a higher incarnation.
@@ -371,23 +384,6 @@ export class Observer {
     }
 
     return answer;
-  }
-
-  /** Takes back what the other side of a partition said. `isHome`: the partition is known, and this is the list that is followed. */
-  private handleOwnSide(nowMs: number, reporter: string, answer: ListedStates, isHome: boolean): void {
-    const own = this.viewBuilder.get("accusations").filter(({ accuser }) => !isGone(answer.state(accuser)));
-    const accused = new Set(own.map((accusation) => accusation.accused));
-
-    for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
-      if (answer.state(id) !== "alive" || this.viewBuilder.state(id) === "alive") continue;
-      if (!isHome && !this.partition.isFailedByOtherSide(id, answer, this.viewBuilder)) continue;
-      this.apply(nowMs, id, reporter, {
-        kind: "ownSide",
-        incarnation: answer.incarnation(id),
-        listedBefore: this.reporters.stateOf(reporter, id),
-        isAccused: accused.has(id),
-      });
-    }
   }
 
   /** Records the address that a reporter lists for a member. A lasting disagreement is a name conflict. */
@@ -509,7 +505,7 @@ export class Observer {
     if (id === undefined) return;
 
     // A leave is credited to the member itself, not to the one that passed it on.
-    if (message.kind === "dead") return this.apply(nowMs, id, message.from, message);
+    if (message.kind === "dead") return this.apply(nowMs, id, message.from, message, by);
     this.apply(nowMs, id, by, message);
 
     // Every accuser of the running suspicion is shown, not only the first.

@@ -112,6 +112,7 @@ export class GuestPool extends FedPool implements PoolSource {
     this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
     this.observer.contact.intervalMs = options.intervalMs;
     this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
+    this.observer.partition.onListWanted = (address) => this.driver.command({ kind: "read", address });
 
     const guest = new Guest(
       this.transport,

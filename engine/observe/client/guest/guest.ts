@@ -25,6 +25,8 @@ export type GuestCommand =
   | { readonly kind: "probe"; readonly probeId: number; readonly probe: MemberProbe }
   /** The host name that the user gave has a new address. */
   | { readonly kind: "seed"; readonly address: Address }
+  /** The list of the member at this `ip:port` is needed soon. */
+  | { readonly kind: "read"; readonly address: string }
   /** The keys that the key file has now. */
   | { readonly kind: "keys"; readonly keys: readonly Secret[] }
   /** Stops the guest permanently. */
@@ -124,6 +126,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       case "seed":
         transport.addSeed(command.address);
         return rounds.begin(command.address);
+      case "read":
+        return this.context.reads.want(command.address);
       case "keys":
         return this.addKeys(command.keys, out);
       case "stop":

@@ -2,6 +2,7 @@
  * Decides when the guest reads a member list, and whose. Members take turns, so that each is asked rarely.
  * A suspicion can begin and end between two turns, so a hint of one adds extra reads of healthy members.
  * A turn that is lost on a member that is down adds one too. Extra reads never move a turn.
+ * A member whose list is wanted gets the next read of either kind.
  */
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
 import { isActive } from "../../../view/members/memberStates.ts";
@@ -92,6 +93,8 @@ export class ReadSchedule {
   private hintedUntil: Instant = -Infinity;
   /** The last turn went to a member that may be down, and no list has come since. */
   private needsStandIn = false;
+  /** The member whose list is wanted, until it answers or fails in a turn. */
+  private wanted: Asked | undefined;
   private keyRefusals = 0;
   private keyRetryAt: Instant = NEVER;
   /** While it is, nobody is asked but for the retries. The few that still accept it would call all others failed. */
@@ -106,8 +109,8 @@ export class ReadSchedule {
   get deadline(): Instant {
     if (this.isKeyOutdated) return this.keyRetryAt;
     const extraAt = this.allowance.nextAt(this.lastReadAt, this.listBytes);
-    const isWanted = this.budget.hasExtraReads && (this.needsStandIn || extraAt < this.hintedUntil);
-    return isWanted ? earliest(this.nextTurnAt, extraAt) : this.nextTurnAt;
+    const isNeeded = this.needsStandIn || this.wanted?.isHealthy === true || extraAt < this.hintedUntil;
+    return this.budget.hasExtraReads && isNeeded ? earliest(this.nextTurnAt, extraAt) : this.nextTurnAt;
   }
 
   /** The read that is due, if `isFree` accepts a member for it. Call `ended` when the read is over. */
@@ -150,11 +153,12 @@ export class ReadSchedule {
   /** Several members may be down, so one that has answered a ping since the last read comes first. */
   private chooseExtra(free: readonly Asked[]): Asked | undefined {
     const healthy = free.filter((one) => one.isHealthy);
+    if (this.wanted !== undefined && healthy.includes(this.wanted)) return this.wanted;
     const justHeard = healthy.filter((one) => one.answeredPingAt > this.lastReadAt);
     return least(justHeard.length > 0 ? justHeard : healthy, (one) => one.readAt);
   }
 
-  /** Newcomers come first, then the member whose turn is longest ago. */
+  /** The wanted member comes first, then newcomers, then the member whose turn is longest ago. */
   private takeTurn(now: Instant, free: readonly Asked[]): Asked | undefined {
     this.lastTurnAt = now;
     this.nextTurnAt = now + this.budget.readIntervalMs * readScale(this.members);
@@ -170,13 +174,15 @@ export class ReadSchedule {
 
     // In a rolling restart many addresses are outdated, so fall back to the member that last responded.
     const fallback = due.find((one) => one === this.lastResponder && one.failures === 0);
+    const wanted = due.find((one) => one === this.wanted);
     const inTurn =
       (this.isFailing ? fallback : undefined) ??
+      wanted ??
       due.find(({ isNew }) => isNew) ??
       least(due, (one) => one.turnAt);
     if (inTurn === undefined) return undefined;
 
-    const mayBeEarly = !this.wasLastTurnEarly && !inTurn.isNew && this.misses === 0;
+    const mayBeEarly = !this.wasLastTurnEarly && !inTurn.isNew && inTurn !== wanted && this.misses === 0;
     const early: Asked | undefined = mayBeEarly ? due.find((one) => one.needsEarlyTurn(now)) : undefined;
     this.wasLastTurnEarly = early !== undefined;
     return Object.assign(early ?? inTurn, { turnAt: now, isNew: false });
@@ -196,6 +202,12 @@ export class ReadSchedule {
   /** A suspicion is running, or may begin. In a large pool some client always has one, so only a server's counts. */
   hint(now: Instant, isOfServer = false): void {
     if (isOfServer || readScale(this.members) === 1) this.hintedUntil = now + HINT_MS;
+  }
+
+  /** Only a turn shows that the member no longer answers, so one comes soon too. */
+  want(text: string): void {
+    this.wanted = this.asked.get(text);
+    this.turnSoon();
   }
 
   keyRefused(now: Instant, { text }: Endpoint): void {
@@ -286,6 +298,7 @@ export class ReadSchedule {
 
   answered({ text }: Endpoint, bytes: number): void {
     const one = this.asked.get(text);
+    if (one === this.wanted) this.wanted = undefined;
     if (one?.refusesKey) this.forgetKeyRefusals();
     this.isKeyOutdated &&= this.doMostRefuse;
     this.keyRefusals = 0;
@@ -304,6 +317,7 @@ export class ReadSchedule {
     one.isGivenUp = isGivenUp;
     if (isExtra) one.hasFailedExtra = true;
     else {
+      if (one === this.wanted) this.wanted = undefined;
       if (one.isHealthy) this.hint(now);
       one.turnAt = now;
       one.failures += 1;

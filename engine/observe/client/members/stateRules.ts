@@ -5,12 +5,13 @@
 import { isDown, isGone } from "../../../view/members/memberStates.ts";
 import { stateOf, type MemberId, type MemberState } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
-import type { Reporters } from "./reporters.ts";
 import type { ListedStates } from "./answer.ts";
+import type { MemberReport } from "./belief.ts";
+import type { Reporters } from "./reporters.ts";
 
 /**
  * Chooses which side of a partitioned pool is shown. A guest may reach both sides, each of which reports the
- * other as failed, and one table can't hold both opinions. The table follows the side that answered first;
+ * other as failed, and one table can't hold both opinions. The table follows the member that answered first;
  * answers from the other side are kept only with their reporters.
  */
 export class PartitionSide {
@@ -22,7 +23,8 @@ export class PartitionSide {
   private chosen: string | undefined;
   /** A member on the other side has answered. */
   private isPartitioned = false;
-  private readonly failedBy = new Map<MemberId, string>();
+  /** Called with the followed member's `ip:port` while only its list can settle what others have reported. */
+  onListWanted: (address: string) => void = () => undefined;
 
   constructor(private readonly reporters: Reporters) {}
 
@@ -47,40 +49,50 @@ export class PartitionSide {
     return isAcross;
   }
 
-  /**
-   * Whether the side that is shown suspects `reporter`, and sees a member alive that `answer` has as failed. A member
-   * that is cut off may give up on others before it fails itself, and so before the partition shows.
-   */
-  mayBeAcross(reporter: string, answer: () => ListedStates): boolean {
-    const { reporters, home } = this;
-    const member = reporters.memberAt(reporter);
-    if (member === undefined || reporters.stateOf(home, member) !== "suspect") return false;
-
-    const listed = answer();
-    return reporters
-      .lastOf(home)
-      .states.some((code, id) => stateOf(code) === "alive" && listed.state(id) === "failed");
-  }
-
-  /** Remembers who has reported a member as failed. `by` is a reporter's address, or an accuser's name. */
-  noteChange(id: MemberId, state: MemberState, by: string): void {
-    if (state === "failed") this.failedBy.set(id, by);
-    else this.failedBy.delete(id);
+  /** `ip:port` of the member whose side is shown, while it answers. */
+  get followed(): string | undefined {
+    return this.reporters.isAnswering(this.home) ? this.home : undefined;
   }
 
   /**
-   * Whether `answer` is from the side that is shown, and has lost the member that reported this one as failed. For
-   * example, b1 gave up on a2 just after a cut, and now a3 suspects b1. This shows within seconds, whereas `isHome`
-   * waits for the turns of two particular members.
+   * Whether the followed member has yet to hear of a failure that `reporter` tells of. Its last list has that member as
+   * alive, or is from before this incarnation.
    */
-  isFailedByOtherSide(id: MemberId, answer: ListedStates, { table }: ViewBuilder): boolean {
-    const by = this.failedBy.get(id);
-    const witness = by === undefined ? undefined : (this.reporters.memberAt(by) ?? table.find(by));
-    const own = this.reporters.memberAt(this.home);
-    if (own === undefined || witness === undefined) return false;
+  isUnheard(id: MemberId, incarnation: number, reporter: string): boolean {
+    const { followed } = this;
+    if (followed === undefined || followed === reporter) return false;
+    const { states, incarnations } = this.reporters.lastOf(followed);
+    return stateOf(states[id]) === "alive" || (incarnations[id] ?? 0) < incarnation;
+  }
 
-    const state = answer.state(witness);
-    return answer.state(own) === "alive" && (state === "suspect" || isGone(state));
+  wantList(): void {
+    if (this.followed !== undefined) this.onListWanted(this.followed);
+  }
+
+  /**
+   * `reporter` has answered from the other side. The followed member's last list may be from before the cut if it has
+   * that one as alive, or a member that is shown as suspect. It may also have died since.
+   */
+  handleOtherSide(reporter: string, viewBuilder: ViewBuilder): void {
+    const other = this.reporters.memberAt(reporter);
+    const isInDoubt = (code: number, id: MemberId): boolean =>
+      stateOf(code) === "alive" && (id === other || viewBuilder.state(id) === "suspect");
+    if (this.reporters.lastOf(this.home).states.some(isInDoubt)) this.wantList();
+  }
+
+  /** What the followed member's new list takes back of what the other side has said. */
+  *corrections(answer: ListedStates, viewBuilder: ViewBuilder): Generator<[MemberId, MemberReport]> {
+    const own = viewBuilder.get("accusations").filter(({ accuser }) => !isGone(answer.state(accuser)));
+    const accused = new Set(own.map((accusation) => accusation.accused));
+
+    for (let id = 0; id < viewBuilder.table.count; id += 1) {
+      if (answer.state(id) !== "alive" || viewBuilder.state(id) === "alive") continue;
+      const listedBefore = this.reporters.stateOf(this.home, id);
+      yield [
+        id,
+        { kind: "ownSide", incarnation: answer.incarnation(id), listedBefore, isAccused: accused.has(id) },
+      ];
+    }
   }
 
   /** Whether the member that took over is cut off from all others. Its list would show a healthy pool as failed. */

@@ -62,6 +62,7 @@ it("a list that has missed a member's return doesn't make it fail again, until t
   const serf = { time: 1, known: new Map([["web", 1]]), left: new Set<string>() };
   answer(observer, 1_000, A, member("web", "10.1.0.9", "dead"), stays);
   answer(observer, 60_000, A, { ...member("web", "10.1.0.9"), incarnation: 2 }, stays);
+  observer.reporterFailed(65_000, A, { kind: "noListener", message: "", advice: "" });
   observer.handleState(70_000, B, rowsOf([stays]), serf);
   expect(stateOfFirst(observer)).toBe("alive");
   observer.handleState(90_000, B, rowsOf([stays]), serf);

@@ -9,8 +9,10 @@ it.each([
   [12, 1],
   [12, 5],
   [30, 1],
+  [30, 2],
   [30, 3],
-])("of %i members, shows one of its own half as failed for under 20 s, seed %i", (size, seed) => {
+  [30, 24],
+])("of %i members, never shows one of its own half as failed, seed %i", (size, seed) => {
   const pool = startPool(size, seed);
   const [named] = pool.members;
   assert(named);
@@ -23,12 +25,36 @@ it.each([
   pool.world.network.partition(far, near);
 
   const { viewBuilder } = guest.observer;
-  const isFailed = (name: string): boolean =>
-    viewBuilder.state(viewBuilder.table.find(name) ?? -1) === "failed";
-  const seconds = Array.from({ length: 120 }, () => {
-    pool.run(1_000);
-    return near.some(isFailed);
-  });
-  expect(seconds.filter(Boolean).length).toBeLessThan(20);
-  expect(names.filter(isFailed)).toEqual(far);
+  const failed: string[] = [];
+  guest.onEvent = ({ kind, member }) => {
+    if (kind === "memberFailed") failed.push(member);
+  };
+  pool.run(120_000);
+
+  expect(failed.sort()).toEqual([...far].sort());
+  expect(names.map((name) => viewBuilder.state(viewBuilder.table.find(name) ?? -1))).toEqual([
+    ...near.map(() => "alive"),
+    ...far.map(() => "failed"),
+  ]);
+});
+
+it.each([
+  ["another member", 3],
+  ["the followed member", 0],
+])("shows the crash of %s within 15 s", (_, at) => {
+  for (const seed of [1, 2, 3]) {
+    const pool = startPool(12, seed);
+    const [named, crashed] = [pool.members[0], pool.members[at]];
+    assert(named && crashed);
+    const guest = new GuestInPool(pool, named, seed);
+    pool.run(72_000 + 250 * seed);
+
+    const failed: string[] = [];
+    guest.onEvent = ({ kind, member }) => {
+      if (kind === "memberFailed") failed.push(member);
+    };
+    crashed.stop();
+    pool.run(15_000);
+    expect(failed).toEqual([`m${at}`]);
+  }
 });

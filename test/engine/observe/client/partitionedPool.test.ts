@@ -1,5 +1,5 @@
 /** A guest that still reaches both sides of a cut shows one side, and keeps apart what the other one says. */
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { memberRow, stateOf, type PoolInfo } from "../../../../engine/view/pool/poolView.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
@@ -20,7 +20,13 @@ const addressOf = (name: string): string => `10.${name.startsWith("a") ? 1 : 2}.
 
 class Pool {
   readonly observer = new Observer(INFO);
+  /** The addresses whose lists it has asked for. */
+  readonly wanted: string[] = [];
   private nowMs = 0;
+
+  constructor() {
+    this.observer.partition.onListWanted = (address) => this.wanted.push(address);
+  }
 
   /** The member's whole list; those in `dead` are dead in it. */
   answers(from: string, dead: readonly string[], as: PushPullNode["state"] = "dead"): this {
@@ -71,31 +77,92 @@ it("shows the side of the first member that answered, whoever speaks last", () =
   ]);
 });
 
-it("takes back what the other side said before the cut was noticed", () => {
-  const pool = new Pool().answers("a1", []).answers("b1", ["a2"]);
+describe("a failure that the followed member hasn't heard of", () => {
+  const WELL = "a1 alive, a2 alive, b1 alive, b2 alive";
+  const FAILED = "a1 alive, a2 failed, b1 alive, b2 alive";
+
+  /** b1 has given up on a2, and says so by gossip. */
+  function afterGossip(from = "b1", node = "a2"): Pool {
+    const pool = new Pool().answers("a1", []).answers("b1", []);
+    pool.observer.viewBuilder.takeEvents();
+    pool.observer.handleGossip(2_000, `${addressOf(from)}:7946`, {
+      kind: "dead",
+      node,
+      from: "b1",
+      incarnation: 1,
+    });
+    return pool;
+  }
+
+  it("isn't shown, however many others list it, and has that member read until it answers", () => {
+    const pool = new Pool().answers("a1", []).answers("b1", ["a2"]).answers("b2", ["a2"]);
+    expect([pool.shown, pool.wanted]).toEqual([WELL, ["10.1.0.1:7946", "10.1.0.1:7946"]]);
+    expect(pool.answers("a1", []).answers("a2", []).wanted).toHaveLength(2);
+  });
+
+  it("leaves no event if it was the other side's", () => {
+    const pool = afterGossip().answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]);
+    expect(pool.shown).toBe(CUT);
+    expect(pool.observer.viewBuilder.takeEvents().map(({ member }) => member)).toEqual(["b1", "b2"]);
+  });
+
+  it.each(["suspect", "dead"] as const)(
+    "counts, with its accuser, once that member lists it as %s",
+    (state) => {
+      const pool = afterGossip();
+      expect(pool.shown).toBe(WELL);
+      expect(pool.answers("a1", ["a2"], state).observer.viewBuilder.takeEvents()).toMatchObject([
+        { kind: "memberFailed", member: "a2", by: "b1", isAccusation: true },
+      ]);
+    },
+  );
+
+  it("counts at once if that member passes it on, or has the suspicion", () => {
+    expect(afterGossip("a1").shown).toBe(FAILED);
+    expect(new Pool().suspects("a1", "a2").answers("b1", ["a2"]).shown).toBe(FAILED);
+  });
+
+  it("waits if that member's suspicion was an earlier one", () => {
+    const pool = new Pool().suspects("a1", "a2");
+    pool.observer.handleGossip(2_000, "10.2.0.1:7946", {
+      kind: "dead",
+      node: "a2",
+      from: "b1",
+      incarnation: 2,
+    });
+    expect(pool.shown).toBe("a1 alive, a2 suspect, b1 alive, b2 alive");
+  });
+
+  it("counts once that member no longer answers", () => {
+    const pool = afterGossip();
+    pool.observer.reporterFailed(3_000, "10.1.0.1:7946", { kind: "noListener", message: "", advice: "" });
+    expect(pool.shown).toBe(FAILED);
+  });
+
+  it("is that member's own, and counts once it misses a ping of ours", () => {
+    const pool = afterGossip("b1", "a1");
+    pool.observer.handleProbe(3_000, "a1", { over: "udp", outcome: "answered" });
+    expect(pool.shown).toBe(WELL);
+    pool.observer.handleProbe(4_000, "a1", { over: "udp", outcome: "silent" });
+    expect(pool.shown).toBe("a1 failed, a2 alive, b1 alive, b2 alive");
+  });
+});
+
+it("has the followed member read when another lists it as failed, until its own list shows the cut", () => {
+  const pool = new Pool().answers("a1", []).answers("b1", []).answers("b1", ["a1"]);
+  expect(pool.wanted).toEqual(["10.1.0.1:7946"]);
+  expect(pool.answers("a1", ["b1"]).answers("b1", ["a1"]).wanted).toHaveLength(1);
+});
+
+it("takes back a failure that counted while it followed a member of the other side, and invents no join", () => {
+  const pool = new Pool().answers("a1", []);
+  const silent = { kind: "noListener", message: "", advice: "" } as const;
+  pool.observer.reporterFailed(1, "10.1.0.1:7946", silent);
+  pool.answers("b1", ["a2"]).observer.reporterFailed(2_000, "10.2.0.1:7946", silent);
   expect(pool.shown).toBe("a1 alive, a2 failed, b1 alive, b2 alive");
-  pool.answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]);
-  expect(pool.shown).toBe(CUT);
-});
-
-it("takes it back as soon as any member of its side suspects the one who said it", () => {
-  const pool = new Pool().answers("a1", []).answers("b1", ["a2"]).answers("b2", ["a2"]);
-  expect(pool.suspects("a2", "b2").shown).toBe("a1 alive, a2 failed, b1 alive, b2 suspect");
-  expect(pool.suspects("a2", "b1").shown).toBe("a1 alive, a2 alive, b1 suspect, b2 suspect");
-});
-
-it("takes nothing back for a list that is only behind, or from the other side", () => {
-  const behind = new Pool().answers("a1", []).answers("b1", ["a2"]).answers("b2", []).answers("a1", []);
-  expect(behind.shown).toBe("a1 alive, a2 failed, b1 alive, b2 alive");
-
-  const across = new Pool().answers("a1", []).answers("a2", ["b1"]).answers("a2", ["b1"]);
-  expect(across.answers("b2", ["a1", "a2"]).shown).toBe("a1 alive, a2 alive, b1 failed, b2 alive");
-});
-
-it("invents no join or refutation when it takes that back", () => {
-  const pool = new Pool().answers("a1", []).answers("b1", ["a2"]);
   pool.observer.viewBuilder.takeEvents();
-  pool.answers("b2", []).answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]);
+
+  expect(pool.answers("a1", []).answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]).shown).toBe(CUT);
   const events = pool.observer.viewBuilder.takeEvents().filter(({ member }) => member === "a2");
   expect(events.map(({ kind }) => kind)).toEqual(["memberCorrected"]);
 });

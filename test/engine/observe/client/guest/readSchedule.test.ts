@@ -68,6 +68,35 @@ it("reads one member after another every five seconds at rest", () => {
   );
 });
 
+describe("a member whose list is wanted", () => {
+  function readsAfterWanting(pool: Pool, untilMs: number): [number, boolean][] {
+    const before = pool.reads.length;
+    pool.schedule.want(endpoint(1).text);
+    const reads = pool.run(untilMs).reads.slice(before);
+    return reads.filter(({ text }) => text === endpoint(1).text).map(({ at, isExtra }) => [at, isExtra]);
+  }
+
+  it("is read at once, and only once", () => {
+    expect(readsAfterWanting(new Pool().run(6_000), 24_000)).toEqual([[6_000, true]]);
+  });
+
+  it("gets the next turn too if that fails, which shows that it is gone", () => {
+    const pool = new Pool().run(6_000);
+    pool.down.add(endpoint(1).text);
+    expect(readsAfterWanting(pool, 24_000)).toEqual([
+      [6_000, true],
+      [10_000, false],
+    ]);
+  });
+
+  it.each([
+    ["through a tunnel", guestBudget(5_000, true), 5, 1_000],
+    ["in a pool of 10,000", guestBudget(5_000), 10_000, 3_000_000],
+  ])("gets the next turn within one interval %s", (_, budget, members, bytes) => {
+    expect(readsAfterWanting(new Pool(budget, members, bytes).run(6_000), 24_000)).toEqual([[10_000, false]]);
+  });
+});
+
 describe("a missed ping", () => {
   it("has the healthy members read in rotation, every 500 ms for four seconds", () => {
     const pool = new Pool();
