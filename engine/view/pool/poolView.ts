@@ -254,9 +254,18 @@ export interface PoolProblem {
    * - `disabled`: the agent's configuration turns this route off.
    * - `noServers`: the agent says that it knows no server.
    * - `noLeader`: the agent knows no leader, and so can't check a token.
+   * - `unknownToken`: the token doesn't exist, or the server that looked it up has only just started.
    * - `withheld`: we chose not to send a secret to this address.
    */
-  readonly cause?: "absent" | "rpc" | "ownKey" | "disabled" | "noServers" | "noLeader" | "withheld";
+  readonly cause?:
+    | "absent"
+    | "rpc"
+    | "ownKey"
+    | "disabled"
+    | "noServers"
+    | "noLeader"
+    | "unknownToken"
+    | "withheld";
   /** The API that got no secret because it didn't prove to be of the secret's cluster. A terminal adds the command. */
   readonly unprovedApi?: { readonly url: string; readonly isHomeUnread: boolean };
   /** Set with the cause `rpc`. */

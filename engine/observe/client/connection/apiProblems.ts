@@ -163,7 +163,8 @@ export function httpRefusal(
     return { ...problem("refused", msg`${url} has ${path} turned off.`, ""), cause: "disabled" };
 
   if (status === 403 && /ACL not found/i.test(text)) {
-    return problem("forbidden", msg`${url} does not know the token (ACL not found).`, NEW_TOKEN);
+    const message = msg`${url} does not know the token (ACL not found).`;
+    return { ...problem("forbidden", message, NEW_TOKEN), cause: "unknownToken" };
   }
   if (status === 401 || status === 403) {
     const advice = status === 401 ? giveLogin(hostPort(url)) : giveToken(hostPort(url));

@@ -68,6 +68,9 @@ export interface PollRound extends IdRound {
   readonly areOthersListed: boolean;
 }
 
+/** A server that has just started knows no token until it has applied its log. How long to wait for that, and in what steps. */
+const TOKEN_WAIT_MS = { most: 10_000, step: 2_000 } as const;
+
 export class RaftReader {
   private readonly followers = new Followers();
   private readonly balancer: BalancerCheck;
@@ -317,18 +320,17 @@ export class RaftReader {
 
   /** Reads Raft's configuration, and each server's health from Autopilot. */
   private async readVoters(round: PollRound, status: RaftStatus | undefined): Promise<RaftFacts> {
-    const { http, failed, kind } = this;
-    const { now, ownPeers = [] } = round;
+    const { ownPeers = [] } = round;
     // Before the first election, the requests below take seconds to fail.
     if (status?.peers.length === 0) return { problems: [] };
 
-    const raft = await failed.ask("raft", now, () => http.raft());
+    const { raft, now } = await this.readConfiguration(round.now, status);
     // Consul refuses even a stale read until it has heard from a leader since its start. Then use the peers in its
     // statistics.
     if (!raft.ok && status?.leader === "" && ownPeers.length > 0) return { raft: ownPeers, problems: [] };
 
     // If Consul refused the configuration, skip Autopilot: it needs the same permission, and Consul logs each refusal.
-    const mayAskAutopilot = Boolean(status?.leader) && (raft.ok || kind === "nomad");
+    const mayAskAutopilot = Boolean(status?.leader) && (raft.ok || this.kind === "nomad");
     const autopilot = mayAskAutopilot ? await this.readAutopilot(now) : undefined;
     const facts = autopilot?.ok ? this.factsOf(autopilot.value, status) : failureOf(autopilot ?? raft);
     if (raft.ok) return { raft: raft.value, ...facts, problems: [] };
@@ -338,6 +340,24 @@ export class RaftReader {
     const peers = autopilot?.ok ? autopilot.value.servers.map(({ peer }) => peer) : [];
     if (haveSameAddresses(peers, round.status.value)) return { raft: peers, ...facts, problems: [] };
     return { ...facts, problems: [votersUnknown(raft.error, round.status.value.leader)] };
+  }
+
+  /**
+   * A single check has no later round, so the first one waits for a server that doesn't know the token yet. Otherwise
+   * that would pass for a missing permission, and leave the followers unread. `now` is the time of the last request.
+   */
+  private async readConfiguration(begunAt: Instant, status: RaftStatus | undefined) {
+    const mayWait = this.rounds === 1 && this.otherServers !== undefined && Boolean(status?.leader);
+    let now = begunAt;
+    const raft = await this.failed.ask("raft", now, async () => {
+      for (; ; now += TOKEN_WAIT_MS.step) {
+        const answer = await this.http.raft();
+        const isEarly = !answer.ok && answer.error.cause === "unknownToken";
+        if (!isEarly || !mayWait || now - begunAt >= TOKEN_WAIT_MS.most) return answer;
+        await sleep(TOKEN_WAIT_MS.step);
+      }
+    });
+    return { raft, now };
   }
 
   private async readAutopilot(now: Instant): Promise<Answer<ClusterHealth>> {

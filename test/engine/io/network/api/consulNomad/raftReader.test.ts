@@ -22,6 +22,8 @@ const [NAMED, SECOND, THIRD] = [1, 2, 3].map((at) => `${LOOPBACK}.1.${at}`) as [
 const PEERS = [NAMED, SECOND, THIRD].map((ip) => `${ip}:8300`);
 const [LEADER, MEMBERS] = ["/v1/status/leader?stale", "/v1/agent/members"];
 
+const NOT_FOUND = "ACL not found";
+
 function membersOf(build: string): object[] {
   const Tags = { role: "consul", dc: "dc1", port: "8300", build };
   return [NAMED, SECOND, THIRD].map((Addr, at) => ({ Name: `srv-${at}`, Addr, Port: 8301, Status: 1, Tags }));
@@ -39,7 +41,8 @@ async function serve(ip: string, port = 0) {
   const server = createServer(({ url = "", headers: sent }, response) => {
     requests.push({ url, headers: sent });
     const answer = routes[url] ?? 403;
-    if (typeof answer === "number") response.writeHead(answer).end(`own reason ${answer}`);
+    if (answer === NOT_FOUND) response.writeHead(403).end(answer);
+    else if (typeof answer === "number") response.writeHead(answer).end(`own reason ${answer}`);
     else response.writeHead(200, headers).end(JSON.stringify(answer));
   });
   await once(server.listen(port, ip), "listening");
@@ -82,6 +85,26 @@ it.each([
   const reading = await watchOf(server.port)(0);
   expect(reading).toMatchObject({ partial: undefined, status: { leader: PEERS[0] }, problems: [{ kind }] });
   expect(textOf(reading.problems[0]?.advice ?? "")).toContain(advice);
+});
+
+it("waits in its first round for a server that doesn't know the token yet, and then asks for the followers", async () => {
+  const server = await serve(NAMED);
+  const route = "/v1/operator/raft/configuration?stale";
+  const Servers = PEERS.map((Address, at) => ({
+    ID: `${at}`,
+    Node: `srv-${at}`,
+    Address,
+    Leader: at === 0,
+    Voter: true,
+  }));
+  Object.defineProperty(server.routes, route, {
+    get: () => (server.count(route) === 2 ? { Servers } : NOT_FOUND),
+  });
+
+  const readAt = watchOf(server.port);
+  expect((await readAt(0)).raft).toHaveLength(3);
+  expect(server.count("/v1/operator/autopilot/health")).toBe(1);
+  expect([(await readAt(5)).raft, server.count(route)]).toEqual([undefined, 3]);
 });
 
 it.each([
