@@ -4,6 +4,11 @@ import { NEWS_MS } from "../../view/report/background.ts";
 import { isClient, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 
+interface Pair {
+  readonly predecessor: HealthMember;
+  readonly successor: HealthMember;
+}
+
 /** Whether we saw the member run, and then fail or leave. A list that is read late may bring along old failures. */
 export function wasSeenToGo(member: HealthMember): boolean {
   const { forMs, ageMs = Infinity } = member;
@@ -13,6 +18,7 @@ export function wasSeenToGo(member: HealthMember): boolean {
 /**
  * Each new client replaces one that has gone: the latest before it, or else an old one that went soon after it came. If
  * one goes sooner after it than the latest went before it, it replaces that one, and so doesn't shrink an earlier wave.
+ * A client that leaves soon after it took another's place hasn't replaced it, unless it is replaced in turn.
  */
 export const replacedClients = memoize((members: readonly HealthMember[]): ReadonlySet<HealthMember> => {
   const clients = members.filter((member) => !isServer(member) && member.agent.isObserver !== true);
@@ -24,31 +30,43 @@ export const replacedClients = memoize((members: readonly HealthMember[]): Reado
     ...arrivals.map((client) => ({ client, agoMs: client.ageMs ?? 0, hasCome: true })),
   ].sort((a, b) => b.agoMs - a.agoMs);
 
-  const replaced = new Set<HealthMember>();
   const missing: HealthMember[] = [];
-  const spareSinceMs: number[] = [];
-  const pairs: { successor: HealthMember; predecessor: HealthMember }[] = [];
+  const spares: HealthMember[] = [];
+  // Pairs whose successor came after its predecessor went, and those whose successor came first.
+  const pairs: Pair[] = [];
+  const earlyPairs: Pair[] = [];
   for (const { client, agoMs, hasCome } of history) {
     if (hasCome) {
       const predecessor = missing.pop();
-      if (predecessor === undefined) spareSinceMs.push(agoMs);
+      if (predecessor === undefined) spares.push(client);
       else pairs.push({ successor: client, predecessor });
       continue;
     }
 
     // A client that has only just come itself takes its own spare with it.
-    const hasSpare = (spareSinceMs.pop() ?? Infinity) - agoMs <= NEWS_MS;
+    const spare = spares.pop();
+    const hasSpare = spare !== undefined && (spare.ageMs ?? 0) - agoMs <= NEWS_MS;
     const isOld = (client.ageMs ?? Infinity) - agoMs > NEWS_MS;
     const last = pairs.at(-1);
-    if (hasSpare && isOld) replaced.add(client);
+    if (hasSpare && isOld) earlyPairs.push({ successor: spare, predecessor: client });
     else if (last !== undefined && fitsBetter(client, last.predecessor, last.successor)) {
       pairs.pop();
       missing.push(last.predecessor);
-      replaced.add(client);
+      earlyPairs.push({ successor: last.successor, predecessor: client });
     } else missing.push(client);
   }
-  return new Set([...replaced, ...pairs.map(({ predecessor }) => predecessor)]);
+
+  const all = [...earlyPairs, ...pairs];
+  const paired = new Set(all.map(({ predecessor }) => predecessor));
+  const lasting = all.filter((pair) => paired.has(pair.successor) || !hasLeftSoon(pair));
+  return new Set(lasting.map(({ predecessor }) => predecessor));
 });
+
+/** A successor that fails is a loss by itself, and one that leaves much later was scaled down. */
+function hasLeftSoon({ successor, predecessor }: Pair): boolean {
+  const tookPlaceAgoMs = Math.min(successor.ageMs ?? 0, predecessor.forMs ?? 0);
+  return successor.state === "left" && tookPlaceAgoMs - (successor.forMs ?? 0) <= NEWS_MS;
+}
 
 /** Whether `client` was there before `successor`, and went closer to its arrival than `predecessor` did. */
 function fitsBetter(client: HealthMember, predecessor: HealthMember, { ageMs = 0 }: HealthMember): boolean {

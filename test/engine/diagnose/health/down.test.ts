@@ -274,4 +274,28 @@ describe("autoscaling", () => {
     const hourly = third.map((one, at) => ({ ...one, forMs: (at + 1) * 3_600_000 }));
     expect(kindsWith(hourly)).toEqual(["clientsDown"]);
   });
+
+  it.each([
+    ["run", 65, "alive", 65, 0, []],
+    ["came before, and left soon after", 65, "left", 58, 0, ["clientsDown"]],
+    ["came after, and left soon", 55, "left", 50, 0, ["clientsDown"]],
+    ["left soon, and were replaced in turn", 55, "left", 50, 6, []],
+    ["left much later", 65, "left", 5, 0, []],
+  ] as const)(
+    "has replaced the clients that failed an hour ago only if new ones lasted: they %s",
+    (_, age, state, since, more, found) => {
+      const old = failed(6, (at) => `10.1.0.${201 + at}`).map((one) => ({ ...one, forMs: 3_600_000 }));
+      const added = (count: number, from: number, ageMin: number, forMin: number, state: Member["state"]) =>
+        Array.from({ length: count }, (_, at) => ({
+          ...client(`new-${from + at}`, `10.1.0.${from + at}`, "dc1", {
+            state,
+            tags: { id: `new-${from + at}` },
+          }),
+          ageMs: ageMin * 60_000,
+          forMs: forMin * 60_000,
+        }));
+      const kinds = kindsWith(old, added(6, 210, age, since, state), added(more, 220, 45, 45, "alive"));
+      expect(kinds).toEqual(found);
+    },
+  );
 });
