@@ -71,6 +71,8 @@ export interface States {
   readonly outages?: readonly Outage[];
   /** Members without tags that were already gone while a watch saw all voters run. */
   readonly nonVoters?: ReadonlySet<string>;
+  /** The servers that have run since a watch found one that doesn't follow its leader. Empty once all follow. */
+  readonly ranDuringLag?: readonly string[];
 }
 
 /** A cluster was found without a leader, and none has been seen since. `id` and `kind` are those of the finding. */

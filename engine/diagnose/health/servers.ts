@@ -17,7 +17,7 @@ import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { intendedSize } from "./clusterSize.ts";
 import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
-import { isRetired, rebuiltServers } from "./retired.ts";
+import { isRetired, rebuiltServers, stillNeeded } from "./retired.ts";
 import { unreadyServers } from "./unready.ts";
 
 export interface Servers {
@@ -206,7 +206,8 @@ function countServers(
   const running = servers.filter(isPresent);
   const gone = servers.filter(({ state }) => isGone(state));
   const voters = raft?.peers.filter(({ voter }) => voter) ?? [];
-  const retired = gone.filter((server) => isRetired(server, servers, raft));
+  const needed = stillNeeded(servers, raft, states);
+  const retired = gone.filter((server) => !needed.includes(server) && isRetired(server, servers, raft));
   const missed = gone.filter((server) => !retired.includes(server));
   const untagged = allUntagged.filter((member) => !retired.includes(member));
   const goneVoters = missed.filter((server) => isStillVoter(server, raft));
@@ -220,7 +221,7 @@ function countServers(
     : 0;
   const size = Math.max(
     intended,
-    running.length + goneVoters.length,
+    running.length + new Set([...goneVoters, ...needed]).size,
     raft?.leader === "" ? voters.length : 0,
   );
 

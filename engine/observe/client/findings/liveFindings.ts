@@ -258,7 +258,7 @@ export class LiveFindings {
 
     const { all, findings, servers } = examine(evidence);
     this.signals.outages = outagesAfter(this.signals.outages, findings, servers);
-    this.signals.handleServers(servers);
+    this.signals.handleServers(servers, findings);
     this.signals.handleCuts(findings.filter(isWanCut));
 
     // The census and the edges cover the whole view, even if its members are in several pools.

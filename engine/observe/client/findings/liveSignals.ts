@@ -3,7 +3,7 @@ import { formatAddress } from "../../../base/address.ts";
 import { areSame } from "../../../base/collections.ts";
 import { hasForceLeave, hasRaft } from "../../../base/products.ts";
 import type { LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
-import { placedByName, type Member } from "../../../diagnose/evidence/member.ts";
+import { isPresent, isServer, placedByName, type Member } from "../../../diagnose/evidence/member.ts";
 import {
   spansDatacenters,
   THIS_MACHINE,
@@ -69,6 +69,7 @@ export class LiveSignals {
   /** The servers behind the cuts that are, or have been, at least likely. */
   private behindCuts: readonly string[] = [];
   private nonVoters: ReadonlySet<string> = new Set();
+  private ranDuringLag: readonly string[] = [];
   private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
   private last: Gathered = { listed: [], recorded: [], input: "", pools: [] };
@@ -214,9 +215,19 @@ export class LiveSignals {
     const changedAtMs = this.viewBuilder.table.columns.stateSinceMs.reduce((a, b) => Math.max(a, b), 0);
     const knownUntilMs = this.contact.knownUntilMs(nowMs);
     const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, isWide ? WAN_SETTLED_MS : SETTLED_MS)];
-    const { last, outages } = this;
+    const { last, outages, ranDuringLag } = this;
     const restarting = this.departures.recent(nowMs);
-    const input = JSON.stringify([info, signals, raft, isComplete, pods, age, outages, [...restarting]]);
+    const input = JSON.stringify([
+      info,
+      signals,
+      raft,
+      isComplete,
+      pods,
+      age,
+      outages,
+      ranDuringLag,
+      [...restarting],
+    ]);
 
     // A new array would have the pool examined again.
     if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
@@ -227,7 +238,7 @@ export class LiveSignals {
     const all: Signal[] = [
       ...recorded,
       ...signals,
-      { kind: "states", members, isComplete, raft, outages, nonVoters: this.nonVoters },
+      { kind: "states", members, isComplete, raft, outages, ranDuringLag, nonVoters: this.nonVoters },
     ];
     this.last = {
       listed,
@@ -283,12 +294,26 @@ export class LiveSignals {
       : recorded;
   }
 
+  /** Takes what an examination has concluded. */
+  handleServers(servers: readonly ServerSummary[], findings: readonly Finding[]): void {
+    this.noteNonVoters(servers);
+    this.noteLag(findings);
+  }
+
   /** While Raft shows that all voters run, notes who is gone. Should Raft become unreadable, those can't cost the quorum. */
-  handleServers(servers: readonly ServerSummary[]): void {
+  private noteNonVoters(servers: readonly ServerSummary[]): void {
     const [own, other] = servers.filter(({ running }) => running > 0);
     if (own?.mayFail === undefined || other !== undefined || own.running < own.size) return;
     if (own.mayFail < Math.floor((own.size - 1) / 2)) return;
     this.nonVoters = new Set(this.last.listed.filter(({ ip }) => ip === "").map(({ name }) => name));
+  }
+
+  /** While a server doesn't follow its leader, notes which servers run. */
+  private noteLag(findings: readonly Finding[]): void {
+    if (findings.some(({ kind }) => kind === "notFollowing")) {
+      const running = this.last.listed.filter((member) => isServer(member) && isPresent(member));
+      this.ranDuringLag = [...new Set([...this.ranDuringLag, ...running.map(({ name }) => name)])];
+    } else this.ranDuringLag = [];
   }
 
   /** When a cut ends, forgets who failed and came back during it. That would count as flapping for ten more minutes. */

@@ -7,7 +7,7 @@ import { outcomeOf } from "../../../../../engine/view/report/verdicts.ts";
 import type { PoolKind, RaftPeer } from "../../../../../engine/view/pool/poolView.ts";
 import { reportOn } from "../../../view/judged.ts";
 
-const STATUSES = { a: "alive", f: "failed", l: "left" } as const;
+const STATUSES = { a: "alive", b: "alive", f: "failed", l: "left" } as const;
 const TAGS = { role: "consul", dc: "dc1", port: "8300", vsn: "2", build: "1.8.7:", expect: "3" };
 
 function agent(name: string, ip: string, letter: string, tags: Record<string, string>): ListedMember {
@@ -15,8 +15,8 @@ function agent(name: string, ip: string, letter: string, tags: Record<string, st
   return { name, ip, port: 8301, status, tags: Object.entries(tags), versions: [1, 5, 2, 2, 5, 4] };
 }
 
-function peers(hasLeader: boolean): RaftPeer[] {
-  return [1, 2, 3].map((at) => {
+function peers(hasLeader: boolean, voters = [1, 2, 3]): RaftPeer[] {
+  return voters.map((at) => {
     return {
       id: "",
       node: `s${at}`,
@@ -27,7 +27,7 @@ function peers(hasLeader: boolean): RaftPeer[] {
   });
 }
 
-/** Reads an agent every 5 s. A script has one letter for each server: alive, failed, left, or - for unlisted. */
+/** Reads an agent every 5 s. A script has one letter for each server: alive, behind the leader, failed, left, or - for unlisted. */
 function watch(kind: PoolKind = "consul") {
   const info = { id: "p", name: "p", kind, plane: "lan", attach: "api" } as const;
   const observer = new Observer({ ...info, environment: "unknown", encrypted: undefined });
@@ -40,7 +40,18 @@ function watch(kind: PoolKind = "consul") {
       ).flat(),
       agent("c1", "10.1.0.9", "a", kind === "consul" ? { role: "node", dc: "dc1" } : {}),
     ];
-    const reading = { reporter: "10.1.0.1:8500", self: "s1", members, raft, problems: [], coordinates: [] };
+    const health = Array.from(script).flatMap((letter, at) =>
+      letter === "b" ? { address: `10.1.0.${at + 1}:8300`, isHealthy: false } : [],
+    );
+    const reading = {
+      reporter: "10.1.0.1:8500",
+      self: "s1",
+      members,
+      raft,
+      health,
+      problems: [],
+      coordinates: [],
+    };
     for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs; nowMs += 5_000)
       observer.handleReading(nowMs, { ...reading, partial: undefined, isEncrypted: undefined });
     const view = observer.viewBuilder.snapshot(nowMs);
@@ -93,6 +104,20 @@ it("makes no finding of old servers that leave after a whole new set has joined,
   const steps = ["aaa", "aaaaaa", "laaaaa", "llaaaa", "lllaaa"].map((script) => read(script, 60));
   expect(steps.filter((step) => step.includes(":"))).toEqual([]);
   expect(read("lllaal", 30)).toMatch(/^trouble serversDown:.*s6/);
+});
+
+it.each([
+  ["goes while another doesn't follow", "abaaaa", "abaaal", true],
+  ["went before that", "aaaaal", "abaaal", false],
+])("counts a sixth server that %s (%s, then %s) as missing: %s", (_, before, after, isMissed) => {
+  const read = watch();
+  const raft = peers(true, [1, 2, 3, 4, 5]);
+  read("a".repeat(before.length), 60, raft);
+  read(before, 60, raft);
+  expect(read(after, 60, raft).split(" ").sort()).toEqual(
+    isMissed ? ["notFollowing:s2", "serversDown:s6", "trouble"] : ["notFollowing:s2", "trouble"],
+  );
+  expect(read(after.replace("b", "a"), 30, raft)).not.toContain(":");
 });
 
 it("reports that one of five servers is down, although they expect only three", () => {
