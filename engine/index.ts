@@ -76,12 +76,12 @@ export { canPractice } from "./remediate/runbook/commands/practiceCommands.ts";
 export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/testCluster/testCluster.ts";
 export { expectedOf, faultText } from "./view/testCluster/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/cluster/sameCluster.ts";
-export { statementsFor, topicOf, type Answer, type Statement } from "./observe/monitor/answers.ts";
+export { statementsFor, topicOf, type Answer, type Statement } from "./observe/monitor/answer.ts";
 export { Memory } from "./observe/monitor/memory.ts";
 export {
   Monitor,
   type ClusterEvent,
-  type JudgedCluster,
+  type MonitoredCluster,
   type MonitorHost,
 } from "./observe/monitor/monitor.ts";
 export type { Store, StoredParts } from "./observe/monitor/store.ts";
@@ -93,7 +93,6 @@ export {
   testClusterOf,
   type PoolAddress,
   type Session,
-  type SessionHost,
   type SessionRole,
 } from "./observe/cluster/session.ts";
 export { WholeCluster, type MemberRef } from "./view/cluster/wholeCluster.ts";
@@ -108,7 +107,6 @@ export type {
   AttachRequest,
   JoinPlan,
   MemberProbe,
-  PoolMemory,
   PoolQuestions,
   PreflightReport,
   ProbeAnswer,

@@ -11,7 +11,7 @@ import {
   statementsFor,
   topicOf,
   type ClusterEvent,
-  type JudgedCluster as Judged,
+  type MonitoredCluster,
   type MonitorHost,
   type Statement,
   isApiOf,
@@ -35,7 +35,7 @@ import type { Sessions } from "./sessions.ts";
 import { meantFor } from "../../engine/view/separation/declaredPools.ts";
 import type { RunbookMerge } from "../../engine/incidents/merges.ts";
 
-export type JudgedCluster = Judged<PoolSession>;
+export type JudgedCluster = MonitoredCluster<PoolSession>;
 
 /** What the reports need of the runbooks. */
 interface RunbookSource {

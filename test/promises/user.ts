@@ -103,3 +103,10 @@ function ended(child: ChildProcess): Promise<number | null> {
   if (child.exitCode !== null) return Promise.resolve(child.exitCode);
   return new Promise((resolve) => child.once("close", (code) => resolve(code)));
 }
+
+/** Ends a line that `User.start` has started with `exec`, and leaves it no time to clean up. */
+export async function killed(child: ChildProcess): Promise<void> {
+  const end = ended(child);
+  child.kill("SIGKILL");
+  await end;
+}

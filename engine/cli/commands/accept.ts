@@ -13,14 +13,8 @@ import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { WriterLock } from "../../io/files/writerLock.ts";
 import { attachRequest } from "../../io/network/access/clusterAccess.ts";
-import {
-  ANSWER_WORDS,
-  Answers,
-  topicOf,
-  wordOf,
-  type Answer,
-  type Statement,
-} from "../../observe/monitor/answers.ts";
+import { ANSWER_WORDS, topicOf, wordOf, type Answer, type Statement } from "../../observe/monitor/answer.ts";
+import { Answers } from "../../observe/monitor/answers.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { parseCondition } from "../../view/report/background.ts";
 import { clustersFolder, keptCluster, keptNames, placeOf, type KeptCluster } from "../input/keptClusters.ts";

@@ -22,7 +22,7 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
-import { ClusterState, type StateOptions } from "./clusterState.ts";
+import { ClusterFolder, type StateOptions } from "./clusterFolder.ts";
 import { expiredCertificates } from "./expiredCertificates.ts";
 import type { LocalSession } from "./localSession.ts";
 import { whileReading } from "./waiting.ts";
@@ -119,7 +119,7 @@ function isReadIn({ pools }: WholeCluster, session: LocalSession | undefined): b
 /** Undefined if there is no API, and nothing is remembered: the pings read the members' lists by themselves. */
 function openWithApis(access: ClusterAccess, options: CheckPoolOptions): Promise<WatchedCluster> | undefined {
   const { onePool, accept, federation } = options;
-  const state = ClusterState.open(requestsOf(access), "check", options);
+  const state = ClusterFolder.open(requestsOf(access), "check", options);
   const hasApi = access.spareApis.length > 0 || access.ways.some(({ api }) => api !== undefined);
   if (!hasApi && state === undefined) return undefined;
 

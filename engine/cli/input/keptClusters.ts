@@ -69,7 +69,8 @@ export function placeOf({ api, seed, via }: Pick<AttachRequest, "api" | "seed" |
   if (api?.kind === "kubernetes") return `kube://${api.context}/${api.target}`;
 
   const hostPort = withPort(seed.host, seed.port);
-  const address = api === undefined ? hostPort : "url" in api ? api.url : `rpc://${hostPort}`;
+  const scheme = api === undefined ? "" : "rpc://";
+  const address = api !== undefined && "url" in api ? api.url : `${scheme}${hostPort}`;
   return via === undefined ? address : `${address}@${formatVia(via)}`;
 }
 

@@ -16,7 +16,7 @@ import type { Condition } from "../../view/report/background.ts";
 import type { AttachRequest, PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { warn } from "../terminal.ts";
-import type { ClusterState } from "./clusterState.ts";
+import type { ClusterFolder } from "./clusterFolder.ts";
 import { addressOfRequest, LocalSession, type Attacher } from "./localSession.ts";
 
 export interface WatchOptions
@@ -34,7 +34,7 @@ export interface WatchOptions
   readonly accepted?: readonly Condition[] | undefined;
   readonly attach?: Attacher;
   /** Without it, nothing is known of earlier watchers, and nothing outlasts this process. */
-  readonly state?: ClusterState | undefined;
+  readonly state?: ClusterFolder | undefined;
 }
 
 /** Changes are gathered for this long before the watch acts on them, ms. */
@@ -100,7 +100,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     return this.monitor.watch;
   }
 
-  get state(): ClusterState | undefined {
+  get state(): ClusterFolder | undefined {
     return this.options.state;
   }
 

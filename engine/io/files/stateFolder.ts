@@ -105,7 +105,8 @@ export class FolderStore<Parts> implements Store<Parts> {
       text = fs.readFileSync(file, "utf8");
     } catch (error) {
       this.untouchable.add(part);
-      return void warn(t`cannot read ${file}: ${reasonOf(error)}. What it remembers isn't used.`);
+      warn(t`cannot read ${file}: ${reasonOf(error)}. What it remembers isn't used.`);
+      return undefined;
     }
 
     const parsed = parseJson(text);
@@ -113,12 +114,14 @@ export class FolderStore<Parts> implements Store<Parts> {
     const value = field(stored, "value");
     if (Number(field(stored, "version")) > VERSION) {
       this.untouchable.add(part);
-      return void warn(t`a newer Lanekeeper has written ${file}. Upgrade to use what it remembers.`);
+      warn(t`a newer Lanekeeper has written ${file}. Upgrade to use what it remembers.`);
+      return undefined;
     }
     if (value !== undefined && field(stored, "hash") === hashOf(JSON.stringify(value))) return value;
 
     this.damaged.add(part);
-    return void warn(t`${file} is damaged, so what it remembers isn't used.`);
+    warn(t`${file} is damaged, so what it remembers isn't used.`);
+    return undefined;
   }
 
   private fileOf(part: string): string {

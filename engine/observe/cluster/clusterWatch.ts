@@ -42,7 +42,7 @@ export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> 
 }
 
 /** What a watch is told of earlier readings, and of the user's answers. */
-export interface Past<Own extends Session> {
+export interface WatchMemory<Own extends Session> {
   readonly clusters: KnownClusters;
   /** What is accepted for the cluster of this pool, and which of its waves and merges are open. */
   backgroundOf?(named: Own): Background;
@@ -61,7 +61,7 @@ export class ClusterWatch<Own extends Session> {
   constructor(
     private readonly host: SessionHost<Own>,
     private readonly clock: () => number,
-    private readonly past: Past<Own> = { clusters: new KnownClusters() },
+    private readonly past: WatchMemory<Own> = { clusters: new KnownClusters() },
   ) {
     this.finder = new ClusterFinder(host);
     this.federatedPools = new FederatedPools(host, clock);

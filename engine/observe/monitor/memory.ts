@@ -1,7 +1,8 @@
 /** All that a monitor remembers. Each part writes itself to the store when it has changed. */
 import { KnownClusters } from "../cluster/knownClusters.ts";
 import { namedId } from "../cluster/session.ts";
-import { Answers, type Answer } from "./answers.ts";
+import type { Answer } from "./answer.ts";
+import { Answers } from "./answers.ts";
 import { PoolMemories } from "./poolMemories.ts";
 import type { Store } from "./store.ts";
 import { Stories } from "./stories.ts";

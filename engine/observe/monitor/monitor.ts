@@ -26,7 +26,7 @@ import {
   type SessionGroup,
   type SessionHost,
 } from "../cluster/session.ts";
-import { statementsFor, topicOf, type Answer, type Statement } from "./answers.ts";
+import { statementsFor, topicOf, type Answer, type Statement } from "./answer.ts";
 import type { Memory } from "./memory.ts";
 
 export interface MonitoredSession extends Session {
@@ -44,12 +44,12 @@ export interface MonitorHost<Own extends Session> extends SessionHost<Own> {
   readonly opensIncident?: typeof opensIncident | undefined;
 }
 
-export interface JudgedCluster<Own extends Session> extends ObservedCluster<Own> {
+export interface MonitoredCluster<Own extends Session> extends ObservedCluster<Own> {
   readonly report: Report;
 }
 
 export interface ClusterEvent<Own extends Session> {
-  readonly cluster: JudgedCluster<Own>;
+  readonly cluster: MonitoredCluster<Own>;
   readonly event: IncidentEvent;
 }
 
@@ -77,14 +77,14 @@ export class Monitor<Own extends MonitoredSession> {
     return this.watch.renew();
   }
 
-  judge(reportOn = ({ readings }: ObservedCluster<Own>) => makeReport(readings)): JudgedCluster<Own>[] {
+  judge(reportOn = ({ readings }: ObservedCluster<Own>) => makeReport(readings)): MonitoredCluster<Own>[] {
     return this.watch.clusters().map((cluster) => ({ ...cluster, report: reportOn(cluster) }));
   }
 
   /** Continues each cluster's story. `earlier` gives incidents that another process has left for it. */
   follow(
-    clusters: readonly JudgedCluster<Own>[],
-    earlier: (cluster: JudgedCluster<Own>) => readonly Incident[] = () => [],
+    clusters: readonly MonitoredCluster<Own>[],
+    earlier: (cluster: MonitoredCluster<Own>) => readonly Incident[] = () => [],
   ): ClusterEvent<Own>[] {
     // An address that is silent at the start leaves its story to one that answers.
     const answeringFirst = [...clusters].sort((a, b) => Number(!a.whole) - Number(!b.whole));
@@ -115,7 +115,7 @@ export class Monitor<Own extends MonitoredSession> {
   }
 
   /** The cluster's report for a screen, with the incidents that are unread or recovering. */
-  shownReportOf(cluster: JudgedCluster<Own>): Report {
+  shownReportOf(cluster: MonitoredCluster<Own>): Report {
     return shownReport(cluster.report, this.incidentsOf(cluster), this.timeOf(cluster));
   }
 
@@ -141,7 +141,7 @@ export class Monitor<Own extends MonitoredSession> {
     };
   }
 
-  private continueStory(cluster: JudgedCluster<Own>, earlier: readonly Incident[]): IncidentEvent[] {
+  private continueStory(cluster: MonitoredCluster<Own>, earlier: readonly Incident[]): IncidentEvent[] {
     const { stories } = this.memory;
     const { id } = namedIn(cluster).pool;
     const partIds = [cluster.main, ...cluster.parts].map(({ pool }) => pool.id);
@@ -185,7 +185,7 @@ export class Monitor<Own extends MonitoredSession> {
   }
 
   /** Whether the answer has served its purpose, or has proved wrong. */
-  private isSpent(answer: Answer, clusters: readonly JudgedCluster<Own>[]): boolean {
+  private isSpent(answer: Answer, clusters: readonly MonitoredCluster<Own>[]): boolean {
     const read = clusters.flatMap((cluster) => {
       const { id } = namedIn(cluster).pool;
       const isAbout = answer.pool === undefined || this.waysOf(id).includes(answer.pool);

@@ -2,7 +2,7 @@
 import type { Story } from "../../incidents/story.ts";
 import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { KnownCluster } from "../cluster/knownClusters.ts";
-import type { Answer, Statement } from "./answers.ts";
+import type { Answer, Statement } from "./answer.ts";
 
 export interface StoredParts {
   /** Incidents and merges, by the id of each cluster's main pool. */

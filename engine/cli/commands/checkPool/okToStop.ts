@@ -24,7 +24,7 @@ import { WanLeaves } from "../../../observe/check/wanLeaves.ts";
 import type { CheckPoolOptions } from "../../input/checkCluster.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { LiveReadings } from "../../../view/report/inputs.ts";
-import { ClusterState } from "../../input/clusterState.ts";
+import { ClusterFolder } from "../../input/clusterFolder.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
@@ -108,7 +108,7 @@ async function checkOnce(
   const cluster = await whileReading(access, () =>
     WatchedCluster.open(access, {
       isOnePool: options.onePool === true,
-      state: ClusterState.open(requestsOf(access), "check", options),
+      state: ClusterFolder.open(requestsOf(access), "check", options),
       wantsFederation: () => true,
       attach: (request) =>
         attachPool({

@@ -13,7 +13,7 @@ import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
 import { acceptOption, stateDirOption, federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
-import { ClusterState, type StateOptions } from "../../input/clusterState.ts";
+import { ClusterFolder, type StateOptions } from "../../input/clusterFolder.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
 import { runningAgents } from "../../../view/testCluster/testCluster.ts";
@@ -67,7 +67,7 @@ export async function runDashboard(
 
   const watched = await WatchedCluster.open(access.value, {
     isOneCluster: true,
-    state: ClusterState.open(requestsOf(access.value), "watcher", options),
+    state: ClusterFolder.open(requestsOf(access.value), "watcher", options),
     accepted: options.accept,
     requiresWan: options.federation === true,
     otherClients: options.federation === true || cluster !== undefined ? "counted" : undefined,

@@ -19,7 +19,7 @@ import { likelySideArguments, type PoolWords } from "../../input/accessArguments
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { Handlers, PoolCommand, RulesSubject } from "../../../../webview/protocol.ts";
 import { entryAgent } from "../../../view/pool/testClusterInfo.ts";
-import { ANSWER_WORDS, statementsFor, wordOf } from "../../../observe/monitor/answers.ts";
+import { ANSWER_WORDS, statementsFor, wordOf } from "../../../observe/monitor/answer.ts";
 import { addressTowards } from "../../../io/network/transport/addresses.ts";
 import { ALLOW_FORMATS, type AllowFormat } from "../../../view/separation/commandSheet.ts";
 
@@ -47,14 +47,6 @@ export function pageHandlers({
   acceptCommand,
 }: PageHandlersOptions): Handlers {
   const readerOf = (question: keyof PoolSource) => readers().find((reader) => question in reader);
-  const referToAccept = (answer: string, isGiven = true): Promise<never> => {
-    const command = acceptCommand();
-    if (command === undefined)
-      return refuse("This cluster isn't remembered. Restart the dashboard, which takes --accept.");
-    return refuse(
-      `Nothing is written from a browser. In a terminal: ${command} ${quoteIfNeeded(answer)}${isGiven ? "" : " --undo"}`,
-    );
-  };
   const runbook = (): Promise<never> => referToRunbook(poolOf());
 
   return {
@@ -74,14 +66,7 @@ export function pageHandlers({
     ...commandHandlers(poolOf, read),
     openJoinLine: () => referToTerminal("lint ."),
     whoChanged: () => referToTerminal("lint ."),
-    sayOnePool: ({ isMeant }) => referToAccept(ANSWER_WORDS.onePool, isMeant),
-    acceptChange: ({ change }) => {
-      const shown = statementsFor(read().report).find(
-        (each) => each.kind === "change" && each.change === change,
-      );
-      return referToAccept(shown === undefined ? ANSWER_WORDS.newId : wordOf(shown));
-    },
-    endMerge: ({ isClean }) => referToAccept(isClean ? ANSWER_WORDS.bothClean : ANSWER_WORDS.onePool),
+    ...answerHandlers(acceptCommand, read),
     startRunbook: ({ members }) =>
       members === undefined
         ? runbook()
@@ -97,7 +82,6 @@ export function pageHandlers({
     saveRunbookFiles: runbook,
     rehearseRunbook: runbook,
     openRecovery: ({ pool, datacenter }) => referToRecovery(poolOf(pool), datacenter),
-    accept: ({ conditions, isAccepted }) => referToAccept(conditions.join(","), isAccepted),
     includeRanges: () => poolCommand("includeMembers", ""),
     openPool: ({ pool, page }) =>
       page === "separate"
@@ -116,6 +100,32 @@ export function pageHandlers({
 
 function from({ view, words }: DashboardPool): string {
   return words.reading(view);
+}
+
+/** The page writes nothing, so each answer is refused with the command that gives it. */
+function answerHandlers(
+  acceptCommand: PageHandlersOptions["acceptCommand"],
+  read: () => ReadCluster,
+): Pick<Handlers, "accept" | "sayOnePool" | "acceptChange" | "endMerge"> {
+  const referToAccept = (answer: string, isGiven = true): Promise<never> => {
+    const command = acceptCommand();
+    if (command === undefined)
+      return refuse("This cluster isn't remembered. Restart the dashboard, which takes --accept.");
+    return refuse(
+      `Nothing is written from a browser. In a terminal: ${command} ${quoteIfNeeded(answer)}${isGiven ? "" : " --undo"}`,
+    );
+  };
+  return {
+    accept: ({ conditions, isAccepted }) => referToAccept(conditions.join(","), isAccepted),
+    sayOnePool: ({ isMeant }) => referToAccept(ANSWER_WORDS.onePool, isMeant),
+    acceptChange: ({ change }) => {
+      const shown = statementsFor(read().report).find(
+        (each) => each.kind === "change" && each.change === change,
+      );
+      return referToAccept(shown === undefined ? ANSWER_WORDS.newId : wordOf(shown));
+    },
+    endMerge: ({ isClean }) => referToAccept(isClean ? ANSWER_WORDS.bothClean : ANSWER_WORDS.onePool),
+  };
 }
 
 function referToRunbook(pool: DashboardPool): Promise<never> {

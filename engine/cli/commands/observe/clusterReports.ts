@@ -7,8 +7,8 @@ import { separation } from "../../poolOutput.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
-import { ANSWER_WORDS } from "../../../observe/monitor/answers.ts";
-import type { JudgedCluster } from "../../../observe/monitor/monitor.ts";
+import { ANSWER_WORDS } from "../../../observe/monitor/answer.ts";
+import type { MonitoredCluster } from "../../../observe/monitor/monitor.ts";
 import { twoHalves } from "../../../observe/cluster/twoHalves.ts";
 import { asOnePool } from "../../../view/separation/declaredPools.ts";
 import { isAnswering, looksMerged } from "../../../view/members/poolFacts.ts";
@@ -78,7 +78,7 @@ export class ClusterReports {
   }
 
   /** Each cluster with its report, even before its first answer. */
-  judged(): JudgedCluster<LocalSession>[] {
+  judged(): MonitoredCluster<LocalSession>[] {
     return this.cluster.named
       .filter((session) => this.mainOf(session) === session)
       .map((main) => {

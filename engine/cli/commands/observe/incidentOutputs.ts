@@ -1,7 +1,7 @@
 /** Passes the monitor's incidents to the terminal and the webhooks. */
 import { hostname } from "node:os";
 import type { Incident } from "../../../incidents/incident.ts";
-import type { ClusterEvent, JudgedCluster } from "../../../observe/monitor/monitor.ts";
+import type { ClusterEvent, MonitoredCluster } from "../../../observe/monitor/monitor.ts";
 import { mergesIn } from "../../../view/report/report.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
@@ -106,7 +106,7 @@ export class IncidentOutputs {
     return identity;
   }
 
-  private identify({ main, report }: JudgedCluster<LocalSession>): void {
+  private identify({ main, report }: MonitoredCluster<LocalSession>): void {
     if (this.options.webhook === undefined) return;
     const isNew = !this.identities.has(main);
     const identity = this.identityOf(main);
@@ -119,7 +119,7 @@ export class IncidentOutputs {
   }
 
   /** The incidents of the pages that an earlier process has left open for this cluster. */
-  private takeOver({ main, parts, report }: JudgedCluster<LocalSession>): Incident[] {
+  private takeOver({ main, parts, report }: MonitoredCluster<LocalSession>): Incident[] {
     const names = [main, ...parts].flatMap((session) => [
       this.naming.nameOf(session),
       session.pool.id,

@@ -13,7 +13,7 @@ import { wanAddressesOf } from "../../../view/cluster/linkedPools.ts";
 import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/verdicts.ts";
 import { showSamePool } from "../../../view/cluster/sameCluster.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
-import type { StateOptions } from "../../input/clusterState.ts";
+import type { StateOptions } from "../../input/clusterFolder.ts";
 import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, warn } from "../../terminal.ts";

@@ -7,7 +7,7 @@ import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io
 import { opensIncident } from "../../../incidents/track.ts";
 import { parseClusterAccess, requestsOf } from "../../../io/network/access/clusterAccess.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
-import { ClusterState } from "../../input/clusterState.ts";
+import { ClusterFolder } from "../../input/clusterFolder.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
@@ -80,7 +80,7 @@ async function observe(
       wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
       accepted: options.accept,
       opensIncident,
-      state: ClusterState.open(
+      state: ClusterFolder.open(
         requestsOf(access.value),
         options.once === true ? "check" : "watcher",
         options,

@@ -6,13 +6,14 @@
  * - A variable's home is the address in its product's variable. Without one, it is the local agent if that answers, and
  *   otherwise the command's first API.
  */
+import { once } from "node:events";
+import { connect } from "node:net";
 import { isLoopback } from "../../../base/address.ts";
 import { raftProductOf, type RaftKind } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { hasSecret, isSameApi } from "../../../observe/client/connection/secretOwners.ts";
 import type { HomeApi, HomedLogin, HttpLogin } from "../../../view/requests/poolProtocol.ts";
 import { readTokenFile } from "../../files/secretFiles.ts";
-import { hasLocalAgent } from "../transport/listen.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -47,11 +48,13 @@ export async function assignLogins(
 
   for (const { product, login, usual, isAsked } of variables.filter((each) => hasSecret(each.login))) {
     const local = await localHome(usual, asked, environment);
-    if (isAsked && others.length === 0 && local?.isOutsideTunnel !== true) own = { ...login, ...own };
-    else {
-      const homes = [local ?? [], usual.isNamed ? usual : typed].flat();
-      others.push({ login, homes, ...(product && { product }) });
-    }
+    const homes = [local ?? [], usual.isNamed ? usual : typed].flat();
+    // A token's address must first show which product it is. An auth key is for only one.
+    const isOwn = isAsked
+      ? local?.isOutsideTunnel !== true
+      : product === undefined && isSameApi(homes[0] ?? usual, asked.api);
+    if (isOwn && others.length === 0) own = { ...login, ...own };
+    else others.push({ login, homes, ...(product && { product }) });
   }
   return { own, others };
 }
@@ -132,4 +135,23 @@ export function login(token: string, basicAuth = "", tokenFile = ""): Result<Htt
 
 export function bytesOf(secret: string): Uint8Array {
   return new TextEncoder().encode(secret);
+}
+
+/** Whether something listens at an agent's port on this machine. It opens a connection, and sends nothing. */
+export async function hasLocalAgent(
+  at: { readonly host: string; readonly port: number },
+  variables: Environment,
+): Promise<boolean> {
+  // Our tests set this variable, so that they never ask a contributor's own agent.
+  if (variables["LANEKEEPER_NO_LOCAL_AGENT"]) return false;
+
+  const socket = connect({ ...at, signal: AbortSignal.timeout(1_000) });
+  try {
+    await once(socket, "connect");
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
 }

@@ -5,9 +5,8 @@
  */
 import { CONSUL, NOMAD } from "../../../base/products.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
-import { hasLocalAgent } from "../transport/listen.ts";
 import type { ApiFlags } from "./apiAccess.ts";
-import type { Environment } from "./logins.ts";
+import { hasLocalAgent, type Environment } from "./logins.ts";
 
 interface FoundApi {
   /** Where it was found: a variable such as "NOMAD_ADDR", or for a local agent, the product's name. */

@@ -8,6 +8,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import tls from "node:tls";
+import { decodeText } from "../../files/decodeText.ts";
 
 /** Only the first of these that exists is read. */
 const BUNDLES = [
@@ -90,7 +91,7 @@ function filesIn(folder: string): string[] {
 
 function certificatesIn(file: string): string[] {
   try {
-    return statSync(file).isFile() ? (readFileSync(file, "utf8").match(CERTIFICATE) ?? []) : [];
+    return statSync(file).isFile() ? (decodeText(readFileSync(file)).match(CERTIFICATE) ?? []) : [];
   } catch {
     return [];
   }

@@ -1,9 +1,8 @@
 /** A watcher with a webhook, its state folder, `accept`, and single checks, beside a cluster that the test changes. */
-import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { json } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
-import { printed, User } from "../../../promises/user.ts";
+import { killed, printed, User } from "../../../promises/user.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { serveApi } from "../../../support/standInApi.ts";
 import { StandInCluster } from "../../../support/standInCluster.ts";
@@ -35,7 +34,7 @@ async function watchedCluster() {
     const watcher = user.start(`exec lanekeeper observe ${address} ${options}`, variables);
     await printed(watcher, /fra-3/);
     await expect.poll(async () => (await run("accept prod")).code, PATIENCE).toBe(0);
-    return async () => void (await Promise.all([once(watcher, "exit"), watcher.kill("SIGKILL")]));
+    return () => killed(watcher);
   };
   const kept = () =>
     readdirSync(`${user.folder}/state`, { recursive: true, withFileTypes: true })

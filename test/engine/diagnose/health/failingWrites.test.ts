@@ -46,7 +46,7 @@ class Watch {
       withProxy: (problem) => problem,
       end: () => undefined,
       get: (path, headers) => {
-        if ("x-consul-token" in headers) this.withToken.add(path);
+        if ((headers["x-consul-token"] ?? "anonymous") !== "anonymous") this.withToken.add(path);
         const [, status = 200, body = JSON.stringify(this.bodyOf(path))] = this.fault?.[0].test(path)
           ? this.fault
           : [];

@@ -130,7 +130,7 @@ describe("a merge that was seen", () => {
     expect(watch.headline).toBe(WERE_MERGED);
     expect(sentence(watch)).toContain("queue can't be read from here");
     expect(textOf(watch.report.step.at(-1)?.text ?? "")).toContain(
-      "If queue is clean, or gone for good, restart",
+      "If queue is clean, or gone for good, run `lanekeeper accept CLUSTER both-clean`",
     );
   });
 

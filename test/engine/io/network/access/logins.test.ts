@@ -21,7 +21,7 @@ async function homeOf(api: HomeApi, usual: HomeApi, isTunnelled = false) {
   const { own, others } = await assignLogins(
     asked,
     undefined,
-    [{ login, usual, isAsked: api === usual }],
+    [{ product: "consul", login, usual, isAsked: api === usual }],
     {},
   );
   return own.token === undefined ? others[0]?.homes[0] : "own";

@@ -4,7 +4,8 @@ import { listed, msg, t, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { WriterLock } from "../../io/files/writerLock.ts";
-import { holdingAmong, wordOf } from "../../observe/monitor/answers.ts";
+import { wordOf } from "../../observe/monitor/answer.ts";
+import { holdingAmong } from "../../observe/monitor/answers.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
@@ -34,7 +35,7 @@ export interface StateOptions {
 const INDEX_MS = 15_000;
 const WAYS_MAX = 50;
 
-export class ClusterState {
+export class ClusterFolder {
   readonly store: FolderStore<StoredParts & { index: ClusterIndex }>;
   /** Has each webhook's pages. Those have no single writer, since they belong to whoever has that webhook. */
   readonly pages: FolderStore<Record<string, unknown>>;
@@ -49,7 +50,7 @@ export class ClusterState {
     requests: readonly AttachRequest[],
     role: "watcher" | "check",
     options: StateOptions,
-  ): ClusterState | undefined {
+  ): ClusterFolder | undefined {
     if (requests.some(({ testCluster }) => testCluster)) return undefined;
 
     const root = clustersFolder(options.stateDir);
@@ -57,7 +58,7 @@ export class ClusterState {
     const kept = keptCluster(root, options.clusterName, requests.map(placeOf));
     return role === "check" && kept.index === undefined
       ? undefined
-      : new ClusterState(requests, role, options, kept);
+      : new ClusterFolder(requests, role, options, kept);
   }
 
   private constructor(

@@ -1,0 +1,78 @@
+/**
+ * What the user can say about a cluster: that an absence is known, that two groups are one pool, that
+ * both sides of a merge are clean, or that a new ID is right.
+ */
+import type { ClusterId } from "../../view/pool/clusterIds.ts";
+import { conditionText, type Condition } from "../../view/report/background.ts";
+import type { FindingRow } from "../../view/pool/poolView.ts";
+import type { Report } from "../../view/report/report.ts";
+import { mayBeOnePool, meantFor, type MeantPool } from "../../view/separation/declaredPools.ts";
+import { isMerge } from "../../view/kinds/findingKinds.ts";
+
+export type Statement =
+  | { readonly kind: "condition"; readonly condition: Condition }
+  /** The groups of a doubtful merge, or of a question, are one pool. */
+  | { readonly kind: "meant"; readonly meant: MeantPool }
+  /** Of the remembered merge that began at this time: its sides are clean, or else they are one pool. */
+  | { readonly kind: "merge"; readonly sinceMs: number; readonly isClean: boolean }
+  /** Members of another cluster belong here, or a new ID is right. Without `change`, that is whichever ID comes next. */
+  | { readonly kind: "change"; readonly change?: string; readonly isNewId: boolean };
+
+export type Answer = Statement & {
+  /** The id of the pool that it is about. If absent, it is about all pools of its store. */
+  readonly pool?: string;
+  /** It holds only while the cluster has this ID. */
+  readonly clusterId?: ClusterId;
+  readonly by?: string;
+  readonly why?: string;
+  readonly atMs: number;
+  readonly untilMs?: number;
+};
+
+/** What `lanekeeper accept` calls the statements that aren't conditions. */
+export const ANSWER_WORDS = { onePool: "one-pool", bothClean: "both-clean", newId: "new-id" } as const;
+
+export function wordOf(statement: Statement): string {
+  if (statement.kind === "condition") return conditionText(statement.condition);
+  if (statement.kind === "merge" && statement.isClean) return ANSWER_WORDS.bothClean;
+  return statement.kind === "change" && statement.isNewId ? ANSWER_WORDS.newId : ANSWER_WORDS.onePool;
+}
+
+/** Two answers with the same topic are about the same thing, so the later one replaces the earlier. */
+export function topicOf(statement: Statement): string {
+  if (statement.kind === "meant") return `meant ${statement.meant.finding}`;
+  if (statement.kind === "merge") return `merge ${statement.sinceMs}`;
+  if (statement.kind === "change") return `change ${statement.change ?? ""}`;
+  // There is only one limit for leftovers.
+  return statement.condition.kind === "leftovers" ? "leftovers" : `condition ${wordOf(statement)}`;
+}
+
+/** What the user could say to the merges, questions and changed IDs in this report. */
+export function statementsFor(report: Report): Statement[] {
+  const findings = report.problems.flatMap(({ live }) => live?.finding ?? []);
+  const meant = (report.whole?.pools ?? []).flatMap(({ view }) =>
+    [...view.findings, view.census?.question ?? []].flat().flatMap(({ id }) => meantFor(view, id) ?? []),
+  );
+  const merges = [...report.problems, ...report.notes].flatMap(({ merge, live }) => {
+    if (merge === undefined) return [];
+    const { isMixed, near, far } = merge.separation;
+    const isClean = !isMixed && near.stillLists.length + far.stillLists.length === 0;
+    return isClean || live === undefined || mayBeIntended(live.finding)
+      ? { sinceMs: merge.sinceMs, isClean }
+      : [];
+  });
+
+  return [
+    ...meant.map((each) => ({ kind: "meant", meant: each }) as const),
+    ...merges.map((each) => ({ kind: "merge", ...each }) as const),
+    ...findings.flatMap((finding) =>
+      finding.change === undefined
+        ? []
+        : ({ kind: "change", change: finding.change, isNewId: !isMerge(finding) } as const),
+    ),
+  ];
+}
+
+function mayBeIntended(finding: FindingRow): boolean {
+  return finding.certainty === "possible" || finding.change !== undefined || mayBeOnePool(finding);
+}
