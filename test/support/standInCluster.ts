@@ -63,10 +63,10 @@ export class StandInCluster {
   }
 
   /** Returns the URL of this agent, by default at its own address. It ends with the test. */
-  async serve(name: string, ip = this.agent(name).ip): Promise<string> {
+  async serve(name: string, ip = this.agent(name).ip, port = 0): Promise<string> {
     const server = createServer((request, response) => this.answer(this.agent(name), request, response));
     onTestFinished(() => void server.close());
-    await once(server.listen(0, ip), "listening");
+    await once(server.listen(port, ip), "listening");
     return `http://${ip}:${(server.address() as AddressInfo).port}`;
   }
 

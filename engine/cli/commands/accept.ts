@@ -11,7 +11,6 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { parseGoDurationMs, utcText } from "../../base/time.ts";
 import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
-import { WriterLock } from "../../io/files/writerLock.ts";
 import { attachRequest } from "../../io/network/access/clusterAccess.ts";
 import { ANSWER_WORDS, topicOf, wordOf, type Answer, type Statement } from "../../observe/monitor/answer.ts";
 import { Answers } from "../../observe/monitor/answers.ts";
@@ -34,7 +33,8 @@ const NOTHING_TO_ANSWER: Readonly<Record<string, string>> = {
     "the watcher has no doubt about this pool that one-pool would settle. A merge that is certain must be separated",
   [ANSWER_WORDS.bothClean]:
     "the watcher has no merge whose sides may be clean. If an agent still lists the other side, force-leave those members first",
-  [ANSWER_WORDS.newId]: "the watcher has seen no new ID",
+  [ANSWER_WORDS.newId]:
+    "the watcher has seen no new ID. If a single check has, use the command that it prints",
 };
 
 type Folder = FolderStore<StoredParts>;
@@ -101,7 +101,12 @@ async function find(cluster: string, root: string): Promise<Result<KeptCluster, 
   if (named.index !== undefined) return ok(named);
 
   const request = await attachRequest(cluster, { plane: "lan", cidr: [] }, {});
-  const byPlace = keptCluster(root, undefined, [cluster, ...(request.ok ? [placeOf(request.value)] : [])]);
+  const byPlace = keptCluster(
+    root,
+    undefined,
+    [cluster, ...(request.ok ? [placeOf(request.value)] : [])],
+    "anyMember",
+  );
   if (byPlace.index !== undefined) return ok(byPlace);
 
   const names = keptNames(root);
@@ -118,7 +123,7 @@ function give(words: readonly string[], store: Folder, options: AcceptOptions): 
     if (!meant.ok) return meant;
     statements.push(...meant.value);
   }
-  if (options.for !== undefined && statements.some(({ kind }) => kind === "change"))
+  if (options.for !== undefined && statements.some(({ kind }) => kind === "change" || kind === "newId"))
     return fail(t`a new ID, or members of another cluster, are accepted for good. Leave out --for`);
 
   const atMs = Date.now();
@@ -144,7 +149,7 @@ function takeBack(words: readonly string[], store: Folder): Result<string[], str
   const holding = answers.holding(Date.now());
   const unknown = words.find((word) => !holding.some((answer) => isNamed(answer, word)));
   if (unknown !== undefined)
-    return fail(t`${unknown} isn't accepted. Without a condition, this command lists what is`);
+    return fail(t`${unknown} isn't accepted. To see what is accepted, leave out the condition and --undo`);
 
   answers.remove((answer) => words.some((word) => isNamed(answer, word)));
   return ok(words.map((word) => t`No longer accepted: ${word}`));
@@ -152,24 +157,20 @@ function takeBack(words: readonly string[], store: Folder): Result<string[], str
 
 /** An answer about a merge or an ID covers what the watcher has last reported, and nothing that comes later. */
 function statementsOf(word: string, store: Folder): Result<Statement[], string> {
-  if (!Object.hasOwn(NOTHING_TO_ANSWER, word)) {
-    const condition = parseCondition(word);
-    return condition.ok ? ok([{ kind: "condition", condition: condition.value }]) : condition;
+  if (Object.hasOwn(NOTHING_TO_ANSWER, word)) {
+    const fitting = (store.read("questions") ?? []).filter((each) => wordOf(each) === word);
+    return fitting.length > 0 ? ok(fitting) : fail(NOTHING_TO_ANSWER[word] ?? "");
   }
 
-  const questions = store.read("questions") ?? [];
-  const fitting = questions.filter((each) => wordOf(each) === word);
-  if (fitting.length > 0) return ok(fitting);
+  if (word.startsWith(`${ANSWER_WORDS.newId}=`)) {
+    const id = word.slice(ANSWER_WORDS.newId.length + 1).toLowerCase();
+    return /^[\da-f]{8}[\da-f-]*$/.test(id)
+      ? ok([{ kind: "newId", id }])
+      : fail(t`give at least the first eight characters of the ID, as in new-id=77b0d412`);
+  }
 
-  // A single check may have seen the new ID while no watcher ran.
-  if (
-    word === ANSWER_WORDS.newId &&
-    store.read("clusters")?.length === 1 &&
-    !new WriterLock(store.folder).isAnothers()
-  )
-    return ok([{ kind: "change", isNewId: true }]);
-
-  return fail(NOTHING_TO_ANSWER[word] ?? "");
+  const condition = parseCondition(word);
+  return condition.ok ? ok([{ kind: "condition", condition: condition.value }]) : condition;
 }
 
 /** One line for each condition, such as `web-2, by kim, until …: disk swap`. */

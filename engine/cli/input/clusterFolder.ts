@@ -7,18 +7,21 @@ import { WriterLock } from "../../io/files/writerLock.ts";
 import { wordOf } from "../../observe/monitor/answer.ts";
 import { holdingAmong } from "../../observe/monitor/answers.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
+import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { acceptWords } from "../../view/text/commandWords.ts";
 import { durationText } from "../../view/text/formatting.ts";
-import { setCommandWords, warn } from "../terminal.ts";
+import { setCommandWords } from "../terminal.ts";
 import {
   clustersFolder,
   isDevAgent,
   isLasting,
   keptCluster,
+  memberPlacesOf,
   placeOf,
   removeExpired,
+  warnOnce,
   type ClusterIndex,
   type KeptCluster,
   type KeptWay,
@@ -43,7 +46,8 @@ export class ClusterFolder {
   private readonly earlier: ClusterIndex | undefined;
   /** False until an address has shown that it is worth remembering. */
   private isKept: boolean;
-  private readonly warned = new Set<string>();
+  /** For a single check: what it takes from a watcher's memory, and how old that is. */
+  readonly taken: Message | undefined;
 
   /** Undefined for a test cluster, whose addresses are used again and again, and for a check that finds nothing. */
   static open(
@@ -55,7 +59,8 @@ export class ClusterFolder {
 
     const root = clustersFolder(options.stateDir);
     if (role === "watcher") removeExpired(root);
-    const kept = keptCluster(root, options.clusterName, requests.map(placeOf));
+    const reach = role === "check" ? "anyMember" : "watched";
+    const kept = keptCluster(root, options.clusterName, requests.map(placeOf), reach);
     return role === "check" && kept.index === undefined
       ? undefined
       : new ClusterFolder(requests, role, options, kept);
@@ -70,13 +75,13 @@ export class ClusterFolder {
     this.earlier = index;
     this.isKept = (index ?? options.clusterName) !== undefined;
     this.lock = role === "watcher" ? new WriterLock(folder) : undefined;
-    const warnOnce = (text: string): void => this.warnOnce(text);
     this.store = new FolderStore(folder, {
       mayWrite: () => this.isWriter(),
       warn: warnOnce,
       shared: ["answers"],
     });
     this.pages = new FolderStore(folder, { mayWrite: () => this.isKept, warn: warnOnce });
+    this.taken = role === "check" ? this.whatIsKept() : undefined;
     this.adviseOnAnswers();
   }
 
@@ -86,8 +91,9 @@ export class ClusterFolder {
     if (request === undefined) return [];
 
     const clusters = this.earlier?.ways ?? [];
+    const memberPlaces = this.isWatcher ? undefined : this.earlier?.memberPlaces;
     const isAt = (each: AttachRequest) => (ways: readonly KeptWay[]) =>
-      ways.some((way) => isWayOf(way, each));
+      ways.some((way) => isWayOf(way, each) || memberPlaces?.[way.poolId]?.includes(placeOf(each)));
     const isMoved =
       this.options.clusterName !== undefined && !this.requests.some((each) => clusters.some(isAt(each)));
     return (isMoved ? clusters : clusters.filter(isAt(request))).flat().map((way) => way.poolId);
@@ -109,7 +115,8 @@ export class ClusterFolder {
     const isDue = isRead && Date.now() - (before?.readAtMs ?? 0) >= INDEX_MS;
     if (isDue || JSON.stringify(ways) !== JSON.stringify(before?.ways)) {
       const readAtMs = isRead ? Date.now() : (before?.readAtMs ?? Date.now());
-      this.store.write("index", { name: this.options.clusterName ?? this.earlier?.name, ways, readAtMs });
+      const name = this.options.clusterName ?? this.earlier?.name;
+      this.store.write("index", { name, ways, memberPlaces: this.memberPlaces(sessions, ways), readAtMs });
     }
     this.flush();
   }
@@ -132,8 +139,7 @@ export class ClusterFolder {
     return ["lanekeeper accept", ...[...folder, clusterName ?? placeOf(first)].map(quoteIfNeeded)].join(" ");
   }
 
-  /** For a single check: what it takes from a watcher's memory, and how old that is. */
-  get taken(): Message | undefined {
+  private whatIsKept(): Message | undefined {
     const { store, earlier } = this;
     if (earlier === undefined) return undefined;
 
@@ -155,7 +161,7 @@ export class ClusterFolder {
     if (!this.isKept || this.lock === undefined) return false;
     const isHeld = this.lock.hold();
     if (!isHeld)
-      this.warnOnce(
+      warnOnce(
         t`another watcher keeps this cluster's memory in ${this.store.folder}. While it runs, this one keeps its own in RAM.`,
       );
     return isHeld;
@@ -166,7 +172,7 @@ export class ClusterFolder {
     for (const store of [this.store, this.pages]) store.flush();
     const failure = this.store.failure ?? this.pages.failure;
     if (failure !== undefined)
-      this.warnOnce(
+      warnOnce(
         t`cannot write ${this.store.folder}: ${failure}. Lanekeeper goes on, but will forget this cluster when it restarts. --state-dir names another folder.`,
         "unwritable",
       );
@@ -188,6 +194,27 @@ export class ClusterFolder {
     return [...current, ...earlier.filter((ways) => !ways.some(({ poolId }) => inherited.includes(poolId)))];
   }
 
+  /** While a pool is in doubt, its members may be another cluster's, so it keeps those that it had before. */
+  private memberPlaces(
+    sessions: readonly LocalSession[],
+    ways: ClusterIndex["ways"],
+  ): Record<string, readonly string[]> {
+    const before = this.store.read("index")?.memberPlaces;
+    const stories = Object.values(this.store.read("stories") ?? {});
+    const isMerged = stories.some(({ tracking }) => tracking.merges?.length);
+
+    const entries = ways.flat().map(({ poolId, place }) => {
+      const { request, view } = sessions.find(({ pool }) => pool.id === poolId) ?? {};
+      const isTrusted =
+        place !== undefined && view && isAnswering(view) && !isMerged && !view.findings.some(hasTwoSides);
+      return [
+        poolId,
+        request && isTrusted ? memberPlacesOf(request, view) : (before?.[poolId] ?? []),
+      ] as const;
+    });
+    return Object.fromEntries(entries);
+  }
+
   private placeToKeep({ request, view }: LocalSession): string | undefined {
     const place = placeOf(request);
     const wasKept = this.earlier?.ways.flat().some((way) => way.place === place) === true;
@@ -198,11 +225,6 @@ export class ClusterFolder {
   private adviseOnAnswers(): void {
     // An MCP server checks several clusters at once.
     if (this.options.mcpPools === undefined) setCommandWords(acceptWords(this.acceptCommand));
-  }
-
-  private warnOnce(text: string, topic = text): void {
-    if (!this.warned.has(topic)) warn(text);
-    this.warned.add(topic);
   }
 }
 

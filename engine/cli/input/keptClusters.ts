@@ -10,8 +10,10 @@ import { formatVia } from "../../base/via.ts";
 import { FolderStore, hashOf, usualStateFolder } from "../../io/files/stateFolder.ts";
 import { ownAddresses } from "../../io/network/transport/addresses.ts";
 import { LISTED_MS } from "../../view/members/timings.ts";
-import { memberRow, type PoolView } from "../../view/pool/poolView.ts";
+import { roleOf } from "../../view/members/role.ts";
+import { allIds, memberRow, stateCode, type PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import { warn } from "../terminal.ts";
 
 export interface KeptWay {
   readonly poolId: string;
@@ -23,6 +25,8 @@ export interface ClusterIndex {
   readonly name?: string | undefined;
   /** One list for each cluster. A command may watch several. */
   readonly ways: readonly (readonly KeptWay[])[];
+  /** By pool id: where the other members of that pool answer in the same way. */
+  readonly memberPlaces?: Readonly<Record<string, readonly string[]>>;
   readonly readAtMs: number;
 }
 
@@ -32,17 +36,35 @@ export interface KeptCluster {
   readonly index: ClusterIndex | undefined;
 }
 
+/** The most members of a pool through which a check finds its folder. */
+const MEMBERS_MAX = 100;
+/** A watcher that has read its cluster this lately is taken to run. */
+const RUNNING_MS = 60_000;
+
 export function clustersFolder(stateDir: string | undefined): string {
   return path.join(path.resolve(stateDir ?? usualStateFolder()), "clusters");
 }
 
-/** The folder of the cluster with this name. Without a name, that of the latest watcher of one of these places. */
-export function keptCluster(root: string, name: string | undefined, places: readonly string[]): KeptCluster {
-  const isAtPlace = ({ ways }: ClusterIndex): boolean =>
+/**
+ * The folder of the cluster with this name. Without a name, that of the latest watcher of one of these places, or else,
+ * with `anyMember`, of a pool that has a member there.
+ */
+export function keptCluster(
+  root: string,
+  name: string | undefined,
+  places: readonly string[],
+  reach: "watched" | "anyMember" = "watched",
+): KeptCluster {
+  const isWatched = ({ ways }: ClusterIndex): boolean =>
     ways.flat().some(({ place = "" }) => places.includes(place));
-  const found = allIn(root).find(
-    ({ index }) => !isExpired(index) && (name ? index.name === name : isAtPlace(index)),
-  );
+  const hasMember = ({ memberPlaces = {} }: ClusterIndex): boolean =>
+    reach === "anyMember" &&
+    Object.values(memberPlaces).some((each) => each.some((place) => places.includes(place)));
+
+  const all = allIn(root).filter(({ index }) => !isExpired(index));
+  const found = name
+    ? all.find(({ index }) => index.name === name)
+    : (all.find(({ index }) => isWatched(index)) ?? all.find(({ index }) => hasMember(index)));
 
   const key = name ?? places[0] ?? "";
   const folder = `${key.replaceAll(/[^\w.-]+/g, "_").slice(0, 60)}-${hashOf(`${name === undefined} ${key}`)}`;
@@ -74,6 +96,21 @@ export function placeOf({ api, seed, via }: Pick<AttachRequest, "api" | "seed" |
   return via === undefined ? address : `${address}@${formatVia(via)}`;
 }
 
+/** Where the pool's members answer, the servers first: by gossip, and at the port of this request's API. */
+export function memberPlacesOf(request: AttachRequest, view: PoolView): string[] {
+  const { api, ...byGossip } = request;
+  const { seed } = request;
+  const present = allIds(view).filter((id) => view.columns.state[id] !== stateCode("left"));
+  const servers = present.filter((id) => roleOf(view, id) === "server");
+  return [...new Set([...servers, ...present])].slice(0, MEMBERS_MAX).flatMap((id) => {
+    const { ip, port } = memberRow(view, id);
+    const gossip = placeOf({ ...byGossip, seed: { host: ip, port } });
+    if (api === undefined || !("url" in api)) return gossip;
+    const url = api.url.replace(withPort(seed.host, seed.port), withPort(ip, seed.port));
+    return [gossip, placeOf({ ...request, api: { ...api, url } })];
+  });
+}
+
 /** Whether the address will mean the same cluster tomorrow. On loopback, it may be a tunnel; `view` shows that. */
 export function isLasting({ api, seed, via }: AttachRequest, view: PoolView | undefined): boolean {
   if (api?.kind === "kubernetes") return api.context !== "";
@@ -97,15 +134,27 @@ function isExpired({ name, readAtMs }: ClusterIndex): boolean {
   return name === undefined && Date.now() - readAtMs > LISTED_MS;
 }
 
-/** The latest first. */
+const warned = new Set<string>();
+
+/** The folders are read in several passes, and a watcher writes in each round. */
+export function warnOnce(text: string, topic = text): void {
+  if (!warned.has(topic)) warn(text);
+  warned.add(topic);
+}
+
+/** The latest first. Of two watchers that run, the one with a name comes first, since it has the answers. */
 function allIn(root: string): { folder: string; index: ClusterIndex }[] {
-  const quiet = { mayWrite: () => false, warn: () => undefined };
+  const isNamedNow = ({ name, readAtMs }: ClusterIndex): number =>
+    Number(name !== undefined && Date.now() - readAtMs < RUNNING_MS);
   return foldersIn(root)
     .flatMap((folder) => {
-      const index = new FolderStore<{ index: ClusterIndex }>(folder, quiet).read("index");
+      const index = new FolderStore<{ index: ClusterIndex }>(folder, {
+        mayWrite: () => false,
+        warn: warnOnce,
+      }).read("index");
       return index === undefined ? [] : { folder, index };
     })
-    .sort((a, b) => b.index.readAtMs - a.index.readAtMs);
+    .sort((a, b) => isNamedNow(b.index) - isNamedNow(a.index) || b.index.readAtMs - a.index.readAtMs);
 }
 
 /** None if the folder can't be read. A watcher says so when it can't write there. */

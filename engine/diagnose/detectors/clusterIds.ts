@@ -111,6 +111,7 @@ function replaced(surprise: Surprise, changed: NonNullable<Surprise["changed"]>)
     evidence: [
       msg`${surprise.own.name} had the ID ${shortId(surprise.own.id)}, and has ${shortId(changed.to)}`,
     ],
+    newId: shortId(changed.to),
     change: changeOf(surprise),
   };
 }

@@ -75,6 +75,8 @@ export interface StepSituation extends StepFacts {
   /** What the catalog of log lines says to do. */
   readonly todo?: Message;
   readonly start?: FailedStart;
+  /** For replaced data: the cluster's ID now, shortened. */
+  readonly newId?: string;
   /** Why a join was refused, as the id of a cause in the catalog. */
   readonly refusedFor?: string | undefined;
   /** For an effect in a log: its usual causes, and the command that looks at the running cluster. */

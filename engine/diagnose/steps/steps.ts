@@ -13,7 +13,7 @@
 import { listed, msg, term, type Message } from "../../base/message.ts";
 import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { CLI } from "../../view/text/commandWords.ts";
+import { CLI, withValues } from "../../view/text/commandWords.ts";
 import type { FirstStep } from "../../view/kinds/findingKinds.ts";
 import type { DeadInstance } from "../../view/pool/poolView.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
@@ -389,9 +389,9 @@ export const FIRST = {
     say(msg`If the move was intended, ${CLI.acceptMove}.`),
     NO_RULES,
   ],
-  copyOrAccept: ({ program }) => [
+  copyOrAccept: ({ program, newId = "" }) => [
     ...copy(program, msg`If you didn't plan that, copy Raft's folder on every server, now:`),
-    say(msg`If you planned it, ${CLI.acceptId}.`),
+    say(msg`If you planned it, ${withValues(CLI.acceptId, newId)}.`),
     detail(
       program === "nomad"
         ? msg`It can also be a rotation of all keys, if servers were replaced too since the last reading.`

@@ -30,6 +30,7 @@ import {
   areOneMerge,
   hasLostMembers,
   isClean,
+  isUpToUser,
   isPoolOf,
   separationOf,
   type Cure,
@@ -239,13 +240,13 @@ function whatRemains({ isMixed, near, far }: Separation, cure: Cure | undefined)
     : msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} isn't known to be clean, and may still try to reconnect.`;
 }
 
-function toFinish({ near, far }: Separation, pool: PoolView, wasRaftAtRisk: boolean): Step {
+function toFinish(separation: Separation, pool: PoolView, wasRaftAtRisk: boolean): Step {
+  const { near, far } = separation;
   const forceLeave = PRODUCTS[surveyPool(pool).kind].commands?.forceLeave ?? "force-leave";
   const open = [near, far].filter((side) => !isClean(side)).map(({ name }) => name);
   if (open.length === 0)
     return [{ text: msg`Keep any firewall rules for one more minute.`, caution: "always" }];
 
-  const isUpToUser = isClean(near) && !far.isRead;
   return [
     {
       text: wasRaftAtRisk
@@ -254,7 +255,7 @@ function toFinish({ near, far }: Separation, pool: PoolView, wasRaftAtRisk: bool
       caution: "always",
     },
     {
-      text: msg`On ${listed(open)}, remove each failed member of the other side with \`${forceLeave}\`.${isUpToUser ? withValues(CLI.endMerge, far.name) : ""}`,
+      text: msg`On ${listed(open)}, remove each failed member of the other side with \`${forceLeave}\`.${isUpToUser(separation) ? withValues(CLI.endMerge, far.name) : ""}`,
     },
   ];
 }

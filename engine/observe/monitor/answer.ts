@@ -15,8 +15,10 @@ export type Statement =
   | { readonly kind: "meant"; readonly meant: MeantPool }
   /** Of the remembered merge that began at this time: its sides are clean, or else they are one pool. */
   | { readonly kind: "merge"; readonly sinceMs: number; readonly isClean: boolean }
-  /** Members of another cluster belong here, or a new ID is right. Without `change`, that is whichever ID comes next. */
-  | { readonly kind: "change"; readonly change?: string; readonly isNewId: boolean };
+  /** Members of another cluster belong here, or a new ID is right. */
+  | { readonly kind: "change"; readonly change: string; readonly isNewId: boolean }
+  /** The ID that begins so is right, whether or not a watcher has seen it. */
+  | { readonly kind: "newId"; readonly id: string };
 
 export type Answer = Statement & {
   /** The id of the pool that it is about. If absent, it is about all pools of its store. */
@@ -34,6 +36,7 @@ export const ANSWER_WORDS = { onePool: "one-pool", bothClean: "both-clean", newI
 
 export function wordOf(statement: Statement): string {
   if (statement.kind === "condition") return conditionText(statement.condition);
+  if (statement.kind === "newId") return `${ANSWER_WORDS.newId}=${statement.id}`;
   if (statement.kind === "merge" && statement.isClean) return ANSWER_WORDS.bothClean;
   return statement.kind === "change" && statement.isNewId ? ANSWER_WORDS.newId : ANSWER_WORDS.onePool;
 }
@@ -42,7 +45,8 @@ export function wordOf(statement: Statement): string {
 export function topicOf(statement: Statement): string {
   if (statement.kind === "meant") return `meant ${statement.meant.finding}`;
   if (statement.kind === "merge") return `merge ${statement.sinceMs}`;
-  if (statement.kind === "change") return `change ${statement.change ?? ""}`;
+  if (statement.kind === "change") return `change ${statement.change}`;
+  if (statement.kind === "newId") return wordOf(statement);
   // There is only one limit for leftovers.
   return statement.condition.kind === "leftovers" ? "leftovers" : `condition ${wordOf(statement)}`;
 }

@@ -212,11 +212,11 @@ export class Monitor<Own extends MonitoredSession> {
   }
 
   private acceptsChange({ pool }: Own, surprise: Surprise): boolean {
-    const isOnlyNewId = surprise.changed !== undefined && surprise.others.length === 0;
-    const answer = this.answersAbout(this.waysOf(pool.id)).find(
-      (each) =>
-        each.kind === "change" &&
-        (each.change === undefined ? isOnlyNewId : each.change === changeOf(surprise)),
+    const newId = surprise.others.length === 0 ? (surprise.changed?.to ?? []) : [];
+    const answer = this.answersAbout(this.waysOf(pool.id)).find((each) =>
+      each.kind === "newId"
+        ? newId.some((key) => key.startsWith(each.id))
+        : each.kind === "change" && each.change === changeOf(surprise),
     );
     if (answer !== undefined) this.lapse(answer);
     return answer !== undefined;

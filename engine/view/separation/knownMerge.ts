@@ -96,6 +96,11 @@ export function isClean({ isRead, stillLists }: SideState): boolean {
   return isRead && stillLists.length === 0;
 }
 
+/** Whether this side is clean, and only the user can tell that of the other. */
+export function isUpToUser({ isMixed, near, far }: Separation): boolean {
+  return !isMixed && isClean(near) && !far.isRead;
+}
+
 /** Whether both are about the same agents. A server is `srv-1` in its LAN pool, and `srv-1.dc1` in the WAN pool. */
 export function areOneMerge(one: KnownMerge, other: KnownMerge): boolean {
   const here = one.datacenters;

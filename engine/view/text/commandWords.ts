@@ -46,7 +46,7 @@ export const CLI = {
   onePool: term(" with --one-pool"),
   accept: term("To accept that, add `--accept {0}`."),
   acceptOne: term("add `--accept {0}`"),
-  acceptId: term("run `lanekeeper accept CLUSTER new-id`"),
+  acceptId: term("run `lanekeeper accept CLUSTER new-id={0}`"),
   acceptMove: term("run `lanekeeper accept CLUSTER one-pool`"),
   endMerge: term(" If {0} is clean, or gone for good, run `lanekeeper accept CLUSTER both-clean`."),
   endAbsence: term("run `lanekeeper accept CLUSTER {0}`"),

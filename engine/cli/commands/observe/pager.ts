@@ -6,6 +6,7 @@ import { problemOf } from "../../../incidents/track.ts";
 import { isSame, symptomOf } from "../../../incidents/symptom.ts";
 import { easedSentence, endSentence, unreadSentence, whatEnds, withStep } from "../../../incidents/words.ts";
 import type { Report } from "../../../view/report/report.ts";
+import { isUpToUser } from "../../../view/separation/knownMerge.ts";
 import { alarmFinding, labelsOf, type Alarm } from "./alarmFormats.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
 import type { AlertOwner } from "./clusterIdentity.ts";
@@ -141,11 +142,14 @@ export class Pager {
   reword(incident: Incident, report: Report, owner: AlertOwner): void {
     const ending = incident.unreadSinceMs === undefined ? undefined : whatEnds(incident, report);
     const unread = joinMessages([msg`${unreadSentence(incident)}.`, ending ?? ""]);
-    if (ending !== undefined) this.tellOfWait(incident, unread);
+    if (ending !== undefined && this.clock() - (incident.unreadSinceMs ?? Infinity) >= WAITING_MS)
+      this.tellOfWait(incident, unread);
+    const problem = problemOf(incident, report);
+    if (problem?.merge && isUpToUser(problem.merge.separation))
+      this.tellOfWait(incident, withStep(problem, report));
 
     for (const page of this.pagesOf(incident).filter(({ isAccepted }) => isAccepted)) {
       const { pool } = page.alarm;
-      const problem = problemOf(incident, report);
       const last = problem === undefined ? page.alarm.text : this.textAbout(pool, withStep(problem, report));
       const text = incident.unreadSinceMs === undefined ? last : this.textAbout(pool, unread);
       if (text !== page.alarm.text && this.receiver.ends === "resolved")
@@ -207,9 +211,10 @@ export class Pager {
     this.tell(easedSentence(event), over, pages[0]);
   }
 
-  private tellOfWait({ id, unreadSinceMs = Infinity }: Incident, words: Message): void {
+  /** Says once that an incident may not end unless the user answers. */
+  private tellOfWait({ id }: Incident, words: Message): void {
     const [first] = this.pages.get(id) ?? [];
-    if (first === undefined || first.isWaitTold || this.clock() - unreadSinceMs < WAITING_MS) return;
+    if (first === undefined || first.isWaitTold) return;
 
     first.isWaitTold = true;
     this.tell(words, [], first);

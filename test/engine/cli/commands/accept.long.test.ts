@@ -76,6 +76,24 @@ it("a single check knows the remembered ID, and prints the command that accepts 
   const [command = ""] = /lanekeeper accept [^`\n]+/.exec(replaced.out) ?? [];
   expect((await user.run(command, variables)).out, replaced.out).toContain("Accepted: new-id");
   expect((await run("check-pool")).code).toBe(0);
+
+  fra.meshId = meshId("c");
+  expect((await run("check-pool")).code).toBe(1);
+});
+
+it("a check of another server knows the ID too, and `accept` takes that server's address", async () => {
+  const { fra, variables, run, watch, kept } = await watchedCluster();
+  const kill = await watch();
+  await expect.poll(kept, PATIENCE).toContain(meshId("a").slice(0, 8));
+  await kill();
+
+  const other = await fra.serve("fra-2", undefined, Number(new URL(variables.CONSUL_HTTP_ADDR).port));
+  fra.meshId = meshId("b");
+  const replaced = await run(`check-pool ${other}`);
+  expect([replaced.code, replaced.out]).toEqual([1, expect.stringContaining("new-id=bbbbbbbb")]);
+
+  await run(`accept ${other} new-id=bbbbbbbb`);
+  expect((await run(`check-pool ${other}`)).code).toBe(0);
 });
 
 it("checks heed an answer until it is taken back, and nothing is accepted that wasn't asked", async () => {
