@@ -59,7 +59,7 @@ export type { Playback } from "./view/requests/playback.ts";
 export { parseFilter } from "./view/members/filter.ts";
 export { commandBlocks, NO_REMEDIATION } from "./view/separation/runbookPage.ts";
 export { copyNotice, isIsolationNext, offersRules } from "./view/separation/safeRemedies.ts";
-export { edgeOfFinding } from "./view/separation/mergedPool.ts";
+export { edgeOfFinding } from "./view/separation/mergeSides.ts";
 export type { AgentMetricsAnswer } from "./view/pool/vitals.ts";
 export type { PoolEvent } from "./view/pool/event.ts";
 export { foreignDatacenters, isForeign, troubleOf } from "./view/members/role.ts";

@@ -3,7 +3,7 @@
  */
 import { isAboutHealth } from "../engine/view/kinds/findingKinds.ts";
 import { STATE_NAMES } from "../engine/view/members/memberStates.ts";
-import { edgeOfFinding } from "../engine/view/separation/mergedPool.ts";
+import { edgeOfFinding } from "../engine/view/separation/mergeSides.ts";
 import type { Look } from "../engine/view/report/memberMarks.ts";
 import { isRingView } from "../engine/view/members/ringRoles.ts";
 import { isLastElected, raftRoleOf, type RaftRole } from "../engine/view/members/role.ts";

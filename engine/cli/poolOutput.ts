@@ -5,7 +5,6 @@ import { jsonText } from "../base/json.ts";
 import { listed, t, textOf } from "../base/message.ts";
 import { PRODUCTS } from "../base/products.ts";
 import { toAssign, UNKNOWN_SIDES } from "../diagnose/census/sidePairs.ts";
-import { clusterName, isPresent, isServer } from "../diagnose/evidence/member.ts";
 import { namesOfSelected } from "../diagnose/census/sides.ts";
 import { sidesByOrigin } from "../diagnose/evidence/member.ts";
 import { censusBlocks } from "../diagnose/answer/diagnosisText.ts";
@@ -33,6 +32,7 @@ import {
   type MemberRow,
   type PoolView,
 } from "../view/pool/poolView.ts";
+import { isGone } from "../view/members/memberStates.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 import type { PoolWords } from "./input/accessArguments.ts";
 
@@ -40,7 +40,7 @@ const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as co
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
 
 /** A finding with the names of its members. */
-export type NamedFinding = Omit<FindingRow, "members" | "needsLanes"> & {
+export type NamedFinding = Omit<FindingRow, "members" | "needsLanes" | "sides"> & {
   readonly members: readonly string[];
   /** If two pools merged while one was watched: which members belong to which. */
   readonly sides?: {
@@ -128,37 +128,32 @@ export function censusPart({ census, info }: PoolView): Block[] {
 /** The names of the two sides if they are known, and the command that starts their runbook. */
 export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides" | "separate"> {
   const merge = view.findings.find(isMerge);
-  const choice = likelySides(view);
   const sidesInQuestion = merge === undefined ? view.census?.question?.sides : undefined;
+  const roster = rosterOfView(view);
+  const { members } = roster;
   // Serf pools without tags merge without any sign, so the groups that the census shows are all there is to go by.
-  const isUnmarked = view.census !== undefined && rosterOfView(view).kind === "serf";
-  const chosen = choice === undefined ? sidesOfServers(view, merge) : [choice.a.selector, choice.b.selector];
-  const [a, b] = sidesInQuestion ?? (merge !== undefined || isUnmarked ? chosen : []);
+  const isUnmarked = view.census !== undefined && roster.kind === "serf";
+  const choice = likelySides(view, roster);
+  const chosen = choice && (merge !== undefined || isUnmarked) ? [choice.a.selector, choice.b.selector] : [];
+  const [a, b] = sidesInQuestion ?? chosen;
   if (a === undefined || b === undefined) {
     const isOpen = merge === undefined ? sidesInQuestion !== undefined : hasTwoSides(merge);
     return isOpen ? { separate: words.separating(UNKNOWN_SIDES, view) } : {};
   }
 
-  const kind = merge !== undefined && choice?.by.includes("origin") === true ? `--kind ${merge.kind}` : "";
-  const gone = choice?.a.selector === a && choice.b.selector === b ? assignGone(choice, view) : [];
-  const { members } = rosterOfView(view);
+  // A new reading can't see where the members came from, so the command must name the kind of merge.
+  const kind = merge !== undefined && sidesByOrigin(members) !== undefined ? `--kind ${merge.kind}` : "";
+  const isChoice = choice?.a.selector === a && choice.b.selector === b;
+  const gone = isChoice ? assignGone(choice, view, roster) : [];
+  const placed = new Set(isChoice && gone.length > 0 ? [...choice.a.members, ...choice.b.members] : []);
+  const open = toAssign(
+    [a, b],
+    members.filter((member) => !placed.has(member) || !isGone(member.state)),
+  );
   return {
     sides: namesOfSelected([a, b], members),
-    separate: words.separating([a, b], view, [...gone, ...toAssign([a, b], members), kind]),
+    separate: words.separating([a, b], view, [...gone, ...open, kind]),
   };
-}
-
-/** Where no trait tells the members apart: the servers that the merge names, against the others of their cluster. */
-function sidesOfServers(view: PoolView, merge: FindingRow | undefined): string[] {
-  if (merge === undefined || !hasTwoSides(merge)) return [];
-
-  const servers = rosterOfView(view).members.filter(isServer);
-  const named = servers.filter(({ id }) => merge.members.includes(id));
-  const rest = servers.filter(
-    (one) =>
-      !named.includes(one) && isPresent(one) && named.some((each) => clusterName(each) === clusterName(one)),
-  );
-  return rest.length === 0 ? [] : [rest, named].map((side) => side.map(({ name }) => name).join());
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */

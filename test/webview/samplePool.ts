@@ -117,6 +117,10 @@ export function samplePool(count: number, atMs = SAMPLE_MS): PoolView {
               toBeCertain: "run `consul operator raft list-peers` on a server of each datacenter",
               firstStep: "stop deployments that write retry_join; keep both sides running.",
               members,
+              sides: [
+                { name: "dc1", selector: "dc1", members: [...Array(count - foreign).keys()] },
+                { name: "dc2", selector: "dc2", members },
+              ],
               sinceMs: atMs - 200_000,
             },
           ],

@@ -56,5 +56,5 @@ function sideNames({ pools }: WholeCluster): string[] {
 
   const isOnlyPair =
     sides.length === 2 && others.flat().every(({ key }) => sides.some((side) => side.key === key));
-  return isOnlyPair && !sides.some(({ isUnnamed }) => isUnnamed) ? sides.map(({ title }) => title) : [];
+  return isOnlyPair ? sides.map(({ title }) => title) : [];
 }

@@ -74,7 +74,7 @@ function tearsCluster(
 }
 
 /** `--a dc1 --b 'qa-*'`, ready for a shell. */
-export function sideArguments({ a, b }: SidePair): string {
+export function sideArguments({ a, b }: Record<"a" | "b", Pick<Group, "selector">>): string {
   return `--a ${quoteIfNeeded(a.selector)} --b ${quoteIfNeeded(b.selector)}`;
 }
 

@@ -1,7 +1,6 @@
 /** Two clusters in one datacenter or region, by their IDs: those that its servers have now, and the remembered ones. */
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
-import type { CensusView } from "../../view/pool/census.ts";
 import {
   areSeveral,
   changeOf,
@@ -41,26 +40,28 @@ export const clusterIds: Detector = {
 };
 
 /** The two sides of a merge of remembered clusters. Memory knows them better than any guess from names or networks. */
-export function proposeRemembered(
+export function rememberedPair(
   pool: Pool,
   surprises: readonly Surprise[],
-): Pick<CensusView, "proposed"> | undefined {
-  const sides = surprises
-    .map((surprise) => rememberedSides(pool, surprise).filter(({ members }) => members.length > 0))
-    .find(({ length }) => length === 2);
-  const idsOf = (members: readonly Member[]): number[] => members.flatMap(({ id }) => id ?? []);
-  return sides && { proposed: sides.map(({ name, members }) => ({ label: name, ids: idsOf(members) })) };
+): readonly [RememberedSide, RememberedSide] | undefined {
+  const [own, foreign] =
+    surprises
+      .map((surprise) => rememberedSides(pool, surprise).filter(({ members }) => members.length > 0))
+      .find(({ length }) => length === 2) ?? [];
+  return own && foreign && [own, foreign];
+}
+
+interface RememberedSide {
+  readonly label: string;
+  readonly members: readonly Member[];
 }
 
 /** The running members by the cluster in which they were last seen, the pool's own first. New members are in none. */
-function rememberedSides(
-  { present }: Pool,
-  { cluster, own, others }: Surprise,
-): { readonly name: string; readonly members: readonly Member[] }[] {
+function rememberedSides({ present }: Pool, { cluster, own, others }: Surprise): RememberedSide[] {
   const homes = new Map([own, ...others].flatMap((home) => home.nodeIds.map((id) => [id, home])));
   const here = present.filter((member) => clusterName(member) === cluster);
   const byHome = groupBy(here, ({ agent }) => homes.get(agent.nodeId));
-  return [own, ...others].map((home) => ({ name: home.name, members: byHome.get(home) ?? [] }));
+  return [own, ...others].map((home) => ({ label: home.name, members: byHome.get(home) ?? [] }));
 }
 
 /** node-1 to node-3 were seen in production, and node-4 in staging. Now all four run in one pool. */
@@ -163,8 +164,8 @@ function mergeOf(
 }
 
 function lastSeen(surprise: Surprise, pool: Pool): Message[] {
-  return rememberedSides(pool, surprise).map(({ name, members }) =>
-    members.length === 0 ? "" : msg`${namesOf(members)} ${members.length}{was|were} last seen in ${name}`,
+  return rememberedSides(pool, surprise).map(({ label, members }) =>
+    members.length === 0 ? "" : msg`${namesOf(members)} ${members.length}{was|were} last seen in ${label}`,
   );
 }
 

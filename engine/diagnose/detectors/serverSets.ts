@@ -306,7 +306,7 @@ function toDetection(
     isByLooks: signs.every(({ isByLooks }) => isByLooks),
     raft: isDoubtful ? "split" : state,
     // If neither set was seen to arrive, nothing shows which of them is the foreign one.
-    members: state === "unread" && arrived.length === 0 ? servers : foreign,
+    ...(state === "unread" && arrived.length === 0 ? { members: servers, foreign } : { members: foreign }),
   };
 }
 

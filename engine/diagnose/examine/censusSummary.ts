@@ -3,7 +3,6 @@ import { groupBy } from "../../base/collections.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import type { CensusGroup, CensusQuestion, CensusView } from "../../view/pool/census.ts";
-import type { FindingRow } from "../../view/pool/poolView.ts";
 import { firstAndMore, isListOf, nameSides } from "../../view/text/groupNames.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
@@ -14,7 +13,6 @@ import { isRing, type Pool } from "../model/pools.ts";
 import { stepForMergedRaft } from "../steps/firstStep.ts";
 import { groupingOf, takeCensus, type Group } from "../census/census.ts";
 import { findClusters, sidesOfPause, type ClusterGrouping } from "../census/clusters.ts";
-import { sidesOfMerge } from "../census/sidePairs.ts";
 import { networkOf, PREFIXES, tagsOf } from "../census/traits.ts";
 import { inReport } from "../steps/stepParts.ts";
 import { copyAdvice, saveRaft } from "../steps/steps.ts";
@@ -108,19 +106,6 @@ function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftC
   return copy === "" ? "" : msg`If they are two clusters, they may share Raft. ${copy}`;
 }
 
-export function proposeSides(
-  pool: Pool,
-  raft: readonly RaftConfiguration[],
-  merge: Pick<FindingRow, "kind" | "members">,
-): Pick<CensusView, "proposed"> {
-  const named = new Set<Member["id"]>(merge.members);
-  const pair = sidesOfMerge(pool.members, raft, ({ id }) => named.has(id), merge.kind);
-  if (pair === undefined) return {};
-  const labels = sideLabels([pair.a, pair.b], pair.by);
-  const idsOf = ({ members }: Group): number[] => members.flatMap(({ id }) => id ?? []);
-  return { proposed: [pair.a, pair.b].map((side, at) => ({ label: labels[at] ?? "", ids: idsOf(side) })) };
-}
-
 function labelerFor(by: readonly string[]): (group: Group) => Message {
   return by.includes("release") ? releaseLabel : nameLabel;
 }
@@ -136,7 +121,7 @@ function nameLabel({ name, members }: Group): Message {
 }
 
 /** The labels of groups in the order of `--a` and `--b`. A list of addresses gets the name that the runbook has. */
-function sideLabels(sides: readonly Group[], by: readonly string[]): Message[] {
+export function sideLabels(sides: readonly Group[], by: readonly string[]): Message[] {
   const named = sides.map(({ name, members }) => ({ selector: name, members: namesToGoBy(members) }));
   const names = nameSides(named);
   return sides.map((side, at) =>

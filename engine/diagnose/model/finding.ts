@@ -42,6 +42,8 @@ export interface Finding extends Pick<StepSituation, "isEffect" | "affected"> {
   readonly brief: Brief;
   /** The members concerned: the foreign ones, the bridge, or those that are listed twice. */
   readonly members: readonly Member[];
+  /** If `members` has the servers of both sides, as either may be the foreign one: those that stand out. */
+  readonly foreign?: readonly Member[];
   /** ms since 1970; undefined when the evidence has no times. */
   readonly sinceMs: number | undefined;
   /** The text whose log lines are its evidence. */

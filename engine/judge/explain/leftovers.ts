@@ -82,13 +82,14 @@ function asLeftovers(massFailure: Reason): Reason {
   return { ...massFailure, kind: "manyLeftovers", effect };
 }
 
-/** Whether a client that had failed before we began to observe is of our side. It is if the other side came later. */
+/** Whether a client that had failed before we began to observe is of our side. */
 function isOnNearSide(division: Reason, { member }: Reason): boolean {
   const { merge, live } = division;
-  if (merge !== undefined && setOf(merge.separation.near.members).has(member?.name ?? "")) return true;
+  if (merge !== undefined) return setOf(merge.separation.near.members).has(member?.name ?? "");
 
+  // No sides are remembered, as of a single stray. The client is ours if the stray came later.
   const beganMs = live?.view.columns.firstSeenMs[0] ?? Infinity;
-  return isOrWasMerge(division) && (merge?.sinceMs ?? live?.finding.sinceMs ?? 0) > beganMs + SETTLED_MS;
+  return isOrWasMerge(division) && (live?.finding.sinceMs ?? 0) > beganMs + SETTLED_MS;
 }
 
 const setOf = memoize((names: readonly string[]) => new Set(names));

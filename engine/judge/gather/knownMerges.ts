@@ -38,7 +38,7 @@ import {
   type KnownSide,
   type Separation,
 } from "../../view/separation/knownMerge.ts";
-import { sidesOfFinding } from "../../view/separation/sides.ts";
+import { sidesToRemember } from "../../view/separation/sides.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { mergeLabel } from "../../view/text/formatting.ts";
 import { isUrgentFinding, ofFinding, type Reason } from "../reason.ts";
@@ -93,8 +93,8 @@ function mergeIn({ live, subject }: Reason, nowMs: number): KnownMerge | undefin
   if (live === undefined || isCompared(live) || !hasTwoSides(live.finding)) return undefined;
 
   const { view, finding } = live;
-  const sides = hasForceLeave(view.info.kind) ? sidesOfFinding(view, finding) : undefined;
-  const { members: _members, sinceMs: _sinceMs, ...words } = finding;
+  const sides = hasForceLeave(view.info.kind) ? sidesToRemember(view, finding) : undefined;
+  const { members: _members, sides: _sides, sinceMs: _sinceMs, ...words } = finding;
   return (
     sides && {
       plane: view.info.plane,

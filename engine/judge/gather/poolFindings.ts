@@ -34,7 +34,8 @@ function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
   const members = shown.members.map((row) => memberName(cluster.view, row));
   const names = finding.brief?.names ?? finding.members.map((id) => shownName(view, id));
   const subject = finding.subject ?? recordedSubject(live, names);
-  const reason = ofFinding({ ...shown, members }, isOver(view, finding));
+  const { sides: _sides, ...words } = shown;
+  const reason = ofFinding({ ...words, members }, isOver(view, finding));
 
   // The commands in the advice (`step`) normally get the address that the user typed. If the finding is in another
   // datacenter, that address is the wrong one, so they get a placeholder such as `URL_OF_A_SERVER_IN_ams`.

@@ -172,7 +172,9 @@ export class LineDecoder {
   }: Lists): string | undefined {
     const named = [
       ...accusations.flatMap(({ accused, accuser }) => [accused, accuser]),
-      ...[...edges, ...findings].flatMap(({ members }) => members),
+      ...[...edges, ...findings, ...findings.flatMap(({ sides = [] }) => sides)].flatMap(
+        ({ members }) => members,
+      ),
       ...coordinates.map(([id]) => id),
     ];
     return named.every((id) => id < this.count) ? undefined : t`a member that is not there`;

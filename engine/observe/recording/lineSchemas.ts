@@ -151,6 +151,8 @@ const serverSummary = v.object({
   peerings: v.exactOptional(v.array(v.object({ name: text, state: v.picklist(PEERING_STATES) }))),
 });
 
+const side = v.object({ name: text, members });
+
 const lists = {
   accusations: v.optional(
     v.array(v.object({ accused: member, accuser: member, sinceMs: time, incarnation: count })),
@@ -185,6 +187,7 @@ const lists = {
         // A later release may have more kinds of subjects.
         subject: v.fallback(v.optional(subject), undefined),
         members,
+        sides: v.exactOptional(v.tuple([side, side])),
         sinceMs: time,
       }),
     ),

@@ -11,7 +11,7 @@ import type { ViewDelta } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { ServerSummary } from "../../view/pool/raft.ts";
 import type { Subject } from "../../view/kinds/subject.ts";
-import type { PoolInfo, PoolView, ReportedRaft } from "../../view/pool/poolView.ts";
+import type { MergeSide, PoolInfo, PoolView, ReportedRaft } from "../../view/pool/poolView.ts";
 import { Pseudonyms } from "./pseudonyms.ts";
 import { mapMessages, type RecordedUpdate } from "./updateSink.ts";
 
@@ -106,9 +106,14 @@ export class Redactor {
               ...finding,
               id: idOf(finding.id),
               ...(finding.subject && { subject: this.subject(finding.subject) }),
+              ...(finding.sides && { sides: [this.side(finding.sides[0]), this.side(finding.sides[1])] }),
             })),
           }),
     };
+  }
+
+  private side({ name, members }: MergeSide): MergeSide {
+    return { name: this.names.of(name), members };
   }
 
   /**

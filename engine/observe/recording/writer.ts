@@ -6,7 +6,7 @@ import { ENGLISH, textOf, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/pool/columns.ts";
 import type { ViewDelta } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
-import type { FindingRow, PoolView, Reporter } from "../../view/pool/poolView.ts";
+import type { FindingRow, MergeSide, PoolView, Reporter } from "../../view/pool/poolView.ts";
 import {
   RECORDING_VERSION,
   savedName,
@@ -199,7 +199,17 @@ function encodeSentence({ pattern, args }: Sentence): LineSentence {
 }
 
 function encodeFinding(finding: FindingRow): FindingRow {
-  return { ...finding, kind: toPublicKind(finding.kind) };
+  const { kind, sides } = finding;
+  return {
+    ...finding,
+    kind: toPublicKind(kind),
+    ...(sides && { sides: [encodeSide(sides[0]), encodeSide(sides[1])] }),
+  };
+}
+
+/** Without the selector, which may list thousands of addresses. */
+function encodeSide({ name, members }: MergeSide): MergeSide {
+  return { name, members };
 }
 
 function eventLine(event: PoolEvent): EventLine {

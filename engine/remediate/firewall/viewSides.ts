@@ -2,7 +2,16 @@
 import type { Group } from "../../diagnose/census/census.ts";
 import { sidesOfMerge } from "../../diagnose/census/sidePairs.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
-import { memberName, type EdgeRow, type MemberId, type PoolView } from "../../view/pool/poolView.ts";
+import {
+  memberName,
+  stateOf,
+  type EdgeRow,
+  type MemberId,
+  type MergeSide,
+  type MergeSides,
+  type PoolView,
+} from "../../view/pool/poolView.ts";
+import { sidesAtEdge } from "../../view/separation/mergeSides.ts";
 import { rosterOfView } from "./roster.ts";
 import {
   clusterSides,
@@ -13,16 +22,23 @@ import {
 } from "../../diagnose/census/sides.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
 
-/** If both ends have the same datacenter name, only the members of the edge tell the sides apart. */
-export function sidesOfEdge(view: PoolView, { from, to, members }: EdgeRow): SidesRule {
-  return from === to ? sidesOfMembers(view, members) : clusterSides([from], [to]);
+/** If both ends have the same datacenter name, the sides are listed member by member, so that nobody's is guessed. */
+export function sidesOfEdge(view: PoolView, edge: EdgeRow): SidesRule {
+  const sides = edge.from === edge.to ? sidesAtEdge(view, edge) : undefined;
+  return sides === undefined ? clusterSides([edge.from], [edge.to]) : toRule(sides);
 }
 
 /**
- * Returns the census's proposed sides if `members` form one of them, leaving members of neither unassigned. Otherwise
- * sets `members` against all others, with a name that stays English, like the documents that contain it.
+ * Returns the sides of a merge, or two groups of the census, if `members` form one of them, leaving members of neither
+ * unassigned. Otherwise sets `members` against all others, with a name that stays English, like the documents that
+ * contain it.
  */
 export function sidesOfMembers(view: PoolView, members: readonly MemberId[]): SidesRule {
+  const ofMerge = view.findings
+    .flatMap(({ sides }): MergeSides[] => (sides === undefined ? [] : [sides, [sides[1], sides[0]]]))
+    .find(([, side]) => areWholeSide(view, members, side));
+  if (ofMerge !== undefined) return toRule(ofMerge);
+
   const roster = rosterOfView(view);
   const chosen = new Set<Member["id"]>(members);
   const isChosen = ({ id }: Pick<Member, "id">): boolean => chosen.has(id);
@@ -33,6 +49,20 @@ export function sidesOfMembers(view: PoolView, members: readonly MemberId[]): Si
   const [first] = members;
   const isOne = members.length === 1 && first !== undefined;
   return membersAgainstRest(isOne ? memberName(view, first) : `${members.length} members`, members);
+}
+
+/** Members that have left may be missing. */
+function areWholeSide(view: PoolView, members: readonly MemberId[], side: MergeSide): boolean {
+  const rest = new Set(side.members);
+  return (
+    members.length > 0 &&
+    members.every((id) => rest.delete(id)) &&
+    [...rest].every((id) => hasLeft(stateOf(view.columns.state[id])))
+  );
+}
+
+function toRule([a, b]: MergeSides): SidesRule {
+  return { a: sideOfMembers(a.name, a.members), b: sideOfMembers(b.name, b.members), apart: [] };
 }
 
 function toSide({ name, members }: Group): SideRule {

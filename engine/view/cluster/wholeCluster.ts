@@ -352,7 +352,8 @@ export class WholeCluster {
       if (view === this.own) return { view, finding, shown: finding };
 
       const members = finding.members.flatMap((id) => this.rowOf({ view, id }) ?? []);
-      return { view, finding, shown: { ...finding, id: `${view.info.id} ${finding.id}`, members } };
+      const { sides: _sides, ...words } = finding;
+      return { view, finding, shown: { ...words, id: `${view.info.id} ${finding.id}`, members } };
     });
   }
 }

@@ -23,8 +23,6 @@ export interface CensusView {
   readonly mayBeTwoSets?: boolean;
   /** Only in a watch, which keeps it for its next start. */
   readonly secondSet?: SecondSet | undefined;
-  /** If a live pool is really two pools that have merged: the two groups of members that we propose to separate. */
-  readonly proposed?: readonly { readonly label: Message; readonly ids: readonly number[] }[];
 }
 
 /** A second whole set of servers that came all at once and under our eyes, and the servers from before it, by name. */

@@ -305,8 +305,24 @@ export interface FindingRow {
   /** The members' names and the short form of the first step, for the report. Absent in recordings. */
   readonly brief?: Brief;
   readonly members: readonly MemberId[];
+  /** For a merge of two pools, if they can be told apart. Absent in older recordings, so read it with `sidesOfFinding`. */
+  readonly sides?: MergeSides;
   readonly sinceMs: number;
 }
+
+/** The pool's own side, and the one that the finding names. A member whose side is unclear is on neither. */
+export type MergeSides = readonly [own: MergeSide, foreign: MergeSide];
+
+export interface MergeSide {
+  readonly name: string;
+  /** What selects it as `--a` or `--b`, such as `prod-*`. It may miss members that are gone. Absent in recordings. */
+  readonly selector?: string;
+  /** Also those that have failed or left. */
+  readonly members: readonly MemberId[];
+}
+
+/** What a finding says, without the rows of the view that it was found in. */
+export type FindingWords = Omit<FindingRow, "members" | "sides" | "sinceMs">;
 
 /** One member's tags as alternating key and value string ids. */
 export type TagSet = readonly StringId[];
@@ -505,7 +521,7 @@ export function allIds({ count }: Pick<PoolView, "count">): MemberId[] {
  * Caches what depends only on the members' names, addresses and pods. A delta that changes none of them, such as one
  * with new states and round trips, keeps those columns and the strings.
  */
-function whileSameMembers<T>(of: (view: PoolView) => T): (view: PoolView) => T {
+export function whileSameMembers<T>(of: (view: PoolView) => T): (view: PoolView) => T {
   const known = new WeakMap<Uint32Array, { readonly inputs: readonly unknown[]; readonly value: T }>();
   return (view) => {
     const { name, ip, port, pod } = view.columns;

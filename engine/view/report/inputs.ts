@@ -14,13 +14,13 @@ import type { Refused } from "../kinds/kindRow.ts";
 import type { ProblemKind } from "../kinds/problemKinds.ts";
 import type { Survey } from "../cluster/survey.ts";
 import type { Subject } from "../kinds/subject.ts";
-import type { FindingRow, NamedHost, PoolProblem } from "../pool/poolView.ts";
+import type { FindingWords, NamedHost, PoolProblem } from "../pool/poolView.ts";
 import type { WholeCluster } from "../cluster/wholeCluster.ts";
 import type { Effect, Step } from "../kinds/reportParts.ts";
 import type { TestClusterInfo } from "../pool/testClusterInfo.ts";
 
 /** A finding with its members by name. */
-export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
+export interface PlainFinding extends FindingWords {
   readonly members: readonly string[];
   /** Set if only the names or networks of the members suggest the finding. */
   readonly isByLooks?: boolean | undefined;

@@ -136,11 +136,12 @@ function reasonOf(refusal: LeaveRefusal): string {
 
 /**
  * The members of the side that `id` is on, if two merged pools have been blocked from each other and we see that whole
- * side as gone. Empty otherwise. If no merge is remembered, the sides are those that the members' tags or names suggest.
+ * side as gone. Empty otherwise. If no merge is remembered, the sides are those of the view's findings.
  */
 export function farSideWith({ view, id }: MemberRef, report: Report | undefined): readonly MemberId[] {
   const remembered = knownMergesOf(report, view).flatMap((merge) => rowsOfSides(merge, view));
-  const sides = remembered.length > 0 ? remembered : (view.census?.proposed ?? []).map(({ ids }) => ids);
+  const found = view.findings.flatMap(({ sides = [] }) => sides.map(({ members }) => members));
+  const sides = remembered.length > 0 ? remembered : found;
   const side = sides.find((ids) => ids.includes(id)) ?? [];
   return side.every((each) => isGone(stateAt({ view, id: each }))) ? side : [];
 }

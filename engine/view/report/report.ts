@@ -18,7 +18,7 @@ import { isMerge } from "../kinds/findingKinds.ts";
 import { hasNature, isKind, type ProblemKind } from "../kinds/problemKinds.ts";
 import type { Survey } from "../cluster/survey.ts";
 import { datacentersIn, type Subject } from "../kinds/subject.ts";
-import type { FindingRow, PoolProblem, PoolView } from "../pool/poolView.ts";
+import type { FindingWords, PoolProblem, PoolView } from "../pool/poolView.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, Step } from "../kinds/reportParts.ts";
@@ -300,10 +300,7 @@ export function knownMergesOf(report: Report | undefined, view: PoolView): NonNu
  * The findings that every guard must heed: those of the view, and the merges that only the report remembers. Two merged
  * clusters of three servers look like one cluster once a server has died, but they still share Raft.
  */
-export function standingFindings(
-  report: Report | undefined,
-  view: PoolView,
-): Omit<FindingRow, "members" | "sinceMs">[] {
+export function standingFindings(report: Report | undefined, view: PoolView): FindingWords[] {
   const remembered = [...(report?.problems ?? []), ...(report?.notes ?? [])].flatMap((problem) => {
     const { merge } = problem;
     return merge !== undefined && hasNature(problem, "merge") && isPoolOf(merge, view)

@@ -8,7 +8,7 @@
  */
 import type { CensusQuestion } from "../pool/census.ts";
 import { isMerge } from "../kinds/findingKinds.ts";
-import { edgeOfFinding } from "./mergedPool.ts";
+import { edgeOfFinding } from "./mergeSides.ts";
 import { allIds, memberName, type FindingRow, type MemberId, type PoolView } from "../pool/poolView.ts";
 
 /** The user's statement that two groups of members are meant to be one pool. */

@@ -9,17 +9,18 @@
  * A "runbook" is the guided procedure that separates the sides. A "view" is the member table of one pool, and its
  * `reporters` are the agents that we asked for their member lists.
  */
-import { memoize } from "../../base/collections.ts";
 import type { Message } from "../../base/message.ts";
 import { withoutDatacenter } from "../kinds/subject.ts";
 import { reportedState } from "../members/beliefs.ts";
 import { ownDatacenter } from "../members/datacenters.ts";
 import { hasLeft, isActive, isDown } from "../members/memberStates.ts";
 import {
+  allAddresses,
   idsByName,
   memberName,
   stateOf,
-  type FindingRow,
+  whileSameMembers,
+  type FindingWords,
   type MemberId,
   type Plane,
   type PoolView,
@@ -47,7 +48,7 @@ export interface KnownMerge {
    * What the diagnosis said about the merge. Absent if only the user knows of the merge, and has begun to separate the
    * sides.
    */
-  readonly finding?: Omit<FindingRow, "members" | "sinceMs"> | undefined;
+  readonly finding?: FindingWords | undefined;
   /** Set while a runbook separates the sides. It comes from that runbook, and isn't stored with the merge. */
   readonly cure?: Cure | undefined;
 }
@@ -129,17 +130,33 @@ export function isPoolOf({ plane, datacenters }: KnownMerge, view: PoolView): bo
   return plane === "wan" || own === "" || datacenters.length === 0 || datacenters.includes(own);
 }
 
+/** The side that has these rows of a view. */
+export function toKnownSide(view: PoolView, name: string, rows: readonly MemberId[]): KnownSide {
+  const members = rows.map((id) => memberName(view, id));
+  const addresses = allAddresses(view);
+  rowsByNames(view).set(members, rows);
+  return { name, members, addresses: rows.map((id) => addresses[id] ?? "") };
+}
+
 /** The rows of each side in a view. Members that the view no longer has are left out. */
 export function rowsOfSides({ sides: [a, b] }: KnownMerge, view: PoolView): RowsOfSides {
-  const rowsOf = rowsIn(idsByName(view));
-  return [rowsOf(a.members), rowsOf(b.members)];
+  return [rowsOf(a, view), rowsOf(b, view)];
 }
 
 type RowsOfSides = readonly [readonly MemberId[], readonly MemberId[]];
 
-const rowsIn = memoize((ids: ReadonlyMap<string, MemberId>) =>
-  memoize((names: readonly string[]) => names.map((name) => ids.get(name)).filter((id) => id !== undefined)),
-);
+/** Saves looking up thousands of names in each report. */
+const rowsByNames = whileSameMembers(() => new WeakMap<readonly string[], readonly MemberId[]>());
+
+function rowsOf({ members }: KnownSide, view: PoolView): readonly MemberId[] {
+  const known = rowsByNames(view).get(members);
+  if (known !== undefined) return known;
+
+  const ids = idsByName(view);
+  const rows = members.map((name) => ids.get(name)).filter((id) => id !== undefined);
+  rowsByNames(view).set(members, rows);
+  return rows;
+}
 
 /** Whether a member of either side has failed or left since the merge was first reported. */
 export function hasLostMembers(merge: KnownMerge, view: PoolView): boolean {

@@ -7,18 +7,15 @@
  * example, `{ from: "fra", to: "ams", expected: false }` has the members of ams that have turned up in the LAN pool of
  * fra. Only the contact between servers in a WAN pool is `expected`.
  */
-import { isAboutHealth } from "../kinds/findingKinds.ts";
-import { t } from "../../base/message.ts";
-import { ORIGINS } from "../pool/columns.ts";
 import {
   memberRow,
   type EdgeRow,
-  type FindingRow,
   type MemberId,
   type MemberRow,
   type PoolKind,
   type PoolView,
 } from "../pool/poolView.ts";
+import { sidesAtEdge } from "./mergeSides.ts";
 
 export interface MergedPool {
   readonly kind: PoolKind;
@@ -60,28 +57,16 @@ export interface JoinLines<Line extends JoinLine = JoinLine> {
  * Members whose side is unclear are left out.
  */
 export function mergedPool(view: PoolView): MergedPool | undefined {
-  const edges = view.edges.filter(({ expected }) => !expected);
-  const [first] = edges;
-  if (first === undefined) return undefined;
+  const pairs = view.edges.flatMap((edge) => (edge.expected ? [] : [sidesAtEdge(view, edge) ?? []]));
+  const foreign = pairs.flatMap((pair) => pair.slice(1));
+  const [own] = pairs.flat();
+  if (own === undefined) return undefined;
 
-  const others = new Set(edges.flatMap(({ members }) => members));
-  // If both pools have the same datacenter name, only a member's origin (how it came into the pool) shows its side.
-  const isNamesake = edges.some(({ from, to }) => from === to);
-  const isOwn = ({ id, datacenter }: MemberRow): boolean => {
-    const origin = ORIGINS[view.columns.origin[id] ?? 0];
-    return isNamesake ? origin !== "either" && origin !== "unheard" : datacenter === first.from;
-  };
-
-  const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
-  const own = {
-    name: first.from || t`this pool`,
-    members: rows.filter((row) => !others.has(row.id) && isOwn(row)),
-  };
-  const foreignSides = edges.map(({ from, to, members }) => ({
-    name: from === to || to === "" ? t`the other pool` : to,
-    members: members.flatMap((id) => rows[id] ?? []),
+  const sides = [own, ...foreign].map(({ name, members }) => ({
+    name,
+    members: members.map((id) => memberRow(view, id)),
   }));
-  return { kind: view.info.kind, sides: [own, ...foreignSides] };
+  return { kind: view.info.kind, sides };
 }
 
 /**
@@ -101,10 +86,4 @@ export function mergeStart(
     return atMs > (firstSeenMs[0] ?? 0) ? { atMs, member: id } : undefined;
   }
   return undefined;
-}
-
-/** The edge that a finding is about: an unexpected one that shares a member with the finding. */
-export function edgeOfFinding({ edges }: PoolView, finding: FindingRow): EdgeRow | undefined {
-  const concerned = new Set(isAboutHealth(finding) ? [] : finding.members);
-  return edges.find((edge) => !edge.expected && edge.members.some((id) => concerned.has(id)));
 }

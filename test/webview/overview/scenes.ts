@@ -82,10 +82,16 @@ export function withFinding(
 }
 
 /** The members with this name have come into the LAN pool of `from`. */
-export function withMerge(view: PoolView, from: string, to: string, name: RegExp): PoolView {
+export function withMerge(
+  view: PoolView,
+  from: string,
+  to: string,
+  name: RegExp,
+  more: Partial<FindingRow> = {},
+): PoolView {
   const place = { plane: "lan", firstSeenMs: 0, address: "", expected: false } as const;
   const edge: EdgeRow = { id: `edge/${from}/${to}`, from, to, members: idsOf(view, name), ...place };
-  return withFinding({ ...view, edges: [edge] }, "pools", name);
+  return withFinding({ ...view, edges: [edge] }, "pools", name, more);
 }
 
 /** The view's failed members answer too, and list the others as failed. */

@@ -17,7 +17,7 @@ import type { ClusterPool } from "../../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../l10n.ts";
 import { datacenterText } from "../../words.ts";
 
-export interface DrawnGroup extends Pick<ShownSide, "isUnnamed"> {
+export interface DrawnGroup {
   /**
    * `fra` for a datacenter's first group, and `fra\n1`, `fra\n2` for further ones. So `key === datacenter` marks the
    * first.
@@ -37,7 +37,7 @@ export interface DrawnGroup extends Pick<ShownSide, "isUnnamed"> {
   readonly states: Uint8Array;
 }
 
-type Side = Pick<DrawnGroup, "by" | "title" | "ids" | "isUnnamed"> & Partial<Pick<DrawnGroup, "states">>;
+type Side = Pick<DrawnGroup, "by" | "title" | "ids"> & Partial<Pick<DrawnGroup, "states">>;
 
 const LEFT = stateCode("left");
 const REAPED = stateCode("reaped");

@@ -14,7 +14,8 @@
 import { clockText, mergeLabel } from "../../../engine/view/text/formatting.ts";
 import { hasTwoSides } from "../../../engine/view/kinds/findingKinds.ts";
 import { offersRules } from "../../../engine/view/separation/safeRemedies.ts";
-import { edgeOfFinding, mergeStart } from "../../../engine/view/separation/mergedPool.ts";
+import { mergeStart } from "../../../engine/view/separation/mergedPool.ts";
+import { edgeOfFinding } from "../../../engine/view/separation/mergeSides.ts";
 import { linkMark, type LinkMark } from "../../../engine/view/report/linkMarks.ts";
 import { placesOf } from "../../../engine/view/report/places.ts";
 import { mergesIn, toneOf, type Problem, type Report } from "../../../engine/view/report/report.ts";

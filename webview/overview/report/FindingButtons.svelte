@@ -8,7 +8,7 @@
    * are the safe next step.
    */
   import { isIsolationNext } from "../../../engine/view/separation/safeRemedies.ts";
-  import { edgeOfFinding } from "../../../engine/view/separation/mergedPool.ts";
+  import { edgeOfFinding } from "../../../engine/view/separation/mergeSides.ts";
   import { countAlive, firstContact, incidentSummary } from "../../../engine/view/separation/mergeSummary.ts";
   import { isOver } from "../../../engine/view/members/poolFacts.ts";
   import type { FindingRow } from "../../../engine/view/pool/poolView.ts";

@@ -9,7 +9,7 @@ import { mayBeOnePool } from "../../../engine/view/separation/declaredPools.ts";
 import { isOver } from "../../../engine/view/members/poolFacts.ts";
 import type { RunbookView } from "../../../engine/view/separation/runbookPage.ts";
 import { offersRules } from "../../../engine/view/separation/safeRemedies.ts";
-import { edgeOfFinding } from "../../../engine/view/separation/mergedPool.ts";
+import { edgeOfFinding } from "../../../engine/view/separation/mergeSides.ts";
 import { isCompared } from "../../../engine/view/report/places.ts";
 import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts";
 import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";

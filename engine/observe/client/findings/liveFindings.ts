@@ -1,8 +1,12 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
-import { proposeRemembered } from "../../../diagnose/detectors/clusterIds.ts";
-import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
+import {
+  NO_EVIDENCE,
+  type Evidence,
+  type MemberList,
+  type SeenStore,
+} from "../../../diagnose/evidence/evidence.ts";
 import { deadInstances, hasLoneIngester, ringsIn } from "../../../diagnose/evidence/rings.ts";
-import { proposeSides } from "../../../diagnose/examine/censusSummary.ts";
+import { decideSides } from "../../../diagnose/examine/mergeSides.ts";
 import { censusOf, nextSecondSet } from "../../../diagnose/examine/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
 import { countLinks, datacentersAt, passes, type LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
@@ -12,14 +16,14 @@ import { configurationsOf, votersSoFar } from "../../../diagnose/evidence/raft.t
 import type { PoolSignals } from "../../../diagnose/evidence/signals.ts";
 import { outagesAfter } from "../../../diagnose/health/outages.ts";
 import { examine } from "../../../diagnose/examine/examine.ts";
-import { isWanCut } from "../../../diagnose/model/finding.ts";
-import { poolsOf } from "../../../diagnose/model/pools.ts";
+import { isWanCut, type Finding } from "../../../diagnose/model/finding.ts";
+import { poolsOf, type Pool } from "../../../diagnose/model/pools.ts";
 import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
 import { isOnePartition } from "../../../view/members/poolFacts.ts";
 import type { SecondSet } from "../../../view/pool/census.ts";
 import type { Surprise } from "../../../view/pool/clusterIds.ts";
 import { NO_RINGS, type RingCopy } from "../../../view/pool/ringCopy.ts";
-import type { MemberId, NamedHost, PoolView } from "../../../view/pool/poolView.ts";
+import type { FindingRow, MemberId, MergeSides, NamedHost, PoolView } from "../../../view/pool/poolView.ts";
 import { LiveSignals } from "./liveSignals.ts";
 import { ShownFindings } from "./shownFindings.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
@@ -65,6 +69,8 @@ export class LiveFindings {
   /** When the census may run again. It costs about 20 microseconds per member, so large pools wait longer. */
   private censusDueAtMs = -Infinity;
   private isCensusStale = false;
+  /** By the id of the merge. Deciding them costs as much as the census, so they are renewed with it. */
+  private sides = new Map<string, MergeSides | undefined>();
   private gaps: Gaps = new Map();
   readonly ringTracker: RingTracker;
   private readonly ringCopies = new RingCopies();
@@ -267,24 +273,37 @@ export class LiveFindings {
     for (const { id, release = "", pod = "" } of podMembers)
       if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
 
+    const isCensusDue = count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs;
+    if (isCensusDue) this.sides.clear();
+    if (pool !== undefined) this.decideSides(findings.filter(hasTwoSides), pool, evidence);
+
     const { testCluster } = this.viewBuilder.get("info");
-    this.show("findings", withTestSteps(this.shown.update(nowMs, findings, this.heardAtMs), testCluster));
+    const shown = this.shown.update(nowMs, findings, this.heardAtMs).map(this.withSides);
+    this.show("findings", withTestSteps(shown, testCluster));
     this.show("servers", servers);
     this.show("deadInstances", ringsIn(evidence).length > 0 ? deadInstances(evidence) : undefined);
     this.show("hasLoneIngester", hasLoneIngester(evidence) || undefined);
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
 
-    if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
+    if (pool !== undefined && isCensusDue) {
       this.secondSet = nextSecondSet(pool, evidence, this.secondSet);
       const census = withMemberIds(censusOf(pool, evidence, [], this.secondSet), pool);
-      const merge = this.viewBuilder.get("findings").find(hasTwoSides);
-      const sides =
-        merge && (proposeRemembered(pool, this.surprises) ?? proposeSides(pool, evidence.raft, merge));
-      this.show("census", { ...census, ...sides, secondSet: this.secondSet });
+      this.show("census", { ...census, secondSet: this.secondSet });
       this.isCensusStale = false;
       this.censusDueAtMs = nowMs + 2 * count;
     }
   }
+
+  private decideSides(merges: readonly Finding[], pool: Pool, evidence: Evidence): void {
+    const sidesOf = (merge: Finding): MergeSides | undefined =>
+      this.sides.has(merge.id) ? this.sides.get(merge.id) : decideSides(merge, merges, pool, evidence);
+    this.sides = new Map(merges.map((merge) => [merge.id, sidesOf(merge)]));
+  }
+
+  private readonly withSides = (finding: FindingRow): FindingRow => {
+    const sides = this.sides.get(finding.id);
+    return sides === undefined ? finding : { ...finding, sides };
+  };
 
   /** One list for each pool that the installation's pods are in. A combined list would look like a merge. */
   private listsOfPods(list: MemberList, nowMs: number): MemberList[] {

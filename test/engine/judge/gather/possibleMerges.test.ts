@@ -134,6 +134,21 @@ describe("a merge that has paged as only possible", () => {
   });
 });
 
+it("the client that came with a dead server keeps the pools merged", () => {
+  const watch = new Watch().add(CLIENT, 6);
+  watch.watch(60);
+  watch.add(ELECTS_ITSELF, 2).watch(5);
+  watch.add(CLIENT, 3).watch(40);
+
+  expect(watch.set("left", 2).watch(600)).not.toContain("ended");
+  expect(knownMergesIn(watch.report)[0]?.separation).toMatchObject({
+    isMixed: true,
+    near: { members: ["node-1", "node-4", "node-5", "node-6"] },
+    far: { members: ["node-2", "node-3"] },
+  });
+  expect(JSON.stringify(knownMergesIn(watch.report)[0]?.finding)).not.toContain('"selector"');
+});
+
 it("a server that is added and removed again leaves no merge behind", () => {
   const watch = new Watch();
   watch.watch(60);

@@ -129,9 +129,9 @@ describe("members of two remembered clusters", () => {
     expect(watch.read("prod", undefined, [...PROD, 2, 4, 102])).toEqual([MERGED]);
 
     const { view } = watch.seen("prod");
-    const sides = view.census?.proposed?.map(({ label, ids }) => [
-      label,
-      ...ids.map((id) => memberName(view, id)),
+    const sides = view.findings[0]?.sides?.map(({ name, members }) => [
+      name,
+      ...members.map((id) => memberName(view, id)),
     ]);
     expect(sides).toEqual([
       ["prod", "node-1", "node-3", "node-5", "node-101"],

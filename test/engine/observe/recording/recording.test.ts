@@ -12,7 +12,7 @@ import { RecordingWriter } from "../../../../engine/observe/recording/writer.ts"
 import { ViewFold } from "../../../../engine/view/pool/delta.ts";
 import type { ServerSummary } from "../../../../engine/view/pool/raft.ts";
 import type { Subject } from "../../../../engine/view/kinds/subject.ts";
-import { memberRow, type PoolView } from "../../../../engine/view/pool/poolView.ts";
+import { memberRow, type FindingRow, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { INFO, sampleRecording, SampleRecording, SECRETS, START_MS } from "./sampleRecording.ts";
 import { worded } from "../../../support/worded.ts";
@@ -69,6 +69,14 @@ function lastView(entries: readonly RecordedUpdate[]): PoolView | undefined {
 const rows = (view: PoolView | undefined): unknown[] =>
   view === undefined ? [] : Array.from({ length: view.count }, (_, id) => memberRow(view, id));
 
+function asRecorded(finding: FindingRow): object {
+  return {
+    ...finding,
+    brief: undefined,
+    sides: finding.sides?.map(({ name, members }) => ({ name, members })),
+  };
+}
+
 describe("a recording", () => {
   it("gives back every view, change and event that was written", () => {
     const { entries: sink } = sampleRecording();
@@ -85,9 +93,7 @@ describe("a recording", () => {
         }));
     expect(events(entries)).toEqual(events(sink));
     expect(lastView(entries)?.reporters).toEqual(lastView(sink)?.reporters);
-    expect(lastView(entries)?.findings).toEqual(
-      lastView(sink)?.findings.map((finding) => ({ ...finding, brief: undefined })),
-    );
+    expect(lastView(entries)?.findings).toEqual(lastView(sink)?.findings.map(asRecorded));
   });
 
   it("keeps unknown times unknown, although live times have fractions", () => {
@@ -108,7 +114,7 @@ describe("a recording", () => {
     const [back] = read(written([{ kind: "view", view }])).entries;
     expect(
       back?.kind === "view" && { ...back.view, columns: { ...back.view.columns, rttMs: view.columns.rttMs } },
-    ).toEqual(view);
+    ).toEqual({ ...view, findings: view.findings.map(asRecorded) });
   });
 
   it("shows what came before a line that is cut off, and says so", () => {
@@ -147,6 +153,8 @@ describe("a recording", () => {
     const lines = written(sampleRecording().entries);
     const spoilt = lines.map((line) => line.replace('"name":[1', '"name":[1000000'));
     expect(read(spoilt).reader.problem).toContain("a text that is not there");
+    const stray = lines.map((line) => line.replace('"name":"frankfurt","members":[', "$&999,"));
+    expect(read(stray).reader.problem).toContain("a member that is not there");
   });
 });
 

@@ -47,8 +47,9 @@ it("merges its Serf cluster with a Consul datacenter, and both report merged poo
   expect([findingsAfter(5), findingsAfter(5, "lan/cache")]).toEqual([["pools"], ["pools"]]);
   const view = cluster.pools.get("lan/dc1")?.snapshot();
   const { a, b } = (view && likelySides(view)) ?? {};
-  expect(view?.census?.proposed?.map(({ label, ids }) => [label, new Set(ids)])).toEqual(
-    [a, b].map((side) => [side?.name, new Set(side?.members.map(({ id }) => id))]),
+  expect([a?.selector, b?.selector]).toEqual(["dc1", "cache"]);
+  expect(view?.findings[0]?.sides?.map(({ selector, members }) => [selector, new Set(members)])).toEqual(
+    [a, b].map((side) => [side?.selector, new Set(side?.members.map(({ id }) => id))]),
   );
 });
 

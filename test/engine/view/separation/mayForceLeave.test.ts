@@ -156,8 +156,11 @@ describe("with two halves that list each other as failed", () => {
     ["a-s1", FAILED],
     ["b-c2", Object.fromEntries(near.map((name) => [name, "failed"]))],
   );
-  const proposed = [near, far].map((names) => ({ label: "", ids: idsOf(split, names) }));
-  const separation = { ...split, census: { by: [], groups: [], proposed } };
+  const sides = [
+    { name: "a", members: idsOf(split, near) },
+    { name: "b", members: idsOf(split, far) },
+  ] as const;
+  const separation = withFinding(split, "pools", /b-c/, { sides });
 
   it("only the asking side's lists count, if they were merged", () => {
     expect(answers(separation, "b-c1")).toEqual(all(""));

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { toPlain, type Candidate } from "../../../../engine/diagnose/model/finding.ts";
 import { withFirstSteps } from "../../../../engine/diagnose/steps/firstStep.ts";
 import { isIsolationNext } from "../../../../engine/view/separation/safeRemedies.ts";
-import { edgeOfFinding } from "../../../../engine/view/separation/mergedPool.ts";
+import { edgeOfFinding } from "../../../../engine/view/separation/mergeSides.ts";
 import type { FindingRow } from "../../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 

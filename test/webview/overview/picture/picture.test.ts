@@ -430,14 +430,12 @@ describe("a merge", () => {
     expect(picture.links.map(sidesOf)).toEqual([{ members: [2, 3] }]);
   });
 
-  it("has the sides that the engine proposes, and asks for rules between those", () => {
-    const proposed = [
-      { label: "old", ids: [0] },
-      { label: "new", ids: [2, 3] },
-    ];
-    const { picture } = read(
-      withMerge({ ...asked, census: { ...asked.census, proposed } }, "dc1", "dc1", /stage-s/),
-    );
+  it("has the sides of its finding, and asks for rules between those", () => {
+    const sides = [
+      { name: "old", members: [0] },
+      { name: "new", members: [2, 3] },
+    ] as const;
+    const { picture } = read(withMerge(asked, "dc1", "dc1", /stage-s/, { sides }));
     expect(picture.cards.map(({ title }) => title)).toEqual(["old", "new", "side unknown"]);
     expect(picture.links.map(sidesOf)).toEqual([{ members: [2, 3] }]);
   });
