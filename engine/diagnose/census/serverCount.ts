@@ -86,33 +86,36 @@ export function secondSetAmong(pool: MemberList, servers: Members): SecondSet | 
   const came = fullestWindow(late, seenAt, WAVE_MS);
   const earlier = servers.filter((server) => came.every((each) => seenAt(server) < seenAt(each)));
   const names = (some: Members): string[] => some.map(({ name }) => name).sort(compareNames);
+  const atMs = firstSeen(came) ?? 0;
+  const isAlong = (member: Member): boolean =>
+    !isServer(member) && Math.abs(seenAt(member) - atMs) <= WAVE_MS;
   const set = {
     id: idOfServers([...earlier, ...came]),
-    atMs: firstSeen(came) ?? 0,
+    atMs,
     earlier: names(earlier),
     came: names(came),
+    clients: names(laterArrivals(pool, pool.members).filter(isAlong)),
   };
-  return couldBootstrap(came) && isWhole(earlier, earlier) && isInDoubt(pool, set) ? set : undefined;
+  // Clients alone raise no question. They only keep it open.
+  const isNew = couldBootstrap(came) && isWhole(earlier, earlier) && isInDoubt(pool, { ...set, clients: [] });
+  return isNew ? set : undefined;
 }
 
 /**
- * Whether the pool may still hold two clusters: neither set has wholly left. Gossip also shows whether the new servers
- * joined this pool themselves. An API doesn't, so there every such set counts.
+ * Whether the pool may still hold two clusters: neither set has wholly left. The second counts with its clients. Gossip
+ * also shows whether the newcomers joined this pool themselves. An API doesn't, so there every such set counts.
  */
-export function isInDoubt(pool: MemberList, { earlier, came }: SecondSet): boolean {
-  const remaining = (set: readonly string[]): Member[] =>
-    pool.members.filter(({ name, state }) => !hasLeft(state) && set.includes(name));
-  const strangers = remaining(came).filter((server) => pool.isFromApi === true || !joinedHere(server));
-  return remaining(earlier).length > 0 && strangers.length > 0;
+export function isInDoubt(pool: MemberList, { earlier, came, clients = [] }: SecondSet): boolean {
+  const remaining = (set: ReadonlySet<string>): Member[] =>
+    pool.members.filter(({ name, state }) => !hasLeft(state) && set.has(name));
+  const isStranger = (member: Member): boolean => pool.isFromApi === true || !joinedHere(member);
+  return remaining(new Set(earlier)).length > 0 && remaining(new Set([...came, ...clients])).some(isStranger);
 }
 
-/** The members from before the second set, and those that came with it. A later watch can place only the servers. */
+/** The members from before the second set, and those that came with it. A later watch can't place earlier clients. */
 export function sidesOfArrival(pool: MemberList, set: SecondSet): { own: Members; came: Members } {
-  const arrivals = new Set(laterArrivals(pool, pool.members));
-  const isWithSet = (member: Member): boolean =>
-    isServer(member)
-      ? set.came.includes(member.name)
-      : arrivals.has(member) && Math.abs(seenAt(member) - set.atMs) <= WAVE_MS;
+  const came = new Set([...set.came, ...(set.clients ?? [])]);
+  const isWithSet = ({ name }: Member): boolean => came.has(name);
   const isEarlier = (member: Member): boolean =>
     isServer(member) ? set.earlier.includes(member.name) : seenAt(member) < set.atMs && !isWithSet(member);
 

@@ -116,7 +116,10 @@ export function nextSecondSet(
   if (known === undefined || found?.came.some((name) => !known.came.includes(name))) return found;
 
   // An agent that has just restarted lists only itself, which doesn't show that anybody has left.
-  return isInDoubt(pool, known) || pool.members.length === 1 ? known : undefined;
+  if (!isInDoubt(pool, known) && pool.members.length !== 1) return undefined;
+
+  // Clients may be listed some seconds after their servers.
+  return { ...known, clients: [...new Set([...(known.clients ?? []), ...(found?.clients ?? [])])] };
 }
 
 function secondSetOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): SecondSet | undefined {

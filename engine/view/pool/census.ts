@@ -33,6 +33,8 @@ export interface SecondSet {
   readonly atMs: number;
   readonly earlier: readonly string[];
   readonly came: readonly string[];
+  /** The clients that came with them. Absent in what release 0.5 has stored. */
+  readonly clients?: readonly string[];
 }
 
 export interface CensusGroup {

@@ -110,6 +110,19 @@ it("a watch forgets the question once either set has wholly left", () => {
   expect(questionsAfter([...servers("3l 3l 3l"), ...SECOND]).at(-1)).toBeUndefined();
 });
 
+it.each([
+  ["alive", true],
+  ["failed", true],
+  ["left", false],
+] as const)(
+  "once the second set has left, its client being %s keeps the question open: %s",
+  (state, isOpen) => {
+    const theirs = client("node-9", "10.1.0.9", "dc1", { seenMs: 65_000 });
+    const after = [...FIRST, ...servers("3l 3l 3l", 4, 60_000), { ...theirs, state }];
+    expect(questionsAfter([...FIRST, ...SECOND, theirs], after).at(-1)?.arrived !== undefined).toBe(isOpen);
+  },
+);
+
 it("the question's step has its own condition, since another problem's page may begin with it", () => {
   const text = arrival("3 3 3", "3 3 3")?.step?.[0]?.text ?? "";
   expect(textOf(text)).toMatch(/^If nobody added node-4, node-5 and node-6 on purpose, copy/);
