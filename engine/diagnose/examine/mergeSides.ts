@@ -121,7 +121,11 @@ function withArrivals(pair: Pair, { members, pauses = [] }: Pool): Pair {
     (member) => !isPlaced(member) && !mayBeOfEither(member) && clusters.has(clusterName(member)),
   );
 
-  const earlier = open.filter(({ firstSeenMs = Infinity }) => firstSeenMs < cameMs - WAVE_MS);
+  // A dead member's address may now be a foreign member's, and rules must not have it on both sides.
+  const taken = new Set(foreign.members.map(({ ip }) => ip).filter((ip) => ip !== ""));
+  const earlier = open.filter(
+    ({ ip, firstSeenMs = Infinity }) => firstSeenMs < cameMs - WAVE_MS && !taken.has(ip),
+  );
   // What was first seen after a pause may have joined at any time in it.
   const along = isAfterPause(cameMs, pauses)
     ? []

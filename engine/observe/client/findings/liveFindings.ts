@@ -285,13 +285,15 @@ export class LiveFindings {
     this.show("hasLoneIngester", hasLoneIngester(evidence) || undefined);
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
 
-    if (pool !== undefined && isCensusDue) {
-      this.secondSet = nextSecondSet(pool, evidence, this.secondSet);
-      const census = withMemberIds(censusOf(pool, evidence, [], this.secondSet), pool);
-      this.show("census", { ...census, secondSet: this.secondSet });
-      this.isCensusStale = false;
-      this.censusDueAtMs = nowMs + 2 * count;
-    }
+    if (pool !== undefined && isCensusDue) this.takeCensus(nowMs, pool, evidence);
+  }
+
+  private takeCensus(nowMs: number, pool: Pool, evidence: Evidence): void {
+    this.secondSet = nextSecondSet(pool, evidence, this.secondSet);
+    const census = withMemberIds(censusOf(pool, evidence, [], this.secondSet), pool);
+    this.show("census", { ...census, secondSet: this.secondSet });
+    this.isCensusStale = false;
+    this.censusDueAtMs = nowMs + 2 * this.viewBuilder.table.count;
   }
 
   private decideSides(merges: readonly Finding[], pool: Pool, evidence: Evidence): void {

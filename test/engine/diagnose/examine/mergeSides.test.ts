@@ -67,6 +67,13 @@ it("a member that had failed before the merge is ours, although only its name is
   ]);
 });
 
+it("a dead client whose address a foreign server has taken is on neither side", () => {
+  const dead = client("old", "10.1.0.5", "dc1", { ...BEGAN, state: "failed" });
+  expect(sidesOf([...PRODUCTION, dead, serverAt(5, { ...CAME, ...ELECTS_ITSELF })])).toEqual([
+    ["10.1.0.1,10.1.0.2,10.1.0.3: n1 n2 n3", "n5: n5"],
+  ]);
+});
+
 it("the pool's clock leaves a member that joined during the merge on neither side", () => {
   const origins = [undefined, undefined, "elsewhere", "elsewhere", "either"] as const;
   const members = origins.map((origin, at) => ({
