@@ -41,6 +41,10 @@ export class MergedWatch {
     return textOf(this.report.headline);
   }
 
+  get incidents(): Story["tracking"]["open"] {
+    return this.story.tracking.open;
+  }
+
   /** As `kind: names`, the most urgent first. */
   get problems(): string[] {
     return this.report.problems.map(({ kind, names }) => `${kind}: ${names.join(" ")}`);

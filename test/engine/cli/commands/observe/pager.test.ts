@@ -8,6 +8,7 @@ import {
 } from "../../../../../engine/cli/commands/observe/earlierAlerts.ts";
 import { Pager } from "../../../../../engine/cli/commands/observe/pager.ts";
 import { inherit } from "../../../../../engine/incidents/track.ts";
+import { MergedWatch, QUEUE } from "../../../judge/gather/mergedWatch.ts";
 import { Playback } from "../../../incidents/playback.ts";
 import type { WebhookFailure } from "../../../../../engine/io/network/http/webhook.ts";
 import type { FindingRow, PoolView } from "../../../../../engine/view/pool/poolView.ts";
@@ -293,4 +294,30 @@ describe("two servers of five that fail one after the other", () => {
       ),
     ]);
   });
+});
+
+it("tells a chat once which answer ends a merge whose other side can't be read", async () => {
+  const texts: string[] = [];
+  const send = ({ text }: Alarm) => Promise.resolve(ok(void texts.push(text)));
+  const watch = new MergedWatch();
+  const receiver = { name: "the webhook", ends: "posted", wantsTrouble: false, send } as const;
+  const pager = new Pager(receiver, expect.unreachable, () => watch.nowMs);
+  const see = async (seconds: number) => {
+    watch.watch(seconds);
+    for (const incident of watch.incidents) {
+      pager.catchUp(incident, watch.report, { owner: OWNER, pool: "cache", atMs: watch.nowMs });
+      pager.reword(incident, watch.report, OWNER);
+    }
+    await pager.flush();
+  };
+
+  await see(30);
+  watch.block();
+  await see(60);
+  expect(texts).toHaveLength(1);
+
+  watch.set("cache", "left", QUEUE).reload();
+  await see(60);
+  await see(60);
+  expect(texts.slice(1)).toEqual([expect.stringContaining("`lanekeeper accept CLUSTER both-clean`")]);
 });
