@@ -3,14 +3,14 @@ import type { Address } from "../../base/address.ts";
 import type { MemberState } from "./poolView.ts";
 
 export interface KnownPeers {
-  readonly running: readonly Peer[];
+  readonly running: readonly KnownPeer[];
   /** The earliest first. */
   readonly losses: readonly Loss[];
   /** When each peer joined that hasn't taken another's place, by `ip:port`. */
   readonly newcomers: readonly (readonly [address: string, joinedAtMs: number])[];
 }
 
-export interface Peer extends Address {
+export interface KnownPeer extends Address {
   readonly name: string;
   readonly state: MemberState;
   /** It is of a pool that has merged with this one. */
@@ -21,7 +21,7 @@ export interface Peer extends Address {
 
 export interface Loss {
   /** As it was last listed. */
-  readonly peer: Peer;
+  readonly peer: KnownPeer;
   readonly sinceMs: number;
   /** Once set, it stays, also if the address leaves DNS. */
   readonly isGone: boolean;

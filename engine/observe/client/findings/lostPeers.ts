@@ -12,14 +12,14 @@ import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
 import type { Signal } from "../../../diagnose/evidence/signals.ts";
 import { RESTART_MS } from "../../../view/members/namedPeers.ts";
 import { ALERTMANAGER } from "../../../view/members/ringRoles.ts";
-import type { KnownPeers, Loss, Peer } from "../../../view/pool/knownPeers.ts";
+import type { KnownPeers, Loss, KnownPeer } from "../../../view/pool/knownPeers.ts";
 import type { NamedAddress } from "../../../view/pool/poolView.ts";
 
 const LOSSES_MAX = 1_000;
 
 export class LostPeers {
   /** The maps are by `ip:port`, because such a peer takes a new name at each start. */
-  private running: ReadonlyMap<string, Peer> | undefined;
+  private running: ReadonlyMap<string, KnownPeer> | undefined;
   private readonly losses: Map<string, Loss>;
   private readonly newcomers: Map<string, number>;
 
@@ -64,7 +64,7 @@ export class LostPeers {
     return signals;
   }
 
-  private compare(nowMs: number, running: ReadonlyMap<string, Peer>): void {
+  private compare(nowMs: number, running: ReadonlyMap<string, KnownPeer>): void {
     const before = this.running ?? running;
     this.running = running;
 
@@ -92,7 +92,7 @@ export class LostPeers {
   }
 }
 
-function peerOf({ name, ip, port, state, origin, system, release }: Member): Peer {
+function peerOf({ name, ip, port, state, origin, system, release }: Member): KnownPeer {
   return {
     name,
     ip,
@@ -103,6 +103,6 @@ function peerOf({ name, ip, port, state, origin, system, release }: Member): Pee
   };
 }
 
-function byAddress(peers: readonly Peer[]): Map<string, Peer> {
+function byAddress(peers: readonly KnownPeer[]): Map<string, KnownPeer> {
   return new Map(peers.map((peer) => [formatAddress(peer), peer]));
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { parseSides } from "../../../../engine/diagnose/census/sides.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
+import { LineEncoder } from "../../../../engine/observe/recording/writer.ts";
 import { rosterOfView } from "../../../../engine/remediate/firewall/roster.ts";
 import { likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
 import { openCase } from "../../../../engine/remediate/runbook/state/case.ts";
@@ -65,8 +66,8 @@ describe("a ring that is watched through kubectl", () => {
     const pods = [...PROD, ...DEV, pod("loki", "billing/loki-0", "10.1.0.30")];
     Object.assign(cluster, { pods, members: [...MERGED.slice(1), "loki-write-2 10.1.0.30"] });
     const { view, found } = await round();
-    const { census: _, ...recorded } = view;
-    const text = JSON.stringify(new Redactor(new Uint8Array(16)).entry({ kind: "view", view: recorded }));
+    const redacted = new Redactor(new Uint8Array(16)).entry({ kind: "view", view });
+    const text = JSON.stringify(new LineEncoder().lines(redacted));
     expect(found).toEqual(["pools", "reusedAddress"]);
     expect(text).not.toMatch(/prod\/|dev\/|"prod|"dev|billing|loki-|10\.1\.0\.[1-9]/);
   });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
+import { LineEncoder } from "../../../../engine/observe/recording/writer.ts";
 import { isAnswering, isSeenWhole } from "../../../../engine/view/members/poolFacts.ts";
 import { outcomeOf, toCheckVerdict } from "../../../../engine/view/report/verdicts.ts";
 import { memberlistPage, pod, ringPage } from "../../../support/pods.ts";
@@ -115,9 +116,10 @@ describe("an instance in the ring", () => {
     expect(text).toContain("kubectl --context lab -n prod port-forward loki-backend-0 17946:3100");
     expect(text).toContain("curl -d forget=loki-backend-1 http://127.0.0.1:17946/compactor/ring");
     expect(text).not.toContain("Writes");
-    const { census: _, ...recorded } = view;
-    const redacted = new Redactor(new Uint8Array(16)).entry({ kind: "view", view: recorded });
-    expect(JSON.stringify(redacted)).not.toMatch(/prod|\blab\b|loki-|10\.1\.0\.[1-9]/);
+    const redacted = new Redactor(new Uint8Array(16)).entry({ kind: "view", view });
+    expect(JSON.stringify(new LineEncoder().lines(redacted))).not.toMatch(
+      /prod|\blab\b|loki-|10\.1\.0\.[1-9]/,
+    );
   });
 
   it.each([
