@@ -193,11 +193,16 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     return all.find(({ peerIps }) => (peerIps !== undefined) === isApi);
   }
 
-  /** Only a watcher may read another server in place of one that is down. A check says that its address is. */
+  /**
+   * Only a watcher may read another server in place of one that is down. A check says that its address is. Nor does a
+   * check get the times of failures: it would wait for fresh ones to settle, as a watcher does, and exit with 0.
+   */
   private memoryToStart({ api }: AttachRequest, poolId: string): PoolMemory | undefined {
     const memory = this.memoryOf(poolId, api !== undefined);
+    if (this.state?.isWatcher !== true) return memory && { ...memory, failedAtMs: [] };
+
     const known = this.monitor.memory.clusters.knownAt([poolId, ...this.waysOf(poolId)]);
-    if (memory === undefined || known === undefined || this.state?.isWatcher !== true) return memory;
+    if (memory === undefined || known === undefined) return memory;
     return {
       ...memory,
       cluster: { product: known.place.startsWith("nomad/") ? "nomad" : "consul", id: known.id },

@@ -1,6 +1,5 @@
 /** Who is and was in a pool that forgets its dead. It is plain JSON, and is stored for the pool's next watch. */
 import type { Address } from "../../base/address.ts";
-import type { MemberState } from "./poolView.ts";
 
 export interface KnownPeers {
   readonly running: readonly KnownPeer[];
@@ -12,7 +11,8 @@ export interface KnownPeers {
 
 export interface KnownPeer extends Address {
   readonly name: string;
-  readonly state: MemberState;
+  /** How it has gone, if its last entry says so. */
+  readonly state?: "failed" | "left";
   /** It is of a pool that has merged with this one. */
   readonly isStranger?: true;
   /** Its crash would look like a scale-down. A ring keeps a crashed instance, and Kubernetes its pod. */

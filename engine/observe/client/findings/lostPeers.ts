@@ -40,7 +40,7 @@ export class LostPeers {
 
   update(nowMs: number, listed: readonly Member[], named: readonly NamedAddress[]): Signal[] {
     const peers = listed.map(peerOf);
-    const present = peers.filter(isPresent);
+    const present = listed.filter(isPresent).map(peerOf);
     this.compare(nowMs, byAddress(present));
     this.replace(nowMs);
 
@@ -97,7 +97,7 @@ function peerOf({ name, ip, port, state, origin, system, release }: Member): Kno
     name,
     ip,
     port,
-    state,
+    ...((state === "failed" || state === "left") && { state }),
     ...(origin === "elsewhere" && { isStranger: true }),
     ...(system === ALERTMANAGER && release === undefined && { leavesNoTrace: true }),
   };
