@@ -43,7 +43,7 @@ it.skipIf(isSkipped)("a fresh failure keeps its colour, its time and its suspici
     const page = await workbench.webview(".drawing");
     await page.locator(".headline h2", { hasText: /web-2.* (is down|has failed)/ }).waitFor();
     await workbench.screenshot(name);
-    expect(await page.locator("body").innerText()).toMatch(/Suspected in 10 min\s+1\s/i);
+    expect(await page.locator("body").innerText()).toMatch(/Suspected in 10 min\s+1\s.*Recent.*web-2/is);
     return row.innerText();
   };
 

@@ -17,8 +17,10 @@ import { shownDatacenter } from "../../engine/view/members/datacenters.ts";
 import type { EventLog } from "../../engine/view/pool/event.ts";
 import {
   idsByName,
+  idsWith,
   memberName,
   shownName,
+  stateCode,
   type MemberId,
   type PoolView,
 } from "../../engine/view/pool/poolView.ts";
@@ -144,7 +146,19 @@ function episodesOf({ view, log, suspicions }: Happenings, nowMs: number): Episo
     const name = id === undefined ? escapeControlChars(member) : shownName(view, id);
     return { ...change, id, name, isOverWan: id !== undefined && !ids.has(member) };
   });
-  return [...suspected, ...others];
+  const seen = [...suspected, ...others];
+  const seenIds = new Set(seen.map(({ id }) => id));
+  return [...seen, ...failedEarlier(view, log, nowMs).filter(({ id }) => !seenIds.has(id))];
+}
+
+/** The failures from before the log begins. After a reload, only their times are known. */
+function failedEarlier(view: PoolView, log: EventLog, nowMs: number): Episode[] {
+  return idsWith(view, view.columns.state, stateCode("failed")).flatMap((id): Episode | [] => {
+    const atMs = view.columns.stateSinceMs[id] ?? 0;
+    if (atMs === 0 || atMs < nowMs - RECENT_MS || atMs >= log.fromMs) return [];
+    const bars = [{ kind: "broken", fromMs: atMs, toMs: nowMs }] as const;
+    return { name: shownName(view, id), id, atMs, outcome: "failed", isOverWan: false, bars };
+  });
 }
 
 /** Undefined if the member never went down, or had already failed or left when it was first listed. */

@@ -37,6 +37,13 @@ it.each([
   );
 });
 
+it("tells of a failure from before a reload, at its time", () => {
+  const log = { ...logOf([], []), fromMs: SAMPLE_MS - 2_000 };
+  expect(recentLines({ view, log, story: [], suspicions: [] }, SAMPLE_MS)).toMatchObject([
+    { kind: "broken", text: "old failed", atMs: SAMPLE_MS - 6_000 },
+  ]);
+});
+
 it("puts like events on one line, and keeps others and later ones apart", () => {
   const lines = linesAfter(
     "-300 c1 Suspected s1, -299 c2 Suspected s1, -298 c3 Suspected s1, -297 c3 Refuted, " +
