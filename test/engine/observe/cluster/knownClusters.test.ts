@@ -349,7 +349,7 @@ it("a second set of servers from an unknown cluster is asked about across reload
   expect(questionWith([...PROD, 2, 4, 102])).toMatchObject({
     id: asked?.id,
     arrived: asked?.arrived,
-    sides: ["10.1.0.1,10.1.0.3,10.1.0.5", "10.1.0.2,10.1.0.4"],
+    sides: ["10.1.0.1,10.1.0.3,10.1.0.5", "10.1.0.102,10.1.0.2,10.1.0.4"],
   });
   watch.reload();
   expect(questionWith(PROD)).toBeUndefined();
