@@ -8,6 +8,8 @@ import { entryText } from "../../engine/incidents/story.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { PoolSecrets } from "../../extension/pools/secrets.ts";
 import { backgroundOf } from "../../engine/incidents/track.ts";
+import { wordOf } from "../../engine/observe/monitor/answer.ts";
+import { Answers } from "../../engine/observe/monitor/answers.ts";
 import { Stories } from "../../engine/observe/monitor/stories.ts";
 import { WorkspaceStore } from "../../extension/pools/workspaceStore.ts";
 import { StoredState, TITLES } from "../../extension/workbench/storedState.ts";
@@ -249,7 +251,13 @@ const everything = {
   ...global,
   ...storedIn("vscode-cluster-ids.json"),
   ...storedIn("vscode-secret-owner.json"),
+  ...storedIn("vscode-answers.json"),
 };
+
+it("keeps the answers that hold, and not one that has lapsed", () => {
+  const state = new StoredState(new Memento(storedIn("vscode-answers.json")), expect.unreachable);
+  expect(new Answers(new WorkspaceStore(state)).holding(Date.now()).map(wordOf)).toEqual(["leftovers=20"]);
+});
 
 it("has a sample of everything that the extension stores", () => {
   expect(Object.keys(everything).sort()).toEqual(Object.keys(TITLES).sort());

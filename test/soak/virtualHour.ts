@@ -50,6 +50,7 @@ export function virtualHour(seed: number, forMs = HOUR_MS): VirtualHour {
   const network = new FakeNetwork(guest, members, [], random);
   const observer = new Observer(INFO);
   network.onEvent = (at, event) => handleGuestEvent(observer, at, event);
+  observer.partition.onListWanted = (wanted) => network.command({ kind: "read", address: wanted });
   const problems: string[] = [];
   let changes = 0;
   let warmBytes = 0;

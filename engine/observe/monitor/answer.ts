@@ -41,7 +41,7 @@ export function wordOf(statement: Statement): string {
   return statement.kind === "change" && statement.isNewId ? ANSWER_WORDS.newId : ANSWER_WORDS.onePool;
 }
 
-/** Two answers with the same topic are about the same thing, so the later one replaces the earlier. */
+/** Two answers with the same topic are about the same thing, so the later replaces the earlier. A key, so it stays English. */
 export function topicOf(statement: Statement): string {
   if (statement.kind === "meant") return `meant ${statement.meant.finding}`;
   if (statement.kind === "merge") return `merge ${statement.sinceMs}`;

@@ -48,6 +48,7 @@ export function sidesOfMembers(view: PoolView, members: readonly MemberId[]): Si
     return { a: toSide(pair.a), b: toSide(pair.b), apart: [] };
   const [first] = members;
   const isOne = members.length === 1 && first !== undefined;
+  // Stays English: it is written into the rules.
   return membersAgainstRest(isOne ? memberName(view, first) : `${members.length} members`, members);
 }
 

@@ -10,6 +10,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { isLoopback } from "../../../base/address.ts";
 import { raftProductOf, type RaftKind } from "../../../base/products.ts";
+import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { hasSecret, isSameApi } from "../../../observe/client/connection/secretOwners.ts";
 import type { HomeApi, HomedLogin, HttpLogin } from "../../../view/requests/poolProtocol.ts";
@@ -123,7 +124,7 @@ export async function loginInFile(
  */
 export function login(token: string, basicAuth = "", tokenFile = ""): Result<HttpLogin, string> {
   const text = token.trim();
-  if (/[^\x21-\x7e]/.test(text)) return fail("the token has characters that no token has");
+  if (/[^\x21-\x7e]/.test(text)) return fail(t`the token has characters that no token has`);
   return ok({
     ...(text === "" ? {} : { token: bytesOf(text) }),
     ...(text === "" || tokenFile === "" ? {} : { tokenFile }),
