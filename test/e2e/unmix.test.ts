@@ -124,6 +124,22 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
     await workbench.choice("Include These Members").click();
     await workbench.run("Notifications: Clear All Notifications");
   });
+
+  it("saves the rules in a second folder, and opens the runbook again", async () => {
+    // The pool is being observed again, and has no members until its first answer.
+    await eventually("the preview to take the click", async () => {
+      await workbench.run("Lanekeeper: Block Traffic…");
+      const save = (await workbench.webview(".age")).getByText("Save in Workspace");
+      return save.click({ timeout: 10_000 }).then(
+        () => true,
+        () => false,
+      );
+    });
+    await eventually("a second folder", () =>
+      Promise.resolve(readdirSync(folder).some((name) => /^rules-.*-2$/.test(name))),
+    );
+    await workbench.row("1 of 8: Isolate").waitFor();
+  });
 });
 
 describe.skipIf(isSkipped)("one click on a foreign datacenter", () => {
