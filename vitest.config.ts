@@ -3,6 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { goOffline } from "./test/buildScripts/offline.mjs";
+
+// Other tools read this file too, and a debugger has to reach the tests.
+if (/vitest(?:\.mjs)?$/.test(process.argv[1] ?? "") && !process.argv.includes("--inspect-brk")) goOffline();
 
 const isFull = process.env["LK_FULL"] === "1";
 const PACKAGE_TEST = "test/packaging/vsix.full.test.ts";

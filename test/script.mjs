@@ -5,6 +5,9 @@
  */
 import { buildSync } from "esbuild";
 import { spawnSync } from "node:child_process";
+import { goOffline } from "./buildScripts/offline.mjs";
+
+if (!process.argv[2]?.startsWith("test/buildScripts/")) goOffline();
 
 const [file = "", ...words] = process.argv.slice(2);
 const outfile = file.replace(/^test/, "out/scripts").replace(/\.ts$/, ".mjs");

@@ -7,6 +7,7 @@ import { existsSync, rmSync } from "node:fs";
 import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { online } from "./offline.mjs";
 
 export const VSCODE_VERSION = process.env.CODE_SERVER ?? "4.100.3";
 /** Increase this when the steps below change, so that older installations are not used. */
@@ -149,7 +150,8 @@ async function writeStandIns(work) {
 
 function npm(words, cwd) {
   return new Promise((resolve, reject) => {
-    const child = spawn("npm", words, { cwd, env: cleanEnvironment(), stdio: ["ignore", "pipe", "pipe"] });
+    const [program, ...rest] = online("npm", ...words);
+    const child = spawn(program, rest, { cwd, env: cleanEnvironment(), stdio: ["ignore", "pipe", "pipe"] });
     const stop = () => child.kill("SIGKILL");
     // Before its folder is removed.
     process.prependOnceListener("exit", stop);

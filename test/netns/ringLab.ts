@@ -3,6 +3,7 @@ import { execFile, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
+import { online } from "../buildScripts/offline.mjs";
 import { RING_STREAM_START, sealStream } from "../../engine/protocol/wire/stream.ts";
 import { eventually } from "../support/agents/agents.ts";
 import { Lab, labObstacle, type Outcome } from "./lab.ts";
@@ -32,7 +33,8 @@ export function ringObstacle(): string | undefined {
 /** The first build downloads dskit. Without optimization, it takes about two minutes. */
 export async function buildMember(): Promise<void> {
   const words = ["build", "-gcflags=all=-N -l", "-ldflags=-s -w", "-o", PROGRAM, "."];
-  await promisify(execFile)("go", words, { cwd: "test/ring-member" });
+  const [go, ...rest] = online("go", ...words);
+  await promisify(execFile)(go, rest, { cwd: "test/ring-member" });
 }
 
 export interface RingMember {

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import * as v from "valibot";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { online } from "../buildScripts/offline.mjs";
 import { parse } from "yaml";
 import { labObstacle } from "../netns/lab.ts";
 import { terminalsObstacle } from "../netns/terminals.ts";
@@ -68,7 +69,7 @@ it("the tarball is enough for npm install --global", async () => {
 describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
   it("npm install --global, also over an older installation", async () => {
     const prefix = path.join(folder, "global");
-    const install = `npm install --global --allow-git=root --prefix ${prefix} ${url}`;
+    const install = `${online("npm").join(" ")} install --global --allow-git=root --prefix ${prefix} ${url}`;
     expect(run(`${install} && ${install}`)).toMatchObject({ code: 0 });
     await expectToWork(prefix);
   }, 1_200_000);
