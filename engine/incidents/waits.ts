@@ -20,12 +20,14 @@ import { arePlacedAlike, isOutage, isWaveKind, type Symptom } from "./symptom.ts
 /**
  * How long a problem must last, by its type:
  * - `merge`: two pools that should be separate have joined, or are about to.
+ * - `lostQuorum`: most servers are listed as down, and the rest confirm that there is no leader. No election ends that.
  * - `finding`: only briefly, because the diagnosis has already waited out an election or a restart.
  * - `state`: a bare state from a member list, which hasn't had such a wait.
  * - `lostSource`: a source, or a part of its data, can't be read. A restarted agent needs some seconds to know its tokens.
  */
 export const WAIT_MS = {
   merge: 0,
+  lostQuorum: 0,
   finding: 5_000,
   state: 20_000,
   lostSource: 25_000,
@@ -109,12 +111,21 @@ export function waitFor(
   if (status === "unchecked")
     return topic === "blind" && mayHaveCause(problem, report) ? WAIT_MS.cause : WAIT_MS.lostSource;
 
+  if (isConfirmedQuorumLoss(problem, report)) return WAIT_MS.lostQuorum;
+
   // The WAN pool notices the servers of a dead datacenter one by one, so during an outage, wait longer for its number of
   // dead servers to settle.
   const isRecount =
     own?.symptoms.some(isOutage) && live?.view.info.plane === "wan" && countsServers(live.finding);
   if (isRecount) return WAIT_MS.state;
   return finding !== undefined || kind === "election" ? WAIT_MS.finding : WAIT_MS.state;
+}
+
+/** A server that has just started lists no other, so the missing ones must be known by name. */
+function isConfirmedQuorumLoss(problem: Problem, { survey }: Report): boolean {
+  const { kind, names, subject } = problem;
+  if (kind !== "quorumLost" || names.length === 0 || isOfWanGossip(problem)) return false;
+  return whereIs(subject).some((name) => leadershipOf(name, survey).leader === "");
 }
 
 /**

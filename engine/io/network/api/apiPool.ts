@@ -4,8 +4,8 @@
  * `AgentReading`) to an `Observer`, which keeps the pool's state.
  *
  * For example, with a round of requests every 5 s, a pool of 50 members has its member list read in every round. With
- * 500 members only every fourth round reads the list, and the others ask only about Raft. While requests fail, the
- * pauses grow.
+ * 500 members only every fourth round reads the list, and the others ask only about Raft. If the agent gives no
+ * answer, it is asked again within seconds. The pauses grow only once that has lasted long enough to page.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { t } from "../../../base/message.ts";
@@ -13,7 +13,7 @@ import { PRODUCTS } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { Instant } from "../../../base/time.ts";
 import { raftOnly } from "../../../observe/client/connection/apiProblems.ts";
-import { readScale } from "../../../observe/client/guest/budget.ts";
+import { readScale, retryPauseMs } from "../../../observe/client/guest/budget.ts";
 import type { AgentReading } from "../../../observe/client/members/answer.ts";
 import { Observer } from "../../../observe/client/observer.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
@@ -62,9 +62,8 @@ export interface ApiPoolOptions {
   readonly isJudged?: boolean;
 }
 
-/** The minimum time between two rounds, and the maximum while the agent doesn't answer, ms. */
+/** The minimum time between two rounds, ms. */
 const INTERVAL_MS_MIN = 1_000;
-const BACKOFF_MS_MAX = 60_000;
 /**
  * The most extra rounds in `start`. The pauses of 1 to 6 s add up to more than `SETTLED_MS`, the time for an election.
  */
@@ -153,9 +152,9 @@ export class ApiPool extends FedPool implements PoolSource {
     const reading = await this.agent.read(now()).catch(brokenAgent);
     if (this.isStopped) return undefined;
     this.isUndecided = reading.ok && reading.value.isUndecided === true;
-    // Don't back off if nobody listens at the port. Such attempts fill no log, and a long pause would make the agent's
-    // restart look like an outage.
-    this.failures = reading.ok || reading.error.kind === "noListener" ? 0 : this.failures + 1;
+    // Attempts at a port where nobody listens fill no log, so their pauses never grow.
+    if (reading.ok) this.failures = 0;
+    else this.failures = reading.error.kind === "noListener" ? 1 : this.failures + 1;
 
     const problem = reading.ok ? reading.value.whyNoList : reading.error;
     if (problem !== undefined) this.handleFailure(problem, reading.ok ? reading.value : undefined);
@@ -188,13 +187,10 @@ export class ApiPool extends FedPool implements PoolSource {
   private askLater(spentMs = 0): void {
     if (this.isStopped) return;
     const intervalMs = Math.max(INTERVAL_MS_MIN, this.options.intervalMs);
-    // `readScale` is the number of rounds from one member list to the next. It grows with the size of the pool.
-    const listMs = intervalMs * readScale(this.size);
-    const backoffMs = Math.min(listMs * 2 ** Math.min(8, this.failures), Math.max(BACKOFF_MS_MAX, listMs));
+    const pauseMs = this.failures > 0 ? retryPauseMs(intervalMs, this.failures) : intervalMs;
 
-    // The last round's time counts towards the interval, but even a slow agent gets a pause of half an interval.
-    const waitMs = this.failures > 0 ? backoffMs : Math.max(intervalMs / 2, intervalMs - spentMs);
-    this.timer = setTimeout(() => void this.nextRound(), waitMs);
+    // The last round's time counts towards the pause, but even a slow agent gets half of it.
+    this.timer = setTimeout(() => void this.nextRound(), Math.max(pauseMs / 2, pauseMs - spentMs));
   }
 
   private async nextRound(): Promise<void> {

@@ -58,6 +58,19 @@ export function bulkScale(members: number): number {
   return Math.max(1, members / LARGE_POOL);
 }
 
+/** At the default interval, this many attempts outlast the time that a silent source has before it pages. */
+const QUICK_RETRIES = 6;
+export const BACKOFF_MS_MAX = 60_000;
+
+/**
+ * The pause after a source has failed so often in a row, ms. At first it is short, whatever the pool's size and the
+ * user's interval. Otherwise our own pause would pass for the source's silence.
+ */
+export function retryPauseMs(intervalMs: number, failures: number): number {
+  if (failures <= QUICK_RETRIES) return Math.min(intervalMs, READ_INTERVAL_MS_DEFAULT);
+  return Math.min(intervalMs * 2 ** (failures - QUICK_RETRIES), Math.max(BACKOFF_MS_MAX, intervalMs));
+}
+
 const EXTRA_READ_MS = 500;
 /** Limits on the answers to extra reads: bytes per burst, and peak and average bytes per ms. */
 const EXTRA_BYTES = { burst: 1_000_000, peak: 100, average: 10 } as const;

@@ -6,7 +6,14 @@
  */
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
 import { isActive } from "../../../view/members/memberStates.ts";
-import { bulkScale, ExtraReadAllowance, readScale, type GuestBudget } from "./budget.ts";
+import {
+  BACKOFF_MS_MAX,
+  bulkScale,
+  retryPauseMs,
+  ExtraReadAllowance,
+  readScale,
+  type GuestBudget,
+} from "./budget.ts";
 import { UNANSWERED_MAX } from "../connection/contact.ts";
 import type { Endpoint } from "./guestTransport.ts";
 
@@ -68,7 +75,6 @@ class Asked {
 
 /** How long a hint lasts, ms. Members suspect one that stopped answering within a few probes. */
 const HINT_MS = 4_000;
-const BACKOFF_MS_MAX = 60_000;
 /** After this many failed turns, one more would make the pool silent. */
 const MISSES_MAX = UNANSWERED_MAX - 1;
 /** A member that others list as dead may be behind a partition. It is dropped after this many failures. */
@@ -165,7 +171,7 @@ export class ReadSchedule {
 
     const isAnyAnswering = [...this.asked.values()].some((one) => one.hasAnswered && one.failures === 0);
     const due = free
-      .filter((one) => now >= one.turnAt + this.pauseMs(one))
+      .filter((one) => now >= one.turnAt + this.pauseMs(one, isAnyAnswering))
       // A member that was force-left behind a partition still answers. The seed may come back with another label or key.
       .filter(
         ({ listed, failures, endpoint }) =>
@@ -180,7 +186,10 @@ export class ReadSchedule {
       wanted ??
       due.find(({ isNew }) => isNew) ??
       least(due, (one) => one.turnAt);
-    if (inTurn === undefined) return undefined;
+    if (inTurn === undefined) {
+      if (this.misses > 0) this.turnSoon();
+      return undefined;
+    }
 
     const mayBeEarly = !this.wasLastTurnEarly && !inTurn.isNew && inTurn !== wanted && this.misses === 0;
     const early: Asked | undefined = mayBeEarly ? due.find((one) => one.needsEarlyTurn(now)) : undefined;
@@ -188,9 +197,10 @@ export class ReadSchedule {
     return Object.assign(early ?? inTurn, { turnAt: now, isNew: false });
   }
 
-  private pauseMs({ failures }: Asked): number {
+  private pauseMs({ failures }: Asked, isAnyAnswering: boolean): number {
     const { memberReadIntervalMs } = this.budget;
     if (failures === 0) return memberReadIntervalMs;
+    if (!isAnyAnswering) return retryPauseMs(memberReadIntervalMs, failures);
     return Math.min(BACKOFF_MS_MAX, memberReadIntervalMs * 2 ** Math.min(8, failures));
   }
 

@@ -9,9 +9,7 @@
  * For a server, only the first line counts, because Autopilot marks a crashed one as left. It also holds for a whole
  * datacenter, if the agent is a server. A client passes on the list of any server, which may have restarted.
  */
-import { agentFacts } from "../../../protocol/products/agentFacts.ts";
-import { isServer } from "../../../diagnose/evidence/member.ts";
-import { stateOf, tagRecord, type MemberId } from "../../../view/pool/poolView.ts";
+import { stateOf, type MemberId } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 
 const DATACENTERS_MAX = 1_000;
@@ -54,7 +52,6 @@ export class Removals {
   }
 
   private isServer(id: MemberId): boolean {
-    const { columns, tagSets, strings } = this.viewBuilder.table;
-    return isServer({ agent: agentFacts(tagRecord({ columns, tagSets, strings: strings.strings }, id)) });
+    return this.viewBuilder.table.isServer(id);
   }
 }

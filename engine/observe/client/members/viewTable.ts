@@ -1,10 +1,18 @@
 /** The growing columns behind a view. Each string and each tag set is stored once; rows are never reused. */
 import { hideIn } from "../../../base/hideSecrets.ts";
 import { NOMAD } from "../../../base/products.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
+import { agentFacts } from "../../../protocol/products/agentFacts.ts";
 import type { Tags } from "../../../protocol/serf/tags.ts";
 import { allocateColumns, copyColumns, textColumns, type MemberColumns } from "../../../view/pool/columns.ts";
 import { compareSortKeys } from "../../../view/text/nameOrder.ts";
-import type { MemberId, PoolInfo, StringId, TagSet } from "../../../view/pool/poolView.ts";
+import {
+  tagRecord,
+  type MemberId,
+  type PoolInfo,
+  type StringId,
+  type TagSet,
+} from "../../../view/pool/poolView.ts";
 
 const CAPACITY_FIRST = 64;
 /** With less text and fewer tag sets than this, it is not worth removing the unused ones. */
@@ -76,6 +84,11 @@ export class ViewTable {
     this.tagSets.push(ids);
     this.tagSetIds.set(text, this.tagSets.length - 1);
     return this.tagSets.length - 1;
+  }
+
+  isServer(id: MemberId): boolean {
+    const { columns, tagSets, strings } = this;
+    return isServer({ agent: agentFacts(tagRecord({ columns, tagSets, strings: strings.strings }, id)) });
   }
 
   tagCount(id: MemberId): number {

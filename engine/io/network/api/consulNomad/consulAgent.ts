@@ -62,6 +62,8 @@ export class ConsulAgent implements ApiAgent {
   /** The datacenters that Raft has on record, but that no server has listed. Undefined until Raft was asked. */
   private unlisted: readonly string[] | undefined;
   private lastRound: { readonly at: Instant; readonly self: string | undefined } | undefined;
+  /** Without `self`, the last list may count as incomplete. That must not last until the next list of a large pool. */
+  private hasSelfFailed = false;
 
   /**
    * `scope` says how much to read:
@@ -148,12 +150,14 @@ export class ConsulAgent implements ApiAgent {
       coordinates,
     };
     this.lastList = members;
+    this.hasSelfFailed = !self.ok && isFailure(self.error);
     this.lastRound = { at: now, self: reading.self };
     return ok(reading);
   }
 
   async readRaft(now: Instant): Promise<readonly RaftReport[] | undefined> {
     if (this.scope === "listOnly") return [];
+    if (this.hasSelfFailed) return undefined;
     const raft = await this.raft.readAgain(now);
     if (raft === undefined) return undefined;
 

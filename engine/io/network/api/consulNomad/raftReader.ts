@@ -71,6 +71,12 @@ export interface PollRound extends IdRound {
 /** A server that has just started knows no token until it has applied its log. How long to wait for that, and in what steps. */
 const TOKEN_WAIT_MS = { most: 10_000, step: 2_000 } as const;
 
+/**
+ * For this long after a leader is lost, each round reads the member list, which tells a lost quorum from an election.
+ * Gossip needs up to 20 s to notice dead servers in a large pool.
+ */
+const LEADERLESS_LISTS_MS = 30_000;
+
 export class RaftReader {
   private readonly followers = new Followers();
   private readonly balancer: BalancerCheck;
@@ -89,10 +95,12 @@ export class RaftReader {
   private unhealthy: readonly PeerHealth[] | undefined;
   /** The probing of the other datacenters, while it is under way. With many datacenters, it may outlast a round. */
   private sweep: Promise<void> | undefined;
-  /** The last round, for `readAgain`. Undefined if Raft changed in that round, since its member list may be outdated. */
+  /** The last round, for `readAgain`. Undefined if its member list may be outdated, because Raft was unsteady. */
   private steadyRound: PollRound | undefined;
   /** The last round's leader, peers and failed peers as one string, to detect a change. */
   private lastGist: string | undefined;
+  /** When a leader was last named, and no request to it had failed. */
+  private ledAt: Instant = -Infinity;
   private rounds = 0;
   private hadLeader = true;
   /** The leader's address, while that is the asked agent itself. */
@@ -168,7 +176,10 @@ export class RaftReader {
     };
 
     const gist = JSON.stringify([status?.leader, status?.peers, this.followers.gone]);
-    this.steadyRound = gist === (this.lastGist ?? gist) ? round : undefined;
+    const isLed = Boolean(status?.leader) && proof.outcome !== "failed" && proof.outcome !== "broken";
+    if (isLed) this.ledAt = round.now;
+    const isJustLost = !isLed && round.now - this.ledAt < LEADERLESS_LISTS_MS;
+    this.steadyRound = gist === (this.lastGist ?? gist) && !isJustLost ? round : undefined;
     this.lastGist = gist;
 
     const hasFailed = proof.outcome === "failed" || voters.autopilot?.failure !== undefined;
@@ -197,10 +208,11 @@ export class RaftReader {
    */
   async readAgain(now: Instant): Promise<RaftFacts | undefined> {
     const round = this.steadyRound;
-    if (round === undefined) return undefined;
+    if (!round?.status.ok) return undefined;
 
     const status = await this.confirmed(await this.http.status());
-    return status.ok ? this.read({ ...round, now, status }) : undefined;
+    const isSame = status.ok && status.value.leader === round.status.value.leader;
+    return isSame ? this.read({ ...round, now, status }) : undefined;
   }
 
   /**
