@@ -76,7 +76,7 @@ export class LargePool {
   private change(alive: Client[], left: Client[], ticks: number): void {
     this.alive = alive;
     this.left = left;
-    this.model.datacenters.get(HOME)!.lan.clock += ticks;
+    for (const { lan } of this.model.datacenters.values()) lan.clock += ticks;
     const rows = [...alive.map((each) => rowOf(each, "alive")), ...left.map((each) => rowOf(each, "left"))];
     this.rows = rows.map((row) => `,${JSON.stringify(row)}`).join("");
   }
