@@ -19,6 +19,9 @@ import type { Services } from "../services.ts";
 import { readSettings } from "../workbench/settings.ts";
 import { showInformation } from "../workbench/showMessage.ts";
 
+/** A member stays in the list until the guest that replaces it has an answer. */
+const leaving = new WeakSet<PoolSession>();
+
 export function registerJoin(services: Services): void {
   onCommand(COMMANDS.joinPool, (row?: PoolArgument) => join(services, row));
   onCommand(COMMANDS.leavePool, (row?: PoolArgument) => leave(services, row));
@@ -51,7 +54,10 @@ async function leave(services: Services, row: PoolArgument | undefined): Promise
   const observed = sessions.named().map(({ pool }) => pool);
   const chosen = await chooseCluster(services, observed, row);
   const member = chosen && sessionsOf(services, chosen).find(({ role }) => role === "member");
-  if (member !== undefined) await whileLeaving(member, () => sessions.leave(member));
+  if (member === undefined || leaving.has(member)) return;
+
+  leaving.add(member);
+  await whileLeaving(member, () => sessions.leave(member)).finally(() => leaving.delete(member));
 }
 
 function sessionsOf({ sessions, statuses }: Services, { id }: KnownPool): PoolSession[] {

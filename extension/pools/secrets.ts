@@ -56,7 +56,10 @@ export class PoolSecrets {
   /** The keys of a pool, the primary first; empty when there is none. */
   async keys(poolId: string): Promise<Uint8Array[]> {
     const stored = await this.read("gossipKey", poolId);
-    const keys = (stored ?? "").split("\n").map((line) => parseGossipKey(line));
+    const keys = (stored ?? "")
+      .split("\n")
+      .flatMap((line) => (keysIn(line).length > 1 ? keysIn(line) : line))
+      .map((text) => parseGossipKey(text));
     return keys.flatMap((key) => (key.ok ? [key.value] : []));
   }
 
@@ -68,7 +71,7 @@ export class PoolSecrets {
     return stored.some((secret) => secret !== undefined);
   }
 
-  /** Keeps one base64 key, replacing what was there; "" for a pool without one. */
+  /** Keeps a text with one or more base64 keys, replacing what was there; "" for a pool without one. */
   async store(poolId: string, base64: string): Promise<void> {
     await this.write("gossipKey", poolId, base64.trim());
   }

@@ -328,11 +328,17 @@ export class Sessions implements vscode.Disposable {
 
   /**
    * Replaces the guest by a member. This is not remembered, so observing the pool later does not join it
-   * again.
+   * again. If the join fails, the guest stays, and this throws the reason.
    */
   async join(pool: KnownPool, planned: PendingJoin): Promise<void> {
     this.log.info(`Joining ${pool.name} as ${planned.plan.name} at ${planned.plan.address}`);
-    await this.replaceWith(planned.join(pool, this.attached.get(pool.id)?.observation));
+    const member = planned.join(pool, this.attached.get(pool.id)?.observation);
+    await member.settled();
+    const { view, problem } = member;
+    if (view !== undefined || problem === undefined) return this.replaceWith(member);
+
+    await member.end();
+    throw new Error(t`${problem.message} ${problem.advice}`);
   }
 
   /** Replaces the member by a guest, and resolves when the member has left. */

@@ -147,9 +147,9 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     await workbench.screenshot("join-log");
   });
 
-  it("stays when it finds itself in a member's list, though its address is outside the pool's ranges", async () => {
+  it("takes no join, and stays, though its address is outside the pool's ranges", async () => {
     const own = (await agents[0]?.members())?.find(({ name }) => name === "observer-1")?.address ?? "";
-    await agents[0]?.command("join", own);
+    await expect(agents[0]?.command("join", own)).rejects.toThrow();
     await agents[0]?.command("event", "after-join");
     await workbench.page
       .locator(".part.panel .view-lines")
@@ -166,10 +166,11 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     const dashboard = await workbench.webview(".head");
     await dashboard.getByText("live, as an observer").waitFor();
     await workbench.screenshot("join-dashboard");
-    await dashboard.getByRole("button", { name: "Leave", exact: true }).click();
+    await dashboard.getByRole("button", { name: "Leave", exact: true }).dblclick();
     await dashboard.getByText("live, as a guest").waitFor();
     await eventually("the agents to show it as left", async () => (await status("observer-1")) === "left");
     await workbench.notice("Leaving web stage").waitFor({ state: "hidden" });
+    expect(await workbench.notice("has confirmed that observer-1 left").count()).toBe(0);
     await workbench.screenshot("join-left");
 
     expect(agents.map((agent) => agent.log()).join("")).not.toMatch(/observer-1 has failed/);

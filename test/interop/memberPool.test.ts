@@ -135,6 +135,25 @@ describe("when another pool comes in", () => {
   });
 });
 
+it.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not installed"))(
+  "two observers stay in one pool, each outside the other's ranges",
+  async () => {
+    const agent = await startAgent("serf", { name: "only", ip: `${LOOPBACK}.24.1` });
+    agents.push(agent);
+    const both = [
+      await joined(agent.ip, 7946, "one", [`${agent.ip}/32`]),
+      await joined(agent.ip, 7946, "two", [`${agent.ip}/32`]),
+    ];
+
+    for (const pool of both) {
+      await eventually("both in its view", () => Promise.resolve(pool.snapshot().observers?.length === 2));
+      expect(rowsOf(pool).map(({ name }) => name)).toEqual(["only"]);
+      expect(pool.snapshot()).toMatchObject({ info: { attach: "member" }, problems: [] });
+    }
+    expect((await agent.members()).map(({ status }) => status)).toEqual(["alive", "alive", "alive"]);
+  },
+);
+
 describe("from the command line", () => {
   const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
   const options = { plane: "lan", cidr: [], once: true, format: "json", attach: "member" } as const;

@@ -478,6 +478,8 @@ export interface MemberPlan {
   readonly identity: JoinIdentity;
   readonly seed: Address;
   readonly seen: PoolView;
+  /** The pool's Lamport clock of queries. */
+  readonly queryTime: number;
   readonly shown: JoinPlan;
 }
 
@@ -515,13 +517,13 @@ export async function planMember(
     consequences: consequencesOfJoining(identity, view),
     ifLeaveFails: unconfirmedLeave(identity.name, view),
   };
-  return ok({ identity, seed: seed.value, seen: view, shown });
+  return ok({ identity, seed: seed.value, seen: view, queryTime: guest.value.lastQueryTime, shown });
 }
 
 /** Joins as planned. The caller must have the user's consent. */
 export async function attachMember(
   request: AttachRequest,
-  { identity, seed, seen }: MemberPlan,
+  { identity, seed, seen, queryTime }: MemberPlan,
   onLeft?: (isConfirmed: boolean) => void,
 ): Promise<Result<MemberPool, PoolProblem>> {
   const { MemberPool } = await import("./gossip/memberPool.ts");
@@ -530,6 +532,7 @@ export async function attachMember(
     identity,
     seed,
     seen,
+    queryTime,
     onLeft,
     security: guestSecurity(request),
     confirmed: validCidrs(request.confirmedCidrs),

@@ -427,6 +427,7 @@ export class Observer {
       answer.set(id, state, 0);
     }
 
+    this.observers.handleList((name) => members.some((member) => member.name === name));
     const { states, incarnations } = answer.trimmed(this.viewBuilder.table.count);
     this.removals.handleList(this.reporters.lastOf(reporter).states, states, hasAgentRun);
     this.reporters.setAnswer(reporter, nowMs, states, incarnations);
@@ -544,6 +545,7 @@ export class Observer {
     rows: PushPullColumns,
     serf: SerfState,
   ): void {
+    this.observers.handleList((name) => serf.known.has(name));
     for (const name of serf.known.keys()) {
       const known = this.viewBuilder.table.find(name);
       if (known !== undefined && answer.names(known)) continue;

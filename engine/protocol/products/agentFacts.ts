@@ -7,7 +7,7 @@ import { textFromBytes } from "../../base/bytes.ts";
 import { hideIn } from "../../base/hideSecrets.ts";
 import { productOfRole, type Product } from "../../base/products.ts";
 import { decodeSerfPushPull, type SerfPushPull } from "../serf/pushPullMessage.ts";
-import { OBSERVER_TAGS } from "./tags.ts";
+import { hasObserverMarks } from "./tags.ts";
 
 export type Role = "server" | "client" | "unknown";
 
@@ -119,7 +119,6 @@ function sharedFacts(tags: TagRecord): AgentFacts {
  * Tags of a Serf agent outside Consul and Nomad. Users choose them freely; `dc` and `datacenter` are common.
  */
 function plainSerfFacts(tags: TagRecord): AgentFacts {
-  const isObserver = OBSERVER_TAGS.every(([name, value]) => tags[name] === value);
   const environment = tags["env"] ?? tags["environment"] ?? tags["stage"];
   const cluster = tags["cluster"];
   return {
@@ -128,7 +127,7 @@ function plainSerfFacts(tags: TagRecord): AgentFacts {
     ...(environment === undefined ? {} : { environment: hideIn("env", environment) }),
     ...(cluster === undefined ? {} : { cluster: hideIn("cluster", cluster) }),
     datacenter: hideIn("dc", tags["dc"] ?? tags["datacenter"] ?? ""),
-    ...(isObserver ? { isObserver } : {}),
+    ...(hasObserverMarks((name) => tags[name]) && { isObserver: true }),
   };
 }
 

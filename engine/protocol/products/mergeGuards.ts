@@ -8,7 +8,6 @@ import { type Cidr, cidrContains } from "../../base/address.ts";
 import type { IncomingMember, MergeGuard, MergeRefusal } from "../serf/mergeGuard.ts";
 import { tagValue, type Tags } from "../serf/tags.ts";
 import { nodeOfWanName } from "./wanNames.ts";
-import { isObserver } from "./tags.ts";
 
 /** The agent that a guard protects. */
 export interface LanIdentity {
@@ -80,7 +79,7 @@ export interface PoolLane {
   readonly ranges: readonly Cidr[];
   /** Whether a member of that name is known to be one of ours. */
   readonly isKnown: (name: string) => boolean;
-  /** The names of members that aren't Consul agents but belong here: observers. */
+  /** The names of members that aren't Consul agents but were there before us. */
   readonly guests: readonly string[];
 }
 
@@ -128,7 +127,6 @@ function serfMisfit({ tags }: IncomingMember): string | undefined {
 
 function consulMisfit({ plane, datacenter }: PoolLane, { name, tags }: IncomingMember): string | undefined {
   const role = tagValue(tags, "role");
-  if (plane === "lan" && isObserver(tags)) return undefined;
   if (role !== "consul" && role !== "node") return "is no Consul agent";
   const dc = tagValue(tags, "dc") ?? "";
   const isOfWan = isConsulServer(tags) && nodeOfWanName(name, dc) !== undefined;

@@ -8,6 +8,8 @@ import { tagValue, type Tags } from "../serf/tags.ts";
 
 /** A Go duration, such as `15m` or `1h30m0s`. */
 export const RECONNECT_TIMEOUT_TAG = "rc_tm";
+/** The first release of Consul that reads it. */
+export const RECONNECT_TAG_SINCE = [1, 9, 0] as const;
 
 /**
  * The timeout in the member's tag, ms. `timeoutMs` if there is no valid one, or a zero, which stands for the

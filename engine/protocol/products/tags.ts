@@ -3,9 +3,9 @@
  * clusters and simulations: we never join a live pool with the tags of an agent. Source: consul
  * agent/consul/server_serf.go setupSerfConfig; client_serf.go setupSerf.
  */
-import { assert } from "../../base/assert.ts";
 import { CONSUL } from "../../base/products.ts";
-import { encodeTags, tagValue, type Tags } from "../serf/tags.ts";
+import { decodeTags, tagValue, type Tags } from "../serf/tags.ts";
+import { RECONNECT_TIMEOUT_TAG } from "./reconnectTimeout.ts";
 
 export interface ConsulIdentity {
   readonly node: string;
@@ -61,26 +61,40 @@ export function serverWanTags(server: ConsulServer): Tags {
 }
 
 /**
- * One of our observers. Consul's leader ignores it, because it registers only the roles `consul` and `node`.
- * Source: consul agent/consul/leader.go, shouldHandleMember.
+ * What shows a member to be one of our observers, of any release. Consul's leader ignores it, because it registers only
+ * the roles `consul` and `node`. Source: consul agent/consul/leader.go, shouldHandleMember.
  */
-export const OBSERVER_TAGS: Tags = [
+const OBSERVER_MARKS: Tags = [
   ["role", "observer"],
   ["by", "lanekeeper"],
 ];
 
-/** The same tags as they are gossiped. */
-export const OBSERVER_META: Uint8Array = metaOf(OBSERVER_TAGS);
+/** From 1.9 on, Consul forgets an observer this long after it has left or failed. */
+export const OBSERVER_KEPT_MINUTES = 2;
 
-function metaOf(tags: Tags): Uint8Array {
-  const meta = encodeTags(tags);
-  assert(meta.ok, "our own tags fit into a member's meta");
-  return meta.value;
+export const OBSERVER_TAGS: Tags = [...OBSERVER_MARKS, [RECONNECT_TIMEOUT_TAG, `${OBSERVER_KEPT_MINUTES}m`]];
+
+export function hasObserverMarks(valueOf: (tag: string) => string | undefined): boolean {
+  return OBSERVER_MARKS.every(([name, value]) => valueOf(name) === value);
 }
 
-/** Whether the tags are those of an observer. */
 export function isObserver(tags: Tags): boolean {
-  return OBSERVER_TAGS.every(([name, value]) => tagValue(tags, name) === value);
+  return hasObserverMarks((name) => tagValue(tags, name));
+}
+
+/** "lanekeeper" in msgpack begins with these: a text of ten bytes, and its first letter. */
+const TEN_LETTERS = 0xaa;
+const LETTER_L = 0x6c;
+
+/** The same for tags as they are gossiped. */
+export function isObserverMeta(meta: Uint8Array): boolean {
+  // For speed: this is asked of every row of every list.
+  let at = meta.indexOf(TEN_LETTERS);
+  while (at >= 0 && meta[at + 1] !== LETTER_L) at = meta.indexOf(TEN_LETTERS, at + 1);
+  if (at < 0) return false;
+
+  const tags = decodeTags(meta);
+  return tags.ok && isObserver(tags.value);
 }
 
 function serverTags({ datacenter, id, build, segment = "", port, bootstrapExpect }: ConsulServer): Tags {

@@ -33,6 +33,11 @@ export type SerfCommand =
   | { readonly kind: "withdraw" }
   /** One direct ping; answered by swim's `pingFinished`. */
   | { readonly kind: "ping"; readonly node: string; readonly address: Address }
+  /**
+   * Compares our keys with those of the member at `address`, also before a join; `keysChecked` follows if it answers.
+   * `queryTime` is the pool's clock of queries, which we don't have before a join.
+   */
+  | { readonly kind: "checkKeys"; readonly address: Address; readonly queryTime: number }
   /** Stops at once, without announcing it. */
   | { readonly kind: "shutdown" };
 
@@ -66,6 +71,8 @@ export type SerfEvent =
       readonly forUs: number;
       readonly answers: number;
     }
+  /** How many of that member's keys we don't have. */
+  | { readonly kind: "keysChecked"; readonly lacking: number }
   | { readonly kind: "left"; readonly isSpread: boolean }
   /** A command that could not be carried out, and why. */
   | { readonly kind: "commandRefused"; readonly command: SerfCommand["kind"]; readonly reason: string }

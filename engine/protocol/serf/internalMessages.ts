@@ -109,6 +109,11 @@ export function encodeKeyResponse(response: KeyResponse): Uint8Array {
   return encodeTyped(SERF_TYPE.keyResponse, KEY_RESPONSE, response);
 }
 
+export function decodeKeyResponse(payload: Uint8Array): Result<KeyResponse, WireError> {
+  if (payload[0] !== SERF_TYPE.keyResponse) return fail(wrongType("a key response", payload[0]));
+  return decodeTyped(payload, KEY_RESPONSE);
+}
+
 function wrongType(wanted: string, type: number | undefined): WireError {
   return serfError("malformed", `${wanted} was expected, type ${type ?? "none"} came`);
 }

@@ -19,7 +19,7 @@ import { SerfMembership, type FarewellPhase } from "./membership.ts";
 import { GossipQueues, type GossipQueue } from "./gossipQueues.ts";
 import { Joins } from "./joins.ts";
 import type { SerfMembers } from "./members.ts";
-import type { MergeGuard } from "./mergeGuard.ts";
+import type { IncomingMember, MergeGuard } from "./mergeGuard.ts";
 import { Queries } from "./queries.ts";
 import { SerfDelegate, UserEvents, type SerfParts } from "./serfDelegate.ts";
 import { Snapshotter, type SerfSnapshot } from "./snapshot.ts";
@@ -36,6 +36,8 @@ export interface SerfOptions extends Omit<SwimOptions, "config" | "delegate" | "
    * Decides who may be in this pool. With a guard, a join reads the other side's table before it sends ours.
    */
   readonly guard?: MergeGuard | undefined;
+  /** Members that we neither take in nor refuse: the guard doesn't see them, and we don't contact them. */
+  readonly ignores?: (member: IncomingMember) => boolean;
   /**
    * Makes a guarded join send our table before it checks the other side's, as Consul does; for our own test
    * clusters.
@@ -233,6 +235,9 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
         return this.setTags(command.tags);
       case "ping":
         return this.commandSwim({ kind: "ping", name: command.node, address: command.address });
+      case "checkKeys":
+        this.queries.checkKeys(this, command.address, command.queryTime);
+        return undefined;
       case "withdraw":
         return this.withdraw();
       case "shutdown":

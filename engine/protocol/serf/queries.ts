@@ -1,6 +1,6 @@
 /**
- * Acknowledges other members' queries, and answers those that Serf answers by itself. The only query that we
- * send is the vote on our name. Source: serf serf.go, Query, handleQuery, handleQueryResponse; query.go,
+ * Acknowledges other members' queries, and answers those that Serf answers by itself. We only send the vote
+ * on our name, and the check of our keys. Source: serf serf.go, Query, handleQuery, handleQueryResponse; query.go,
  * relayResponse; internal_query.go.
  */
 import type { Address } from "../../base/address.ts";
@@ -21,7 +21,8 @@ import {
   encodeKeyResponse,
   type KeyResponse,
 } from "./internalMessages.ts";
-import { LamportClock, LamportRing } from "./lamport.ts";
+import { KeyCheck } from "./keyCheck.ts";
+import { LamportClock, LamportRing, type LamportTime } from "./lamport.ts";
 import { memberRecord, type SerfMember, type SerfMembers } from "./members.ts";
 import {
   encodeSerfMessage,
@@ -76,8 +77,11 @@ export class Queries {
   readonly clock = new LamportClock();
   readonly ring = new LamportRing<number>((a, b) => a === b);
   private vote: NameVote | undefined;
+  private readonly keyCheck: KeyCheck;
 
-  constructor(private readonly options: QueriesOptions) {}
+  constructor(private readonly options: QueriesOptions) {
+    this.keyCheck = new KeyCheck(options.keyring);
+  }
 
   get deadline(): Instant {
     return this.vote?.endsAt ?? NEVER;
@@ -113,6 +117,12 @@ export class Queries {
     context.spread("queries", bytes);
   }
 
+  checkKeys(context: StepContext, to: Address, poolTime: LamportTime): void {
+    const { name, random, ownAddress } = this.options;
+    const time = Math.max(this.clock.time, poolTime);
+    this.keyCheck.ask(context, to, { time, id: random.uint32() >>> 1, ...ownAddress(), sourceNode: name });
+  }
+
   /** Takes a query that arrived; returns whether to pass it on. */
   handle(context: StepContext, query: Query): boolean {
     this.clock.witness(query.time);
@@ -134,7 +144,10 @@ export class Queries {
     return shallSpread;
   }
 
-  handleResponse(context: StepContext, { time, id, from, flags, payload }: QueryResponse): void {
+  handleResponse(context: StepContext, response: QueryResponse): void {
+    if (this.keyCheck.handleResponse(context, response)) return;
+
+    const { time, id, from, flags, payload } = response;
     const { vote } = this;
     if (vote?.query.time !== time || vote.query.id !== id || context.now > vote.endsAt)
       return context.event({
@@ -167,7 +180,8 @@ export class Queries {
       return context.event({ kind: "messageDropped", reason: `unhandled internal query '${query.name}'` });
     }
     const name = textFromBytes(query.payload);
-    if (name === this.options.name) return;
+    // An observer's table may be outdated, and the loser of this vote shuts down.
+    if (name === this.options.name || this.options.config.swim.onlyObserves) return;
     const member = this.options.members.find(name);
     const record = member === undefined ? undefined : memberRecord(member);
     this.sendResponse(context, query, encodeConflictResponse(record));

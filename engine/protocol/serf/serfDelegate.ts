@@ -13,7 +13,7 @@ import type { StepContext } from "./events.ts";
 import type { GossipQueue, GossipQueues } from "./gossipQueues.ts";
 import { LamportClock, LamportRing, type LamportTime, type RingVerdict } from "./lamport.ts";
 import type { SerfMembership } from "./membership.ts";
-import { candidateOf, type MergeGuard } from "./mergeGuard.ts";
+import { candidateOf, type IncomingMember, type MergeGuard } from "./mergeGuard.ts";
 import { decodeSerfMessage, type SerfMessage, type UserEvent } from "./messages.ts";
 import {
   decodeSerfPushPull,
@@ -31,6 +31,7 @@ export interface SerfParts extends StepContext {
     readonly name: string;
     readonly config: SerfConfig;
     readonly guard?: MergeGuard | undefined;
+    readonly ignores?: (member: IncomingMember) => boolean;
   };
   readonly tags: Tags;
   readonly gossip: GossipQueues;
@@ -105,7 +106,9 @@ export class SerfDelegate implements SwimDelegate {
 
   notifyAlive(alive: ReceivedAlive): string | undefined {
     // The guard doesn't apply to this node itself, which is in the pool already.
-    return alive.node === this.node.options.name ? undefined : this.refusal([alive], false);
+    if (alive.node === this.node.options.name) return undefined;
+    if (this.node.options.ignores?.(candidateOf(alive)) === true) return "it is ignored";
+    return this.refusal([alive], false);
   }
 
   notifyConflict(existing: SwimMember): void {
@@ -177,7 +180,8 @@ export class SerfDelegate implements SwimDelegate {
   }
 
   private refusal(members: readonly (PushPullNode | ReceivedAlive)[], isJoin: boolean): string | undefined {
-    const refusal = this.node.options.guard?.(members.map(candidateOf));
+    const { guard, ignores } = this.node.options;
+    const refusal = guard?.(members.map(candidateOf).filter((member) => ignores?.(member) !== true));
     if (refusal !== undefined) this.node.event({ kind: "mergeRefused", refusal, isJoin });
     return refusal?.reason;
   }

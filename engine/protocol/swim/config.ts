@@ -66,7 +66,7 @@ export interface SwimConfig {
   readonly verifiesBeforeReply: boolean;
   /**
    * Makes this node an observer, which may have the worst network of the pool. It answers and relays pings, passes on
-   * gossip, and refutes what is said about it. It accuses nobody, and its push/pulls have only its own row.
+   * gossip, and refutes what is said about it. It accuses nobody, takes no joins, and sends only its own row.
    */
   readonly onlyObserves: boolean;
   /** The address ranges that members must be in; undefined for any. */

@@ -105,7 +105,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     const membership = new Membership(name, table, config, parts);
     const packets = new Packets(config, table, broadcasts, delegate, this.security, codec, this.tally);
     const exchange = new StateExchange(name, address.port, config, membership, delegate);
-    const server = new Server(name, exchange, delegate, (stream, message, out) =>
+    const server = new Server(name, config.onlyObserves, exchange, delegate, (stream, message, out) =>
       this.streams.write(stream, message, out),
     );
 

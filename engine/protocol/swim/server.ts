@@ -15,9 +15,16 @@ import type { Conversation, OpenStream } from "./streams.ts";
 type Out = Outbox<SwimEvent>;
 type Write = (stream: OpenStream, message: StreamMessage, out: Out) => void;
 
+/**
+ * A restarted agent takes the first answer to a join for its whole pool, and an observer's has only one row. After an
+ * error, it tries the next member. Source: serf serf.go, handleRejoin.
+ */
+const NO_JOINS = "this member only observes the pool; join another one";
+
 export class Server implements Conversation {
   constructor(
     private readonly name: string,
+    private readonly onlyObserves: boolean,
     private readonly exchange: StateExchange,
     private readonly delegate: SwimDelegate,
     private readonly write: Write,
@@ -55,6 +62,8 @@ export class Server implements Conversation {
    * not mean that we merged anything.
    */
   private pushPull(now: Instant, stream: OpenStream, state: PushPull, out: Out): void {
+    if (state.join && this.onlyObserves) return this.write(stream, { kind: "err", error: NO_JOINS }, out);
+
     const refusal = this.exchange.refusalToReply(state);
     if (refusal === undefined) this.write(stream, this.exchange.localState(state.join), out);
     const whyNotMerged = refusal ?? this.exchange.merge(now, state, out);

@@ -78,6 +78,12 @@ export function isServer(view: PoolView, id: MemberId): boolean {
   );
 }
 
+/** Not a member of which only the name and its leave are known: it may have been anything, such as an observer. */
+function countsAsClient(view: PoolView, id: MemberId, states: Uint8Array): boolean {
+  const isTagless = roleOf(view, id) === "" && hasLeft(stateOf(states[id]));
+  return !isServer(view, id) && !isObserver(view, id) && !isTagless;
+}
+
 /**
  * Whether one of these members may really be a server: a server is missing whose name we don't know, and one of the
  * members has lost its tags.
@@ -137,7 +143,7 @@ export function datacenterParts(
       leader: "",
       spare: "",
     };
-  const clients = ids.filter((id) => !isServer(view, id) && !isObserver(view, id));
+  const clients = ids.filter((id) => countsAsClient(view, id, states));
   const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
   // Prefer the counts of the `ServerSummary`, which has only voters. But if it has more running servers than this group
   // does, it is out of date or covers more than the group (such as the servers of two merged clusters), so don't use

@@ -12,6 +12,13 @@ it("reads a key with the quotes and the setting that it was copied with", () => 
   expect(parseGossipKey(`encrypt = "${text}"`)).toEqual({ ok: true, value: new Uint8Array(32).fill(7) });
 });
 
+it("keeps every key of a pasted keyring, in its order", async () => {
+  const keys = [7, 8].map((byte) => new Uint8Array(32).fill(byte));
+  const secrets = new PoolSecrets(new Secrets(), new Memento(), "file:///ops");
+  await secrets.store("p", JSON.stringify(keys.map((key) => Buffer.from(key).toString("base64"))));
+  expect(await secrets.keys("p")).toEqual(keys);
+});
+
 it.each(["", "not base64!", "c2hvcnQ="])("refuses %j without repeating it", (text) => {
   const key = parseGossipKey(text);
   expect(key.ok).toBe(false);

@@ -51,6 +51,7 @@ export function wordsOfSerfEvent(
       return words === undefined ? undefined : { news: "swim", words };
     }
     case "coordinateHeard":
+    case "keysChecked":
     case "messageDropped":
       return undefined;
     default:

@@ -20,6 +20,7 @@ import type { MemberProbe, PoolMemory, ProbeAnswer } from "../../../view/request
 import type { PoolInfo, PoolProblem, OwnTraffic } from "../../../view/pool/poolView.ts";
 import type { Vitals } from "../../../view/pool/vitals.ts";
 import type { WireAnswer, WireRequest } from "../../../view/requests/wireMessages.ts";
+import { decodeSerfPushPull } from "../../../protocol/serf/pushPullMessage.ts";
 import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
 import { budgetRates, guestBudget, type GuestBudget } from "../../../observe/client/guest/budget.ts";
 import { GuestTransport } from "../../../observe/client/guest/guestTransport.ts";
@@ -188,6 +189,12 @@ export class GuestPool extends FedPool implements PoolSource {
       this.probes.set(probeId, resolve);
       this.driver.command({ kind: "probe", probeId, probe });
     });
+  }
+
+  /** Serf's Lamport clock of queries in the last push/pull; 0 without one. */
+  get lastQueryTime(): number {
+    const state = decodeSerfPushPull(this.userState);
+    return state.ok ? state.value.queryTime : 0;
   }
 
   wireMessages(request: WireRequest): WireAnswer {

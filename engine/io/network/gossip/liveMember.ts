@@ -72,6 +72,20 @@ export class LiveMember {
     return finished;
   }
 
+  /** How many keys of the member at `address` we lack; undefined if it hasn't answered after `timeoutMs`. */
+  checkKeys(address: Address, queryTime: number, timeoutMs: number): Promise<number | undefined> {
+    return new Promise((resolve) => {
+      const finish = (lacking?: number): void => {
+        clearTimeout(timer);
+        stop();
+        resolve(lacking);
+      };
+      const timer = setTimeout(() => finish(), timeoutMs);
+      const stop = this.onEvent((event) => event.kind === "keysChecked" && finish(event.lacking));
+      this.command({ kind: "checkKeys", address, queryTime });
+    });
+  }
+
   /** Leaves the pool. Resolves after the leave was announced and has had time to spread. */
   async leave(): Promise<void> {
     const left = this.next(

@@ -6,8 +6,8 @@
  * and it keeps running. Our member adds the gossip that it hears (`memberEvents.ts`). It never declares another member
  * suspect (`onlyObserves` of `SwimConfig`), and isn't in the member table that users see.
  *
- * Our member must never help two pools to merge. If, say, members of ams appear in the pool of fra, it withdraws (stops
- * forwarding gossip, and leaves), and only the guest goes on.
+ * Our member withdraws (stops forwarding gossip, and leaves) as soon as it would harm the pool, and only the guest goes on:
+ * if members of another pool appear, if UDP doesn't work, or if it lacks one of the pool's keys.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { formatAddress, type Address } from "../../../base/address.ts";
@@ -16,11 +16,13 @@ import { msg, type Message } from "../../../base/message.ts";
 import { handleMemberEvent } from "../../../observe/client/memberEvents.ts";
 import { laneGuard } from "../../../protocol/products/mergeGuards.ts";
 import { reconnectTimeoutMs } from "../../../protocol/products/reconnectTimeout.ts";
-import { OBSERVER_TAGS } from "../../../protocol/products/tags.ts";
+import { isObserver, OBSERVER_TAGS } from "../../../protocol/products/tags.ts";
 import { laneOf, rangesToRead, type JoinIdentity } from "../../../observe/client/connection/admission.ts";
+import { MemberLink } from "../../../observe/client/connection/memberLink.ts";
 import { buildVitals } from "../../../observe/client/poolSource.ts";
 import { asObserver, consulLan, serfAgent, type SerfConfig } from "../../../protocol/serf/config.ts";
 import type { SerfEvent } from "../../../protocol/serf/events.ts";
+import type { SwimEvent } from "../../../protocol/swim/events.ts";
 import { lan, wan } from "../../../protocol/swim/config.ts";
 import type { OwnTraffic, PoolInfo, PoolProblem, PoolView } from "../../../view/pool/poolView.ts";
 import type { Vitals } from "../../../view/pool/vitals.ts";
@@ -34,6 +36,8 @@ export interface MemberPoolOptions extends GuestPoolOptions {
    * What a guest saw before joining. Together with the IP ranges that the user allowed, it defines who belongs to the pool.
    */
   readonly seen: PoolView;
+  /** The pool's Lamport clock of queries, as that guest saw it. */
+  readonly queryTime: number;
   /** Called at the end of `detach`, with whether a member's list has shown that ours has left. */
   readonly onLeft?: ((isConfirmed: boolean) => void) | undefined;
 }
@@ -42,14 +46,22 @@ export interface MemberPoolOptions extends GuestPoolOptions {
 const LEAVE_MS_MAX = 20_000;
 /** The time for the guest's first list, ms. */
 const FIRST_LIST_MS_MAX = 10_000;
+/** A check of the keys travels by UDP, so it is repeated. */
+const KEY_CHECK_TRIES = 3;
+const KEY_CHECK_MS_MAX = 1_000;
+
+const ALL_KEYS = msg`Give it all keys of the pool's keyring, or join after the key rotation.`;
 
 export class MemberPool extends GuestPool {
   readonly member: LiveMember;
   /**
-   * The `ip:port` of the seed (the member that the user named) and of each known member. Replies to Serf queries may go only
-   * to these.
+   * The `ip:port` of each known member. Serf's queries and replies may go only to these, and to the seed (the member
+   * that the user named). Each has the name of the member that took it last.
    */
-  private readonly addresses: Set<string>;
+  private readonly addresses = new Map<string, string>();
+  private readonly link: MemberLink;
+  private readonly hasKeys: boolean;
+  private readonly queryTime: number;
   private readonly identity: JoinIdentity;
   private readonly seed: Address;
   private readonly onLeft: MemberPoolOptions["onLeft"];
@@ -60,7 +72,7 @@ export class MemberPool extends GuestPool {
   private goneNow: () => void = () => undefined;
   private isDetached = false;
 
-  constructor({ identity, seen, onLeft, ...options }: MemberPoolOptions) {
+  constructor({ identity, seen, queryTime, onLeft, ...options }: MemberPoolOptions) {
     super({ ...options, bindIp: identity.address.ip, confirmed: rangesToRead(seen, options.confirmed) });
     const { info, seed, confirmed } = options;
     // The member and the guest share one keyring, so the guest also follows a key rotation that the member receives.
@@ -69,20 +81,23 @@ export class MemberPool extends GuestPool {
     this.seed = seed;
     this.onLeft = onLeft;
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
-    this.addresses = new Set([formatAddress(seed)]);
+    this.hasKeys = keyring !== undefined;
+    this.queryTime = queryTime;
+
+    const config = asObserver(configOf(info));
+    this.link = new MemberLink(config.swim.probeIntervalMs);
 
     const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
-    // The merge guard refuses members that don't belong to the pool, as `seen` and the allowed ranges define it.
-    const guard = laneGuard(laneOf(seen, confirmed, identity.name, isMember));
     this.member = new LiveMember({
       ...identity,
       label,
       tags: OBSERVER_TAGS,
-      config: asObserver(configOf(info)),
-      // Exempt our own member from the merge guard: the pool lists it too, and its address may be outside the ranges.
-      guard: (candidates) =>
-        guard(candidates.filter(({ name, ip }) => name !== identity.name || ip !== identity.address.ip)),
-      mayReach: (to) => this.addresses.has(formatAddress(to)),
+      config,
+      // It refuses members that don't belong to the pool, as `seen` and the allowed ranges define it.
+      guard: laneGuard(laneOf(seen, confirmed, isMember)),
+      // Observers, also our own, are often outside those ranges, and have nothing to tell each other.
+      ignores: ({ tags }) => isObserver(tags),
+      mayReach: (to) => this.addresses.has(formatAddress(to)) || formatAddress(to) === formatAddress(seed),
       keyring,
     });
 
@@ -101,6 +116,13 @@ export class MemberPool extends GuestPool {
       (error: unknown) => noListener(address, error),
     );
     if (problem !== undefined) return fail(problem);
+
+    if (await this.lacksKey(this.seed)) {
+      this.member.end();
+      const message = msg`Didn't join: the pool has a gossip key that Lanekeeper lacks, so keyring commands would fail.`;
+      return fail({ kind: "refused", message, advice: ALL_KEYS });
+    }
+
     this.member.onEvent((event) => this.handleSerf(event));
     const { reached, failures } = await this.member.join([this.seed], true);
     if (reached > 0) {
@@ -129,12 +151,12 @@ export class MemberPool extends GuestPool {
   }
 
   /**
-   * Whether the last list had our member as left. Also true if another member has taken over our name: that one will
+   * Whether the last list had our member as left, or no longer at all. Also true if another member has taken over our name: that one will
    * stay listed, so there is nothing to wait for.
    */
   private get isOutOfPool(): boolean {
     const own = this.observer.viewBuilder.get("observers")?.find(({ name }) => name === this.identity.name);
-    return this.hasLostName || own?.state === "left";
+    return this.hasLostName || own?.state === "left" || own?.state === "reaped";
   }
 
   private nextAnswer(): Promise<unknown> {
@@ -148,11 +170,19 @@ export class MemberPool extends GuestPool {
     switch (event.kind) {
       case "memberJoined":
       case "memberUpdated":
-        return void this.addresses.add(formatAddress(event.member));
+        return void this.addresses.set(formatAddress(event.member), event.name);
       case "memberReaped":
-        return void this.addresses.delete(formatAddress(event.member));
+        // Its replacement may have the same address.
+        if (this.addresses.get(formatAddress(event.member)) === event.name)
+          this.addresses.delete(formatAddress(event.member));
+        return;
+      case "swim":
+        return event.event.kind === "probeFinished" ? void this.handleProbe(event.event) : undefined;
       case "mergeRefused":
-        return this.withdraw(event.refusal.reason);
+        return this.withdraw(
+          msg`A member of another pool appeared: ${event.refusal.reason}. Lanekeeper stopped exchanging states and is leaving the pool.`,
+          msg`It goes on observing as a guest.`,
+        );
       case "nameVoteFinished":
         return event.isWon ? undefined : this.loseName();
       case "left":
@@ -160,6 +190,34 @@ export class MemberPool extends GuestPool {
       default:
         return;
     }
+  }
+
+  private async handleProbe({
+    target,
+    outcome,
+  }: Extract<SwimEvent, { kind: "probeFinished" }>): Promise<void> {
+    const news = this.link.handleProbe(wallMs(), outcome);
+    if (news === "noUdp")
+      return this.withdraw(
+        msg`UDP doesn't get through between the members and ${formatAddress(this.identity.address)}, so keyring commands and queries would fail. Lanekeeper is leaving the pool, and goes on as a guest.`,
+        msg`Open that port for UDP, and join again.`,
+      );
+
+    const address = news === "isBack" ? this.member.node.swim.member(target)?.address : undefined;
+    if (address !== undefined && (await this.lacksKey(address)))
+      this.withdraw(
+        msg`The pool has a new gossip key that Lanekeeper lacks, so keyring commands would fail. Lanekeeper is leaving the pool, and goes on as a guest.`,
+        ALL_KEYS,
+      );
+  }
+
+  /** False also if that member doesn't answer. Without a key we don't ask: an agent that has none would log an error. */
+  private async lacksKey(address: Address): Promise<boolean> {
+    for (let tries = 0; this.hasKeys && tries < KEY_CHECK_TRIES; tries += 1) {
+      const lacking = await this.member.checkKeys(address, this.queryTime, KEY_CHECK_MS_MAX);
+      if (lacking !== undefined) return lacking > 0;
+    }
+    return false;
   }
 
   /** Another member has our name and won the pool's vote on it. Our node has already stopped sending. */
@@ -170,15 +228,13 @@ export class MemberPool extends GuestPool {
     this.goneNow();
   }
 
-  /**
-   * Unknown members are joining, perhaps a whole pool. Stop exchanging state and forwarding gossip, and
-   * leave.
-   */
-  private withdraw(reason: string): void {
+  private withdraw(message: Message, advice: Message): void {
     if (this.hasWithdrawn) return;
-    const message = msg`A member of another pool appeared: ${reason}. Lanekeeper stopped exchanging states and is leaving the pool.`;
-    this.goOnAsGuest(message, msg`It goes on observing as a guest.`);
+    this.goOnAsGuest(message, advice);
     this.member.command({ kind: "withdraw" });
+
+    // A node that has left would go on probing.
+    void this.gone.then(() => this.member.end());
   }
 
   private goOnAsGuest(message: Message, advice: Message): void {
@@ -226,6 +282,6 @@ function noListener(address: Address, error: unknown): PoolProblem {
 }
 
 function notJoined(seed: Address, reason: Message): PoolProblem {
-  const message = msg`Didn't join through ${formatAddress(seed)}: ${reason}. The pool received nothing from Lanekeeper.`;
+  const message = msg`Didn't join through ${formatAddress(seed)}: ${reason}. The pool has no new member.`;
   return { kind: "refused", message, advice: msg`Observe it as a guest to see who is in it.` };
 }

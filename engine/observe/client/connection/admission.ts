@@ -5,7 +5,9 @@
 import { isLoopback, addressRange, formatAddress, type Address, type Cidr } from "../../../base/address.ts";
 import { listed, msg, t, term, textOf, type Message } from "../../../base/message.ts";
 import { agentProductOf, isWanPool, productOfRole, PRODUCTS } from "../../../base/products.ts";
-import { isConsulServer, type PoolLane } from "../../../protocol/products/mergeGuards.ts";
+import { buildOf, isAtLeast, isConsulServer, type PoolLane } from "../../../protocol/products/mergeGuards.ts";
+import { RECONNECT_TAG_SINCE } from "../../../protocol/products/reconnectTimeout.ts";
+import { OBSERVER_KEPT_MINUTES } from "../../../protocol/products/tags.ts";
 import { nodeOfWanName } from "../../../protocol/products/wanNames.ts";
 import { ownDatacenter } from "../../../view/members/datacenters.ts";
 import {
@@ -16,6 +18,7 @@ import {
   type PoolView,
 } from "../../../view/pool/poolView.ts";
 import type { JoinPlan } from "../../../view/requests/poolProtocol.ts";
+import { hasGivenUpName } from "../members/joinedObservers.ts";
 import { validCidrs } from "./ranges.ts";
 
 /** The name and address under which an observer wants to join. */
@@ -64,8 +67,7 @@ export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): 
     );
   }
 
-  // An observer that has left has given up its name.
-  const observers = (view.observers ?? []).filter(({ state }) => state !== "left" && state !== "unknown");
+  const observers = (view.observers ?? []).filter((observer) => !hasGivenUpName(observer));
   const namesake = [...members, ...observers].find((member) => member.name === name);
   if (namesake !== undefined) {
     return refused(
@@ -92,17 +94,36 @@ export function joinedPoolName(view: PoolView): string {
   return (view.info.kind === "consul" && ownDatacenter(view)) || view.info.name;
 }
 
-/** What joining gains, and what it costs. The user reads and confirms this first. */
+/** What joining gains, and each cost in one line. The user reads and confirms this first. */
 export function consequencesOfJoining({ name, address }: JoinIdentity, view: PoolView): string {
-  const { kind } = view.info;
+  const { kind, encrypted } = view.info;
   const pool = kind === "consul" ? msg`the LAN pool of ${joinedPoolName(view)}` : joinedPoolName(view);
-  const hours = agentProductOf(kind).keptHours;
   return [
     msg`You see who suspects whom. The members of ${pool} list ${name} at ${formatAddress(address)}. It answers pings, accuses nobody, and leaves if another pool merges in.`,
-    msg`If this machine sleeps or its link is bad, the members lose a relay for their pings, and list ${name} as failed for up to ${hours} hours. That can trigger alerts.`,
+    msg`A small pool takes longer to call a member failed: with three members, about 11 seconds instead of 4.`,
+    msg`If this machine sleeps or its link is bad, the members lose a relay for their pings, and list ${name} as failed. That can trigger alerts.`,
+    msg`After it has left or failed, it stays listed for ${timeListed(view)}.`,
+    kind === "consul"
+      ? msg`While it is listed, the leader logs a warning about it every minute.`
+      : msg`The agents' event handlers run when it joins, leaves, or fails.`,
+    ...(encrypted === true
+      ? [
+          msg`It takes part in keyring commands, and gets new keys. A command fails if it can't answer just then.`,
+        ]
+      : []),
   ]
     .map((line) => textOf(line))
     .join("\n");
+}
+
+function timeListed(view: PoolView): Message {
+  const agents = rowsOf(view).filter((member) => isConsulAgent(member) && member.state === "alive");
+  const forgetsSoon = agents.every(({ tags }) =>
+    isAtLeast(buildOf(Object.entries(tags)), RECONNECT_TAG_SINCE),
+  );
+  return view.info.kind === "consul" && forgetsSoon
+    ? msg`about ${OBSERVER_KEPT_MINUTES} minutes`
+    : msg`up to ${agentProductOf(view.info.kind).keptHours} hours`;
 }
 
 /** For a leave that no member's list has confirmed. Valid names need no quotes. */
@@ -132,20 +153,18 @@ export function rangesToRead(view: PoolView, confirmed: readonly Cidr[]): readon
 export function laneOf(
   view: PoolView,
   ranges: readonly Cidr[],
-  ownName: string,
   isKnown: (name: string) => boolean,
 ): PoolLane {
   const members = rowsOf(view);
   const seen = new Set(members.map(({ name }) => name));
   const isConsul = members.some(isConsulAgent);
-  const guests = isConsul ? members.filter((member) => !isConsulAgent(member)).map(({ name }) => name) : [];
   return {
     product: isConsul ? "consul" : "serf",
     plane: "lan",
     datacenter: members.find(isConsulAgent)?.tags["dc"] ?? "",
     ranges,
     isKnown: (name) => seen.has(name) || isKnown(name),
-    guests: [...guests, ownName],
+    guests: isConsul ? members.filter((member) => !isConsulAgent(member)).map(({ name }) => name) : [],
   };
 }
 

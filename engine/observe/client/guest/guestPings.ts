@@ -1,8 +1,7 @@
 /** A guest's pings, over UDP: one member or link a second. An ack shows that the member answers, and carries its gossip. */
-import { sameBytes } from "../../../base/bytes.ts";
 import type { Outbox } from "../../../base/machine.ts";
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
-import { OBSERVER_META } from "../../../protocol/products/tags.ts";
+import { isObserverMeta } from "../../../protocol/products/tags.ts";
 import { decodeCoordinate, type VivaldiCoordinate } from "../../../protocol/serf/coordinate.ts";
 import { decodeLeaveIntent, type LeaveIntent } from "../../../protocol/serf/messages.ts";
 import type {
@@ -282,7 +281,7 @@ export class GuestPings {
 
     switch (message.kind) {
       case "alive":
-        if (!sameBytes(message.meta, OBSERVER_META)) {
+        if (!isObserverMeta(message.meta)) {
           rounds.addNewcomer(message);
           rounds.followUp(message);
         }

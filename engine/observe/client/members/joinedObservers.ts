@@ -3,8 +3,7 @@
  * rule can have them. Only `PoolView.observers` names them.
  */
 import { formatAddress, type Address } from "../../../base/address.ts";
-import { sameBytes } from "../../../base/bytes.ts";
-import { OBSERVER_META } from "../../../protocol/products/tags.ts";
+import { isObserverMeta } from "../../../protocol/products/tags.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { JoinedObserver, MemberState } from "../../../view/pool/poolView.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
@@ -13,7 +12,12 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 const OBSERVERS_MAX = 20;
 
 export function isObserverRow(rows: PushPullColumns, row: number): boolean {
-  return rows.metaBytes[row] === OBSERVER_META.length && sameBytes(rows.meta(row), OBSERVER_META);
+  return isObserverMeta(rows.meta(row));
+}
+
+/** "unknown": only our memory has it. "reaped": the pool has forgotten it. */
+export function hasGivenUpName({ state }: JoinedObserver): boolean {
+  return state === "left" || state === "reaped" || state === "unknown";
 }
 
 export class JoinedObservers {
@@ -30,7 +34,7 @@ export class JoinedObservers {
   /** Takes an observer that is listed with its tags. Returns whether it is kept out of the view. */
   take(name: string, address: Address, state: MemberState): boolean {
     if (!this.byName.has(name) && this.byName.size >= OBSERVERS_MAX) {
-      const former = [...this.byName.values()].find((each) => ["left", "unknown"].includes(each.state));
+      const former = [...this.byName.values()].find(hasGivenUpName);
       if (former === undefined) return false;
       this.byName.delete(former.name);
     }
@@ -52,6 +56,12 @@ export class JoinedObservers {
   setState(name: string, state: MemberState): void {
     const known = this.byName.get(name);
     if (known !== undefined) this.set({ ...known, state });
+  }
+
+  /** Takes a whole list. Consul soon forgets an observer that has failed. */
+  handleList(isListed: (name: string) => boolean): void {
+    for (const { name, state } of this.byName.values())
+      if (state === "failed" && !isListed(name)) this.setState(name, "reaped");
   }
 
   /** An agent has this name, so it is no longer an observer's. */

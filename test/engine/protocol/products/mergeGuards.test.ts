@@ -8,12 +8,7 @@ import {
   wanGuard,
 } from "../../../../engine/protocol/products/mergeGuards.ts";
 import { wanName } from "../../../../engine/protocol/products/wanNames.ts";
-import {
-  clientTags,
-  OBSERVER_TAGS,
-  serverLanTags,
-  serverWanTags,
-} from "../../../../engine/protocol/products/tags.ts";
+import { clientTags, serverLanTags, serverWanTags } from "../../../../engine/protocol/products/tags.ts";
 import type { IncomingMember } from "../../../../engine/protocol/serf/mergeGuard.ts";
 import type { Tags } from "../../../../engine/protocol/serf/tags.ts";
 
@@ -158,7 +153,6 @@ describe("a lane", () => {
   it.each([
     ["a new member that comes alone", { isKnown: () => false }, [candidate("new", clientTags(identity))]],
     ["an observer that it knows by name", {}, [candidate("obs", [["role", "observer"]])]],
-    ["another observer", {}, [candidate("other", OBSERVER_TAGS)]],
     [
       "a table with one member of ours",
       { isKnown: (name) => name === "web" },

@@ -109,17 +109,38 @@ it("may join a pool of Serf that has WAN timings", () => {
 it("says before joining which pool it is, what is gained, and what a bad link costs", () => {
   const consul = consequencesOfJoining(identity, viewOf(members, { name: "ams, dc1 and nyc" }));
   expect(consul).toMatch(/who suspects whom.*the LAN pool of dc1 list observer at 10\.0\.0\.9:8301/);
-  expect(consul).toMatch(/lose a relay.*list observer as failed for up to 72 hours/);
+  expect(consul).toMatch(/^A small pool takes longer to call a member failed/m);
+  expect(consul).toMatch(/lose a relay.*list observer as failed/);
+  expect(consul).toMatch(/the leader logs a warning/);
   expect(consul).not.toContain("ams");
-  expect(consequencesOfJoining(identity, viewOf(members, { kind: "serf" }))).toMatch(/for up to 24 hours/);
+  expect(consul).not.toContain("keyring");
+  expect(consequencesOfJoining(identity, viewOf(members, { encrypted: true }))).toContain("keyring commands");
+  expect(consequencesOfJoining(identity, viewOf(members, { kind: "serf" }))).toContain("event handlers");
 });
 
-it("gives an observer no row, whether it runs or has left", () => {
-  const own: Row = ["observer", "10.0.0.8", Object.fromEntries(OBSERVER_TAGS)];
+it.each([
+  ["consul", ["2.0.3:abc", "1.9.0:abc"], "about 2 minutes"],
+  ["consul", ["2.0.3:abc", "1.8.7:"], "up to 72 hours"],
+  ["serf", [], "up to 24 hours"],
+] as const)("says how long %s %j lists an observer that is gone", (kind, builds, time) => {
+  const agents = builds.map((build, at): Row => [`a${at}`, `10.0.0.${at + 1}`, { ...client(), build }]);
+  expect(consequencesOfJoining(identity, viewOf(agents, { kind }))).toContain(`stays listed for ${time}`);
+});
+
+it.each([
+  ["this release", Object.fromEntries(OBSERVER_TAGS)],
+  ["0.5.0", { role: "observer", by: "lanekeeper" }],
+  ["any order of tags", { zone: "laboratory", by: "lanekeeper", role: "observer" }],
+])("gives an observer of %s no row, whether it runs or has left", (_, tags) => {
+  const own: Row = ["observer", "10.0.0.8", tags];
   for (const left of [[], ["observer"]]) {
     const { count, observers } = viewOf([...members, own], {}, left);
     expect([count, observers?.map(({ name }) => name)]).toEqual([2, ["observer"]]);
   }
+});
+
+it("takes nobody for an observer by its name or its role alone", () => {
+  expect(viewOf([...members, ["observer-a", "10.0.0.8", { role: "observer" }]]).count).toBe(3);
 });
 
 it("joins under a role that Consul's leader does not register", () => {
@@ -128,13 +149,8 @@ it("joins under a role that Consul's leader does not register", () => {
 });
 
 it("counts the members that the guest saw as the pool, and those that joined since", () => {
-  const lane = laneOf(
-    viewOf([...members, ["probe", "10.0.0.3", {}]]),
-    [],
-    "observer",
-    (name) => name === "new",
-  );
-  expect(lane).toMatchObject({ product: "consul", datacenter: "dc1", guests: ["probe", "observer"] });
+  const lane = laneOf(viewOf([...members, ["probe", "10.0.0.3", {}]]), [], (name) => name === "new");
+  expect(lane).toMatchObject({ product: "consul", datacenter: "dc1", guests: ["probe"] });
   expect(["srv", "new", "other"].map((name) => lane.isKnown(name))).toEqual([true, true, false]);
 });
 
