@@ -1,6 +1,7 @@
 /** Decodes the lines of a recording into updates. Checks every index in them before it is used. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { type Sentence, t } from "../../base/message.ts";
+import type { CensusView } from "../../view/pool/census.ts";
 import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/pool/columns.ts";
 import type { ViewDelta } from "../../view/pool/delta.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/pool/event.ts";
@@ -16,6 +17,7 @@ import {
   savedName,
   type DeltaLine,
   type EventLine,
+  type LineCensus,
   type LineColumns,
   type LineFinding,
   type LineReporter,
@@ -76,7 +78,12 @@ export class LineDecoder {
       ...(line.isSilent === true && { isSilent: true }),
       traffic: line.traffic ?? NO_TRAFFIC,
       ...(raft === undefined ? {} : { raft: raft.map(fromPublicFields) }),
-      ...(line.servers && { servers: line.servers.map(decodeServers) }),
+      ...defined({
+        servers: line.servers?.map(decodeServers),
+        census: line.census && decodeCensus(line.census),
+        unreadRings: line.unreadRings,
+        hasLoneIngester: line.hasLoneIngester,
+      }),
     });
   }
 
@@ -94,6 +101,7 @@ export class LineDecoder {
       findings,
       raft,
       servers,
+      census,
       ...lists
     } = line;
 
@@ -119,6 +127,7 @@ export class LineDecoder {
         raft: raft?.map(fromPublicFields),
         findings: findings?.map(decodeFinding),
         servers: servers?.map(decodeServers),
+        census: census && decodeCensus(census),
         kind: undefined,
         sentences: undefined,
       }),
@@ -215,6 +224,10 @@ export function decodeSentence({ pattern, facts }: LineSentence): Sentence {
 
 function decodeFinding({ subject, ...finding }: LineFinding): FindingRow {
   return { ...finding, kind: fromPublicKind(finding.kind), ...(subject && { subject }) };
+}
+
+function decodeCensus(doubts: LineCensus): CensusView {
+  return { ...doubts, by: [], groups: [] };
 }
 
 function decodeServers({ leader, mayFail, ...rest }: LineServers): ServerSummary {

@@ -153,6 +153,21 @@ const serverSummary = v.object({
 
 const side = v.object({ name: text, members });
 
+const census = v.object({
+  question: v.exactOptional(
+    v.object({
+      id: text,
+      sentence: text,
+      sides: v.array(v.string()),
+      arrived: v.exactOptional(v.array(text)),
+      caution: text,
+    }),
+  ),
+  leftOfTwoSets: v.exactOptional(v.array(text)),
+  mayBeTwoSets: v.exactOptional(v.boolean()),
+});
+export type LineCensus = v.InferOutput<typeof census>;
+
 const lists = {
   accusations: v.optional(
     v.array(v.object({ accused: member, accuser: member, sinceMs: time, incarnation: count })),
@@ -192,6 +207,9 @@ const lists = {
       }),
     ),
   ),
+  census: v.optional(census),
+  unreadRings: v.optional(v.array(v.object({ role: text, isLost: v.boolean() }))),
+  hasLoneIngester: v.optional(v.boolean()),
   isSilent: v.optional(v.boolean()),
   problems: v.optional(v.array(problem)),
   traffic: v.optional(

@@ -6,6 +6,7 @@
 import { parseIp } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { mapArguments, type Message } from "../../base/message.ts";
+import type { CensusView } from "../../view/pool/census.ts";
 import { textColumns, type MemberColumns } from "../../view/pool/columns.ts";
 import type { ViewDelta } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
@@ -78,7 +79,7 @@ export class Redactor {
     );
   }
 
-  private lists({ info, reporters, edges, findings, raft, servers, kube }: Lists): Lists {
+  private lists({ info, reporters, edges, findings, census, raft, servers, kube }: Lists): Lists {
     const idOf = (id: string): string => redactText(id, this.names, isFixedPartOfId);
     return {
       ...(info === undefined ? {} : { info: this.info(info) }),
@@ -87,6 +88,7 @@ export class Redactor {
         : { reporters: reporters.map((each) => ({ ...each, address: this.names.ofAddress(each.address) })) }),
       ...(raft === undefined ? {} : { raft: raft.map((each) => this.raft(each)) }),
       ...(servers === undefined ? {} : { servers: servers.map((each) => this.servers(each)) }),
+      ...(census === undefined ? {} : { census: this.census(census) }),
       ...(kube === undefined ? {} : { kube: { context: "", namespace: "" } }),
       ...(edges === undefined
         ? {}
@@ -109,6 +111,21 @@ export class Redactor {
               ...(finding.sides && { sides: [this.side(finding.sides[0]), this.side(finding.sides[1])] }),
             })),
           }),
+    };
+  }
+
+  private census({ question, leftOfTwoSets, ...census }: CensusView): CensusView {
+    return {
+      ...census,
+      ...(leftOfTwoSets && { leftOfTwoSets: leftOfTwoSets.map(this.member) }),
+      ...(question && {
+        question: {
+          ...question,
+          id: this.names.of(`id/${question.id}`),
+          sides: question.sides.map((side) => this.names.of(side)),
+          ...(question.arrived && { arrived: question.arrived.map(this.member) }),
+        },
+      }),
     };
   }
 

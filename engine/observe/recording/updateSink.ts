@@ -4,6 +4,7 @@
  */
 import type { Message } from "../../base/message.ts";
 import type { PoolSource } from "../client/poolSource.ts";
+import type { CensusQuestion, CensusView } from "../../view/pool/census.ts";
 import type { ViewDelta } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { FindingRow, PoolProblem, PoolView, Reporter } from "../../view/pool/poolView.ts";
@@ -70,7 +71,7 @@ export class WatchedSource implements PoolSource {
   }
 }
 
-/** A copy of the update with `change` applied to the messages of its findings, problems and events. */
+/** A copy of the update with `change` applied to the messages of its findings, census, problems and events. */
 export function mapMessages(entry: RecordedUpdate, change: (message: Message) => Message): RecordedUpdate {
   const problemOf = (problem: PoolProblem): PoolProblem => ({
     ...problem,
@@ -89,7 +90,21 @@ export function mapMessages(entry: RecordedUpdate, change: (message: Message) =>
     toBeCertain: change(finding.toBeCertain),
     firstStep: change(finding.firstStep),
   });
-  const listsOf = ({ reporters, findings, problems }: PoolView | ViewDelta) => ({
+  // Of a census, a recording keeps only what leaves a doubt.
+  const censusOf = ({ question, leftOfTwoSets, mayBeTwoSets }: CensusView): CensusView => ({
+    by: [],
+    groups: [],
+    ...(question && { question: questionOf(question) }),
+    ...(leftOfTwoSets && { leftOfTwoSets }),
+    ...(mayBeTwoSets && { mayBeTwoSets }),
+  });
+  const questionOf = ({ step: _step, ...question }: CensusQuestion): CensusQuestion => ({
+    ...question,
+    sentence: change(question.sentence),
+    caution: change(question.caution),
+  });
+  const listsOf = ({ reporters, findings, census, problems }: PoolView | ViewDelta) => ({
+    ...(census && { census: censusOf(census) }),
     ...(reporters && { reporters: reporters.map(reporterOf) }),
     ...(findings && { findings: findings.map(findingOf) }),
     ...(problems && { problems: problems.map(problemOf) }),

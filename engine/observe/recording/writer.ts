@@ -4,7 +4,7 @@
  */
 import { ENGLISH, textOf, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/pool/columns.ts";
-import type { ViewDelta } from "../../view/pool/delta.ts";
+import type { ViewDelta, WholeParts } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { FindingRow, MergeSide, PoolView, Reporter } from "../../view/pool/poolView.ts";
 import {
@@ -27,13 +27,10 @@ import { toPublicKind, toPublicFields } from "../../view/kinds/publicNames.ts";
 const NOT_RECORDED = {
   overdueAtMs: undefined,
   revision: undefined,
-  census: undefined,
   lastElected: undefined,
   deadInstances: undefined,
   ringCopy: undefined,
-  unreadRings: undefined,
   removedDatacenters: undefined,
-  hasLoneIngester: undefined,
   named: undefined,
   peers: undefined,
   kube: undefined,
@@ -145,6 +142,7 @@ export class LineEncoder {
     const lists = editable({
       ...rest,
       ...NOT_RECORDED,
+      ...doubtsOf(rest),
       info: recordedInfo(rest.info),
       findings: rest.findings.map(encodeFinding),
       raft: rest.raft?.map(toPublicFields),
@@ -174,6 +172,7 @@ export class LineEncoder {
       ...editable({
         ...rest,
         ...NOT_RECORDED,
+        ...doubtsOf(rest),
         info: rest.info && recordedInfo(rest.info),
         findings: rest.findings?.map(encodeFinding),
         raft: rest.raft?.map(toPublicFields),
@@ -192,6 +191,16 @@ export class LineEncoder {
     this.answers = new Map(reporters.map(({ address, states }) => [address, states]));
     return lines;
   }
+}
+
+/** What keeps a report from calling the pool healthy. JSON has no `undefined`, so a doubt that ends needs another value. */
+function doubtsOf(parts: Partial<WholeParts>) {
+  const { census, unreadRings = [], hasLoneIngester = false } = parts;
+  return {
+    census: census && { ...census, by: undefined, groups: undefined },
+    unreadRings: "unreadRings" in parts ? unreadRings : undefined,
+    hasLoneIngester: "hasLoneIngester" in parts ? hasLoneIngester : undefined,
+  };
 }
 
 function encodeSentence({ pattern, args }: Sentence): LineSentence {

@@ -355,8 +355,8 @@ export interface PoolView {
   readonly edges: readonly EdgeRow[];
   readonly findings: readonly FindingRow[];
   /**
-   * The members grouped by tags, names or networks, to spot two pools that have merged. Absent before the first answer,
-   * and in recordings.
+   * The members grouped by tags, names or networks, to spot two pools that have merged. Absent before the first answer.
+   * A recording has no groups.
    */
   readonly census?: CensusView;
   readonly problems: readonly PoolProblem[];
@@ -394,12 +394,12 @@ export interface PoolView {
   readonly deadInstances?: readonly DeadInstance[] | undefined;
   /** The rings according to the member whose address the user gave. Absent in recordings. */
   readonly ringCopy?: RingCopy | undefined;
-  /** The rings whose pages the member should show, but doesn't. Absent in recordings. */
+  /** The rings whose pages the member should show, but doesn't. */
   readonly unreadRings?: readonly UnreadRing[] | undefined;
   /** The datacenters that the asked server has dropped without a restart, as after a force-leave. Absent in recordings. */
   readonly removedDatacenters?: readonly string[] | undefined;
-  /** The ring has one ingester, and the replication factor is unknown. Absent in recordings. */
-  readonly hasLoneIngester?: true | undefined;
+  /** The ring has one ingester, and the replication factor is unknown. */
+  readonly hasLoneIngester?: boolean | undefined;
   /** The pairs of datacenters between whose servers the last ping was answered. Absent in recordings. */
   readonly passingLinks?: readonly (readonly [string, string])[];
   /** Only for a pool that is read through `kubectl`. Absent in recordings. */

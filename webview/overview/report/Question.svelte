@@ -50,7 +50,7 @@
       {/if}
     </section>
   {/if}
-  {#if shows !== "text"}
+  {#if shows !== "text" && dashboard.pool.isLive}
     <div class="offers-row remedy" use:passFocus>
       <Button
         label={t`They Are Meant to Be One Pool`}
