@@ -6,7 +6,6 @@ import { seedKey } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { areTwoEnvironments, environmentWord, isMainSite } from "../model/site.ts";
-import type { Crossing } from "./crossing.ts";
 
 interface Use {
   readonly agent: Agent;
@@ -61,14 +60,6 @@ function claimOf({ agent, join }: Use): number {
     (own === "prod" ? 1 : 0) +
     (isMainSite(agent.site) ? 0.5 : 0)
   );
-}
-
-/** Whether anything besides the shared address suggests a copy. Separate networks may have identical join lists. */
-export function isLikelyCopy({ agent, join, other, site }: Crossing): boolean {
-  const named = environmentWord(hostOf(join));
-  if (named !== undefined && named === environmentWord(site)) return true;
-  const theirHosts = other?.joins.map(hostOf) ?? [];
-  return hostsOf(agent, join).some((host) => !theirHosts.includes(host));
 }
 
 function hostOf({ target }: Join): string {

@@ -5,7 +5,6 @@ import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
 import { crossingsFor } from "../joins/classify.ts";
 import type { Crossing } from "../joins/crossing.ts";
 import { firstOfEachPair, whoseAddress } from "../joins/reports.ts";
-import { isLikelyCopy } from "../joins/sharedSeeds.ts";
 import { isNomad } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
 
@@ -17,15 +16,10 @@ export const lanJoinOtherEnvironment: Rule = {
   scope: "fleet",
   *check(fleet) {
     for (const crossing of firstOfEachPair(crossingsFor("lan-join-other-environment", fleet))) {
-      const { join, other, evidence, barrier } = crossing;
+      const { join, other } = crossing;
       const { sentence, related } = whoseAddress(crossing, fleet);
-
-      // Separate networks may have equal join lists. That matters less if the join couldn't merge two pools anyway.
-      const isGuess = (evidence === "seed" || evidence === "selector") && !isLikelyCopy(crossing);
-      const mayMerge = barrier === "none" && join.list === "lan";
       yield {
         at: join.at,
-        severity: isGuess && !mayMerge ? "information" : "warning",
         message: t`${sentence} ${consequenceOf(crossing)} Use an address of this environment.`,
         related,
         ...wrongJoinFixes(join, poolOf(other, fleet), fleet),
