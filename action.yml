@@ -8,6 +8,9 @@ inputs:
   fail-on:
     description: Findings that fail the step, error or warning.
     default: error
+  baseline:
+    description: A file of accepted findings and joins, from lanekeeper lint --write-baseline.
+    default: ""
   since:
     description: The commit that changed values are compared with. The checkout must have it. By default, the base of the pull request.
     default: ${{ github.event.pull_request.base.sha }}
@@ -22,11 +25,12 @@ runs:
         if [ "$SINCE" = "$EVENT_BASE" ] && merged=$(git rev-parse --quiet --verify HEAD^2 2>/dev/null) && [ "$merged" = "$EVENT_HEAD" ]; then
           SINCE=HEAD^1
         fi
-        node "$GITHUB_ACTION_PATH/dist/lanekeeper.cjs" lint --format github --fail-on "$FAIL_ON" ${SINCE:+"--since=$SINCE"} $PLACES
+        node "$GITHUB_ACTION_PATH/dist/lanekeeper.cjs" lint --format github --fail-on "$FAIL_ON" ${SINCE:+"--since=$SINCE"} ${BASELINE:+"--baseline=$BASELINE"} $PLACES
       shell: bash
       env:
         PLACES: ${{ inputs.places }}
         FAIL_ON: ${{ inputs.fail-on }}
+        BASELINE: ${{ inputs.baseline }}
         SINCE: ${{ inputs.since }}
         EVENT_BASE: ${{ github.event.pull_request.base.sha }}
         EVENT_HEAD: ${{ github.event.pull_request.head.sha }}

@@ -111,14 +111,14 @@ export const EXIT_CODES: Readonly<Record<string, string>> = {
   "check-pool": "0 healthy, 1 a problem, 2 can't tell or wrong use",
   "check-join": "0 already one cluster or an intended join, 1 can't tell, 2 wrong use, 3 two clusters",
   diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",
-  lint: "0 nothing found or can't tell, 1 findings, 2 wrong use or something could not be read",
+  lint: "0 no findings, 1 findings, 2 a join among several clusters that can't be followed, wrong use or unreadable input",
   explain: "0 all lines known, 1 some unknown, 2 nothing to read",
-  rehearse: "0 no merge found or can't tell, 1 a join reaches another pool, 2 wrong use or unreadable input",
+  rehearse: "0 no pools merge, 1 a join reaches another pool, 2 can't tell, wrong use or unreadable input",
   "unmix rehearse": "0 the pools stay apart, 1 they don't or it can't be simulated, 2 wrong use",
   "force-leave": "0 commands written, 1 no member to force-leave, 2 wrong use",
   "peers-json": "0 recovery printed, 1 refused, 2 wrong use",
   "unmix next": "0 step shown, 1 a problem to solve first or --wait gave up, 2 wrong use",
-  "unmix verify": "0 isolated or nothing sent, 1 not shown to be isolated, 2 wrong use",
+  "unmix verify": "0 isolated, 1 not shown to be isolated or nothing sent, 2 wrong use",
 };
 
 const BY_GOSSIP = "for a gossip address, the pool's gossip key if it has one";

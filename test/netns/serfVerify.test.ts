@@ -28,7 +28,7 @@ describe.skipIf(isSkipped)("a cut that forgot one member", () => {
 
   it("sends nothing but the question for the list until told to", async () => {
     const { code, stdout, stderr } = await verifyFromRouter(pools, WORDS);
-    expect({ code, stdout }).toEqual({ code: 0, stdout: "" });
+    expect({ code, stdout }).toEqual({ code: 1, stdout: "" });
     expect(stderr).toContain("would send 20 requests in 4 rounds");
   });
 

@@ -1,12 +1,12 @@
 /**
  * `lanekeeper rehearse DIR…`: simulates a deployment of config files. Exit codes: 0 no pool contacts another;
- * 1 pools would merge, or only a barrier such as a key would keep them apart; 2 wrong use or unreadable
- * input.
+ * 1 pools would merge, or only a barrier such as a key would keep them apart; 2 can't tell, wrong use, or
+ * unreadable input.
  */
 import { jsonText } from "../../base/json.ts";
 import type { Writable } from "node:stream";
 import { rehearsalJson, rehearsalText } from "../../simulate/rehearse/report.ts";
-import { rehearseWithFixes } from "../../simulate/rehearse/rehearse.ts";
+import { isConclusive, rehearseWithFixes } from "../../simulate/rehearse/rehearse.ts";
 import { prepareReading, unreadPathsText } from "./lint/prepareRun.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
@@ -46,5 +46,6 @@ export async function runRehearse(
   stdout.write(format === "json" ? `${jsonText(rehearsalJson(rehearsal))}\n` : rehearsalText(rehearsal));
   stderr.write(unreadPathsText(workspace));
   if (workspace.unreadable.length > 0) return 2;
-  return rehearsal.asIs.crossings.length === 0 ? 0 : 1;
+  if (asIs.crossings.length > 0) return 1;
+  return isConclusive(asIs) ? 0 : 2;
 }

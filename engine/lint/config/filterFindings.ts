@@ -23,7 +23,7 @@ import { memberlistLabelMissing } from "../rules/memberlist-label-missing.ts";
 import type { FleetSession, LintedFile } from "../session.ts";
 import { applyBaseline, fingerprints, type Baselined, type BaselineEntry } from "./baseline.ts";
 import type { LintConfig, RuleSetting } from "./config.ts";
-import { isAboutChange, type RuleNames } from "./ruleNames.ts";
+import { isAboutChange, isUncheckedJoin, type RuleNames } from "./ruleNames.ts";
 import { hasDirective, suppress } from "./suppress.ts";
 
 export interface FilteredFindings extends Baselined {
@@ -42,13 +42,13 @@ interface Filters {
   readonly changes?: ChangedValues;
 }
 
-/** Applies severities and comments, then the baseline. `live` are the findings about live pools. */
+/** Applies severities and comments, then the baseline. `others` are findings that no rule of the session made. */
 export function filterFindings(
   session: FleetSession,
-  live: readonly LintFinding[],
+  others: readonly LintFinding[],
   { refine, baseline, changes }: Filters,
 ): FilteredFindings {
-  const more = [...(changes?.find(session.files().map(({ source }) => source)) ?? []), ...live];
+  const more = [...(changes?.find(session.files().map(({ source }) => source)) ?? []), ...others];
   const textOf = (path: string): string => session.sourceOf(path)?.saved ?? "";
   const all = refineAll(session, more, refine).map((finding) => withoutSecrets(finding, session.sourceOf));
   const prints = fingerprints(all, textOf);
@@ -61,7 +61,8 @@ export function filterFindings(
   const { fresh, stale } = applyBaseline(all, prints, baseline);
   const edited = fresh.filter((finding) => {
     const source = session.sourceOf(finding.path);
-    return source !== undefined && changes?.mayHaveChanged(source, finding) === true;
+    if (source === undefined || isUncheckedJoin(finding)) return false;
+    return changes?.mayHaveChanged(source, finding) === true;
   });
 
   const known = all.length - fresh.length;

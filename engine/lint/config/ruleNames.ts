@@ -1,6 +1,6 @@
 /**
  * Looks up rules by id or code, and defines the rules that have no `check` function: syntax, suppressions, live
- * pools and changes.
+ * pools, changes, and joins that can't be followed.
  */
 import { msg, t } from "../../base/message.ts";
 import type { LintFinding } from "../finding.ts";
@@ -116,9 +116,21 @@ export const JOIN_HARD_CODED: ReportedRule = {
   severity: "warning",
 };
 
+export const JOIN_NOT_CHECKED: ReportedRule = {
+  id: "join-not-checked",
+  code: "GM024",
+  summary: msg`A join can't be followed, and may lead into another cluster`,
+  severity: "information",
+};
+
 /** Whether the finding comes from the comparison with the base commit. */
 export function isAboutChange({ rule }: LintFinding): boolean {
   return rule === VALUE_COPIED.id || rule === JOIN_HARD_CODED.id;
+}
+
+/** Such a finding can be accepted like any other, but is reported as “can't tell”. */
+export function isUncheckedJoin({ rule }: LintFinding): boolean {
+  return rule === JOIN_NOT_CHECKED.id;
 }
 
 export const HOUSEKEEPING: readonly ReportedRule[] = [
@@ -128,6 +140,7 @@ export const HOUSEKEEPING: readonly ReportedRule[] = [
   DIFFERS_FROM_LIVE_POOL,
   VALUE_COPIED,
   JOIN_HARD_CODED,
+  JOIN_NOT_CHECKED,
 ];
 
 export function findingAt(

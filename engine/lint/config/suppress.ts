@@ -18,6 +18,7 @@ import {
   DIFFERS_FROM_LIVE_POOL,
   findingAt,
   INVALID_SUPPRESSION,
+  JOIN_NOT_CHECKED,
   UNUSED_SUPPRESSION,
   type RuleNames,
 } from "./ruleNames.ts";
@@ -63,7 +64,8 @@ function ruleNames(list: string, offset: number): DirectiveRule[] {
   }));
 }
 
-const LOOKS_OUTSIDE = new Set([DIFFERS_FROM_LIVE_POOL.id, "join-name-unresolved"]);
+/** The rules that don't run every time: two need a live pool or DNS, and the editor leaves out the third. */
+const OCCASIONAL = new Set([DIFFERS_FROM_LIVE_POOL.id, "join-name-unresolved", JOIN_NOT_CHECKED.id]);
 
 /** One rule that one comment disables, on the lines from `first` to `last`. */
 interface Suppression {
@@ -118,10 +120,9 @@ class SuppressionComments {
     return fitting.length > 0;
   }
 
-  /** Skips comments for rules about live pools or DNS answers, because those rules don't run every time. */
   unused(): LintFinding[] {
     return this.suppressions
-      .filter(({ isUsed, rule }) => !isUsed && !LOOKS_OUTSIDE.has(rule))
+      .filter(({ isUsed, rule }) => !isUsed && !OCCASIONAL.has(rule))
       .map((suppression) => {
         const message = t`"${suppression.written.name}" finds nothing here, so this comment has no effect. Remove it.`;
         const { directive, written } = suppression;

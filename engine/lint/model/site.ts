@@ -164,7 +164,7 @@ export function exampleOfSite(site: string): string {
   return site.slice(0, site.lastIndexOf("/") + 1);
 }
 
-function lacksEnvironment(site: string): boolean {
+export function lacksEnvironment(site: string): boolean {
   return site === exampleOfSite(site);
 }
 

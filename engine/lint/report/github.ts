@@ -4,7 +4,7 @@
  */
 import type { LintFinding, Severity } from "../finding.ts";
 import type { LintReport } from "./report.ts";
-import { sentencesOf, uncheckedSentences } from "./verdict.ts";
+import { sentencesOf, uncheckedSentences, type UncheckedLine } from "./verdict.ts";
 
 const COMMAND: Readonly<Record<Severity, string>> = {
   error: "error",
@@ -16,16 +16,25 @@ const COMMAND: Readonly<Record<Severity, string>> = {
 /** GitHub shows ten notices of a step, and the verdict takes up to two of them. */
 const NOTICES_MAX = 10;
 
-export function githubReport({ findings, verdict, notChecked }: LintReport): string {
+export function githubReport({ findings, verdict, notChecked, unacceptedJoins = [] }: LintReport): string {
   const gaps = escapeData(sentencesOf(verdict, "gap").join("\n"));
   const notices = gaps === "" ? [] : [`::notice title=Can't tell whether gossip pools could merge::${gaps}`];
   const unchecked = escapeData(uncheckedSentences(verdict).join("\n"));
   if (unchecked !== "") notices.push(`::notice title=Not fully checked::${unchecked}`);
-  for (const { path, line, reason } of notChecked.slice(0, NOTICES_MAX - notices.length))
-    notices.push(
-      `::notice file=${escapeProperty(path)},line=${line},title=Not checked::${escapeData(reason)}`,
-    );
-  return [...findings.map(annotation), ...notices].map((command) => `${command}\n`).join("");
+
+  const failing = new Set(unacceptedJoins.map(({ path, line }) => `${path}:${line}`));
+  const others = notChecked.filter(({ path, line }) => !failing.has(`${path}:${line}`));
+  const commands = [
+    ...findings.map(annotation),
+    ...unacceptedJoins.map((place) => notCheckedAt(place, "error")),
+    ...notices,
+    ...others.slice(0, NOTICES_MAX - notices.length).map((place) => notCheckedAt(place, "notice")),
+  ];
+  return commands.map((command) => `${command}\n`).join("");
+}
+
+function notCheckedAt({ path, line, reason }: UncheckedLine, command: string): string {
+  return `::${command} file=${escapeProperty(path)},line=${line},title=Not checked::${escapeData(reason)}`;
 }
 
 function annotation(finding: LintFinding): string {

@@ -4,7 +4,7 @@
 import type { Message } from "../../base/message.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import { addTo } from "../../base/collections.ts";
-import type { LintVerdict, UncheckedPlace } from "./verdict.ts";
+import type { LintVerdict, UncheckedLine, UncheckedPlace } from "./verdict.ts";
 
 /** What a format may print about a rule. */
 export interface ReportedRule {
@@ -30,6 +30,8 @@ export interface LintReport {
   readonly verdict: LintVerdict;
   /** The places that prevent an all-clear. Those that hold a join come first. */
   readonly notChecked: readonly UncheckedPlace[];
+  /** Those of them that fail the run: joins among several clusters, which no comment or baseline accepts. */
+  readonly unacceptedJoins?: readonly UncheckedLine[];
   /** Why the comparison with the base commit didn't run. */
   readonly baseProblem?: string | undefined;
   /** Whether the text format lists all of those places. */

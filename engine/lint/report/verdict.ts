@@ -13,8 +13,11 @@ export interface UncheckedFile {
   readonly reason: string;
 }
 
-export interface UncheckedPlace extends UncheckedFile {
+export interface UncheckedLine extends UncheckedFile {
   readonly line: number;
+}
+
+export interface UncheckedPlace extends UncheckedLine {
   /** Whether the place is known to contain a join. If false, it might still add or change one. */
   readonly holdsJoin: boolean;
   /** Whether the values that lead to its join are compared with the base commit. */

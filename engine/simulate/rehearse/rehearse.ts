@@ -124,6 +124,11 @@ export function rehearse(session: FleetSession): Rehearsal {
   };
 }
 
+/** Whether there was something to simulate, and all of it was. Only then does “no merge” prove anything. */
+export function isConclusive({ pools, skipped, unread }: Rehearsal): boolean {
+  return pools.length > 0 && skipped.length + unread.length === 0;
+}
+
 /** A grouping key. Contacts with the same key meet the same barriers. */
 function likenessOf({ from, to, text }: PlannedContact): string {
   const { pool, agent, seal, label } = from;

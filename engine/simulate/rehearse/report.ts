@@ -14,7 +14,14 @@ import { toTerminal } from "../../base/terminal.ts";
 import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import type { PlannedPool } from "./plan.ts";
-import type { MergeBarrier, Merge, Rehearsal, RehearsedTwice, SimulatedJoin } from "./rehearse.ts";
+import {
+  isConclusive,
+  type MergeBarrier,
+  type Merge,
+  type Rehearsal,
+  type RehearsedTwice,
+  type SimulatedJoin,
+} from "./rehearse.ts";
 
 const SKIPPED_SHOWN = 10;
 const PLACES_SHOWN = 3;
@@ -48,13 +55,14 @@ function rehearsalBlocks({ asIs, fixed }: RehearsedTwice): Block[] {
 }
 
 /** The result in one sentence. A good result always mentions joins that were not simulated. */
-export function verdict({ merges, crossings, pools, skipped, joinCount, unread }: Rehearsal): string {
+export function verdict(rehearsal: Rehearsal): string {
+  const { merges, crossings, pools, skipped, joinCount, unread } = rehearsal;
   const held = crossings.filter(({ outcome }) => outcome === "held").flatMap(withAlike).length;
   const [merge] = merges;
   if (merge !== undefined) return mergesText(merge, merges);
   if (pools.length + unread.length === 0) return t`No agents that gossip were found.`;
 
-  const isWhole = skipped.length + unread.length === 0;
+  const isWhole = isConclusive(rehearsal);
   const simulated = joinCount - skipped.length;
   return textOf(
     joinMessages([

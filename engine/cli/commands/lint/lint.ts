@@ -1,6 +1,7 @@
 /**
  * `lanekeeper lint`: reads config files and prints findings. Data goes to stdout, messages for people to stderr. Exit
- * codes: 0 nothing at or above `--fail-on`, 1 findings, 2 wrong use or something that could not be read.
+ * codes: 0 nothing at or above `--fail-on`, 1 findings, 2 a join among several clusters that can't be followed, wrong
+ * use, or something that could not be read.
  */
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { decodeText } from "../../../io/files/decodeText.ts";
@@ -10,6 +11,7 @@ import { BaseCommit } from "../../../io/files/baseCommit.ts";
 import { ChangedValues } from "../../../lint/changes/changedValues.ts";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
 import { ok, type Result } from "../../../base/result.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
 import { t } from "../../../base/message.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { whyKeepBaseline, writeBaseline, type BaselineEntry } from "../../../lint/config/baseline.ts";
@@ -18,6 +20,7 @@ import {
   mergeDuplicates,
   type FilteredFindings,
 } from "../../../lint/config/filterFindings.ts";
+import { isUncheckedJoin, JOIN_NOT_CHECKED } from "../../../lint/config/ruleNames.ts";
 import { isErrorOrWarning, type LintFinding, type Severity } from "../../../lint/finding.ts";
 import { excerptOf, type Excerpt } from "../../../lint/report/excerpt.ts";
 import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
@@ -28,10 +31,12 @@ import {
   lintVerdict,
   type LintFacts,
   type UncheckedFile,
+  type UncheckedLine,
   type UncheckedPlace,
 } from "../../../lint/report/verdict.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { uncheckedFiles } from "../../../lint/startAndJoin.ts";
+import { uncheckedJoins } from "../../../lint/uncheckedJoins.ts";
 import type { StandardStreams } from "../../terminal.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
@@ -58,8 +63,10 @@ export async function runLint(args: LintArguments, streams: StandardStreams = pr
     const session = createSession(run.workspace.texts, run.options);
     const base = await readBase(run.workspace, args.since);
     const changes = new ChangedValues(base.texts, shownPath);
-    const filtered = filterFindings(session, live.value, { ...run, changes });
-    const code = await report({ ...filtered, base }, session, run, args, streams);
+    const coverage = session.coverage();
+    const joins = uncheckedJoins(coverage, session.fleet, session.sourceOf);
+    const filtered = filterFindings(session, [...live.value, ...joins], { ...run, changes });
+    const code = await report({ ...filtered, base, coverage }, session, run, args, streams);
     return hasFailed ? 2 : code;
   } catch (cause) {
     if ((cause as { syscall?: unknown }).syscall === undefined) throw cause;
@@ -98,14 +105,15 @@ function reportMisuse({ stderr }: Pick<StandardStreams, "stderr">, message: stri
 }
 
 async function report(
-  filtered: FilteredFindings & { readonly base: Base },
+  filtered: FilteredFindings & { readonly base: Base; readonly coverage: LintCoverage },
   session: FleetSession,
   run: LintRun,
   args: LintArguments,
   { stdout, stderr }: StandardStreams,
 ): Promise<number> {
-  const { all, fresh, stale, fingerprints: prints, known, suppressed, base } = filtered;
+  const { all, stale, fingerprints: prints, known, suppressed, base, coverage } = filtered;
   const { workspace } = run;
+  const fresh = filtered.fresh.filter((finding) => !isUncheckedJoin(finding));
   const isShown = ({ severity }: LintFinding): boolean => SEVERITY_RANK[severity] >= SEVERITY_RANK[args.show];
   const causes = mergeDuplicates(fresh.filter(isShown), session.fleet);
   const shown = [...causes.keys()];
@@ -117,21 +125,12 @@ async function report(
   if (base.baseProblem !== undefined && stdout.isTTY !== true) stderr.write(`${base.baseProblem}\n`);
 
   if (args.writeBaseline !== undefined) {
-    const kept = all.filter(isShown);
-    const written = writeFiles([
-      {
-        path: args.writeBaseline,
-        content: writeBaseline(kept, prints),
-        whyKeep: (existing) => whyKeepBaseline(decodeText(existing)),
-      },
-    ]);
-    if (!written.ok) return reportMisuse({ stderr }, `lanekeeper lint: ${written.error.message}`);
-    stderr.write(t`${kept.length}{1 finding|# findings} written to ${args.writeBaseline}` + "\n");
-    return workspace.unreadable.length > 0 ? 2 : 0;
+    const kept = all.filter((finding) => isShown(finding) || isUncheckedJoin(finding));
+    const code = saveBaseline(args.writeBaseline, kept, prints, stderr);
+    return workspace.unreadable.length > 0 ? 2 : code;
   }
 
   const { shownPath = (name: string) => name } = run.options;
-  const coverage = session.coverage();
   const places = uncheckedPlaces(coverage, session, workspace, base);
   const { notChecked, unchecked } = whatIsUnchecked(places, session);
   const agents = session.fleet.agents.length;
@@ -141,6 +140,9 @@ async function report(
     agents,
     verdict: lintVerdict({ ...base, agents, problems, known, suppressed, notChecked, unchecked }),
     notChecked,
+    unacceptedJoins: filtered.fresh
+      .filter(isUncheckedJoin)
+      .map(({ path, line, message }) => shownPlace({ path, line, reason: message }, session)),
     baseProblem: base.baseProblem,
     listsPlaces: SEVERITY_RANK[args.show] <= SEVERITY_RANK.information,
     advice: renderAdvice(coverage, session.fleet, "lint").map(escapeControlChars),
@@ -161,21 +163,59 @@ async function report(
   };
   const text = render({ ...found, excerptOf: excerpt }, args.format, stdout);
   stdout.write(found.fixes.size > 0 && ["json", "sarif"].includes(args.format) ? verbatim(text) : text);
-  return exitCode(shown, workspace, args);
+  stderr.write(unacceptedText(counts.unacceptedJoins, args));
+
+  if (workspace.unreadable.length > 0) return 2;
+  if (shown.some(({ severity }) => SEVERITY_RANK[severity] >= SEVERITY_RANK[args.failOn])) return 1;
+  return counts.unacceptedJoins.length > 0 ? 2 : 0;
+}
+
+function saveBaseline(
+  file: string,
+  findings: readonly LintFinding[],
+  fingerprints: FilteredFindings["fingerprints"],
+  stderr: StandardStreams["stderr"],
+): number {
+  const content = writeBaseline(findings, fingerprints);
+  const written = writeFiles([
+    { path: file, content, whyKeep: (existing) => whyKeepBaseline(decodeText(existing)) },
+  ]);
+  if (!written.ok) return reportMisuse({ stderr }, `lanekeeper lint: ${written.error.message}`);
+
+  stderr.write(t`${findings.length}{1 finding|# findings} written to ${file}` + "\n");
+  return 0;
+}
+
+/** Says why the run fails, in every format. */
+function unacceptedText(joins: readonly UncheckedLine[], { baseline }: LintArguments): string {
+  if (joins.length === 0) return "";
+  const comment = `lanekeeper-disable-next-line ${JOIN_NOT_CHECKED.id} -- REASON`;
+  const file = quoteIfNeeded(baseline ?? "baseline.json");
+  return [
+    t`Can't tell whether ${joins.length}{1 join leads|# joins lead} into another cluster:`,
+    ...joins.map(({ path, line, reason }) => `  ${path}:${line}  ${reason}`),
+    t`To accept a join that you have checked, put this comment above it: ${comment}`,
+    t`To accept all current findings, run once with --write-baseline ${file}, and then with --baseline ${file}`,
+    "",
+  ].join("\n");
 }
 
 /** The places and files for all three questions, as they are shown. */
 function whatIsUnchecked(
   places: readonly UncheckedPlace[],
-  { fleet }: FleetSession,
+  session: FleetSession,
 ): Pick<LintFacts, "notChecked" | "unchecked"> {
-  const shown = <T extends UncheckedFile>(file: T): T => ({
+  const shown = <T extends UncheckedFile>(file: T): T => shownPlace(file, session);
+  const { start, join } = uncheckedFiles(session.fleet, places);
+  return { notChecked: places.map(shown), unchecked: { start: start.map(shown), join: join.map(shown) } };
+}
+
+function shownPlace<T extends UncheckedFile>(file: T, { fleet }: FleetSession): T {
+  return {
     ...file,
     path: escapeControlChars(fleet.shownPath(file.path)),
     reason: escapeControlChars(hideSecrets(file.reason)),
-  });
-  const { start, join } = uncheckedFiles(fleet, places);
-  return { notChecked: places.map(shown), unchecked: { start: start.map(shown), join: join.map(shown) } };
+  };
 }
 
 /** Each line counts once, however many addresses it has. */
@@ -210,13 +250,4 @@ function staleText(stale: readonly BaselineEntry[], file: string): string {
   const places = stale.map(({ path, rule }) => `  ${path}  ${rule}`).join("\n");
   const what = stale.length === 1 ? "1 entry is" : `${stale.length} entries are`;
   return `${what} no longer found; renew ${file} with --write-baseline:\n${places}\n`;
-}
-
-function exitCode(
-  shown: readonly LintFinding[],
-  { unreadable }: Workspace,
-  { failOn }: LintArguments,
-): number {
-  if (unreadable.length > 0) return 2;
-  return shown.some(({ severity }) => SEVERITY_RANK[severity] >= SEVERITY_RANK[failOn]) ? 1 : 0;
 }

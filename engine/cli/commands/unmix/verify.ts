@@ -1,6 +1,6 @@
 /**
  * `lanekeeper unmix verify`: with `--send`, asks members of a live pool whether they reach the other side.
- * Exit codes: 0 isolated or nothing sent, 1 not shown to be isolated, 2 wrong use.
+ * Exit codes: 0 isolated, 1 not shown to be isolated or nothing sent, 2 wrong use.
  */
 import { toMarkdown } from "../../../base/markdown.ts";
 import { ok } from "../../../base/result.ts";
@@ -156,7 +156,7 @@ async function askMembers(
   const { plan } = verification;
   if (plan.rounds.length === 0) return exitWith(1, `one side has no member that can be asked${FORGOTTEN}`);
   const size = `${plan.probeCount} requests in ${plan.rounds.length} rounds: each asks one member, over UDP, to ping a member of the other side`;
-  if (!send) return exitWith(0, `would send ${size}; repeat with --send to do so`);
+  if (!send) return exitWith(1, `not verified: would send ${size}; repeat with --send to do so`);
 
   warn(`asking ${size}`);
   let isRecorded = record === undefined;
@@ -214,5 +214,5 @@ async function verifySides(pool: GuestPool, options: VerifyOptions): Promise<num
     pool,
     options,
   );
-  return options.send && undecided.length > 0 ? 1 : code;
+  return undecided.length > 0 ? 1 : code;
 }

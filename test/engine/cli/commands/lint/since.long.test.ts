@@ -9,18 +9,28 @@ import { itOnUnix } from "../../../../support/system.ts";
 
 const CLI = path.resolve("dist/lanekeeper.cjs");
 const RULE = "value-copied-from-other-environment";
+/** The join is computed, which would fail every run. */
+const ACCEPTED = { "lanekeeper.yaml": "rules:\n  join-not-checked: off\n" };
 let top: string;
 let folder: string;
 
 beforeEach(() => {
   top = mkdtempSync(path.join(tmpdir(), "lanekeeper-since-"));
-  commit((folder = path.join(top, "origin")), TERRAFORM);
+  commit((folder = path.join(top, "origin")), { ...TERRAFORM, ...ACCEPTED });
   writeFileSync(path.join(folder, STAGING), COPIED);
 });
 afterEach(() => rmSync(top, { recursive: true }));
 
 function lint(cwd: string, ...args: string[]) {
   return spawnSync(process.execPath, [CLI, "lint", ...args], { cwd, encoding: "utf8" });
+}
+
+/** Runs the Action's last step, which gets its inputs as variables. */
+function action(cwd: string, inputs: Readonly<Record<string, string>>) {
+  const { runs } = parse(readFileSync("action.yml", "utf8")) as { runs: { steps: { run: string }[] } };
+  const env = { ...process.env, GITHUB_ACTION_PATH: process.cwd(), PLACES: ".", ...inputs };
+  const step = ["-e", "-o", "pipefail", "-c", runs.steps.at(-1)?.run ?? ""];
+  return spawnSync("bash", step, { cwd, env, encoding: "utf8" });
 }
 
 /** A program that leaves a mark when it runs. */
@@ -57,20 +67,23 @@ itOnUnix("the Action compares a pull request with the commit that it was merged 
   git(folder, "merge", "--no-edit", head);
   git(top, "clone", "--depth=2", `file://${folder}`, "checkout");
 
-  const { runs } = parse(readFileSync("action.yml", "utf8")) as { runs: { steps: { run: string }[] } };
-  const event = { SINCE: base, EVENT_BASE: base, EVENT_HEAD: head };
-  const env = {
-    ...process.env,
-    ...event,
-    GITHUB_ACTION_PATH: process.cwd(),
-    PLACES: ".",
-    FAIL_ON: "warning",
-  };
-  const step = ["-e", "-o", "pipefail", "-c", runs.steps.at(-1)?.run ?? ""];
-  expect(spawnSync("bash", step, { cwd: path.join(top, "checkout"), env, encoding: "utf8" })).toMatchObject({
+  const inputs = { SINCE: base, EVENT_BASE: base, EVENT_HEAD: head, FAIL_ON: "warning" };
+  expect(action(path.join(top, "checkout"), inputs)).toMatchObject({
     status: 1,
     stdout: expect.stringContaining(RULE),
   });
+});
+
+itOnUnix("the Action fails on a join that it can't follow, until its baseline has it", () => {
+  rmSync(path.join(folder, "lanekeeper.yaml"));
+  commit(folder, {});
+  expect(action(folder, { FAIL_ON: "error", BASELINE: "" })).toMatchObject({
+    status: 2,
+    stdout: expect.stringMatching(/^::error .*title=Not checked/m),
+  });
+
+  lint(folder, "--write-baseline", "our baseline.json");
+  expect(action(folder, { FAIL_ON: "error", BASELINE: "our baseline.json" }).status).toBe(0);
 });
 
 it("takes a name with a dash for no option", () => {
