@@ -2,12 +2,13 @@
 import { HIDDEN } from "../../base/hideSecrets.ts";
 import { withoutPort } from "../../base/hostPort.ts";
 import { msg, series, t } from "../../base/message.ts";
-import { AGENT_KINDS } from "../../base/products.ts";
+import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import type { Fix } from "../finding.ts";
 import { replaceJoin } from "../fixes/edits.ts";
+import type { Agent } from "../model/agent.ts";
 import { ipOfHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
-import type { Rule, Texts } from "../rule.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
 
 export const joinAddressMalformed: Rule = {
   code: "GM212",
@@ -15,8 +16,12 @@ export const joinAddressMalformed: Rule = {
   summary: msg`A join address is malformed`,
   severity: "error",
   scope: "agent",
-  products: AGENT_KINDS,
   *check(agent, texts) {
+    if (agent.product === "memberlist") {
+      if (RING_SYSTEMS.includes(agent.system)) yield* ofRing(agent, texts);
+      return;
+    }
+
     // With a quote or a bracket missing, a list seems to have entries that were never meant as addresses.
     const brokenFiles = agent.settings.all.flatMap(({ document, at }) =>
       document.isBroken === true && document.text === texts.text(at.path) ? at.path : [],
@@ -51,6 +56,23 @@ export const joinAddressMalformed: Rule = {
     }
   },
 };
+
+/** Of the lookups, only `dns+` has no port of its own. Source: dskit dns/resolver.go, Resolve. */
+function* ofRing({ joins, ports }: Agent, texts: Texts): Iterable<RuleReport> {
+  for (const join of joins) {
+    const { target, text, at, written } = join;
+    if (written === "chart" || text.trim() === "") continue;
+
+    if (target.kind === "malformed") {
+      const repair = target.repair?.map((address) => withoutHttpPort(address, join));
+      const fix = repair && fixOf(join, repair, texts);
+      yield { at, message: t`Join entry "${withoutQuery(join)}" ${target.reason}.`, ...(fix && { fix }) };
+    } else if (target.kind === "host" && target.port === undefined && text.startsWith("dns+")) {
+      const fix = ports.lan === undefined ? undefined : fixOf(join, [`${text}:${ports.lan}`], texts);
+      yield { at, message: t`Join entry "${text}" has no port, which \`dns+\` needs.`, ...(fix && { fix }) };
+    }
+  }
+}
 
 /** A query may hold a secret, and in a malformed address no pattern can tell where that ends. */
 function withoutQuery({ text }: Join): string {

@@ -14,6 +14,7 @@ import { wrongNamesOf } from "../settings/names.ts";
 import { CHART_FACTOR, CHART_INGESTERS } from "../sources/charts.ts";
 import { publishedGossip } from "../sources/containers.ts";
 import { RING_REPLICAS, RING_STORE } from "../sources/memberlist.ts";
+import { switchSetting } from "../sources/settings.ts";
 
 export const memberlistCannotForm: Rule = {
   code: "GM1006",
@@ -26,6 +27,7 @@ export const memberlistCannotForm: Rule = {
     for (const agent of agents) {
       yield* withoutJoins(agent, agents);
       yield* withOneSeed(agent, agents);
+      yield* withoutZone(agent);
       yield* withPrivateRing(agent);
       yield* withTooFewIngesters(agent);
       yield* withOtherLabel(agent, fleet);
@@ -111,6 +113,18 @@ function* withOtherLabel(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
       related: [{ at: other.at, message: t`the other label` }],
     };
   }
+}
+
+/** Source: dskit kv/memberlist/node_zone_aware_routing.go, Validate. */
+function* withoutZone(agent: Agent): Iterable<RuleReport> {
+  const routing = switchSetting(agent.settings, "zone_aware_routing.enabled");
+  const zone = agent.settings.scalar("zone_aware_routing.instance_availability_zone");
+  if (routing === undefined || known(routing) !== true || !agent.isClosed) return;
+  if (zone !== undefined && known(zone) !== "") return;
+  yield {
+    at: routing.at,
+    message: t`${systemName(agent)} routes gossip by zone, but has no zone. It won't start, unless a flag sets one. Add \`instance_availability_zone\`.`,
+  };
 }
 
 /** A single instance often joins itself by its service's name, so only several addresses show that there are more. */

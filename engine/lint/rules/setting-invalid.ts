@@ -6,6 +6,7 @@ import type { Fix } from "../finding.ts";
 import { wrongNameFixes } from "../fixes/moveSetting.ts";
 import { keyLocation, programName, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
+import { gossipsApart } from "../model/memberlistSystem.ts";
 import type { Location } from "../model/source.ts";
 import { stringOf } from "../parse/tree.ts";
 import type { Rule, RuleReport, Texts } from "../rule.ts";
@@ -34,6 +35,8 @@ export const settingInvalid: Rule = {
       const problem = valueProblem(product, assignment);
       const row = rowOf(product, key);
       if (problem === undefined || row === undefined) continue;
+      // Alertmanager, Alloy and Grafana advertise a host with a port.
+      if (key === "advertise_addr" && product === "memberlist" && gossipsApart(agent)) continue;
 
       // The agent checks the types in every file, but the content only of the value that wins.
       const isOverridden = key !== KV_STORE && settings.history(key).at(-1) !== assignment;

@@ -13,6 +13,8 @@ export function addressProblem(
   setting: Setting,
   text: string,
 ): ValueProblem | undefined {
+  if (product === "memberlist") return ringAddressProblem(text);
+
   const hasTemplates = product !== "serf";
   if (/[{}]/.test(text)) {
     if (!/\bGet[A-Z]/.test(text)) return undefined;
@@ -39,6 +41,13 @@ export function addressProblem(
   return areValid
     ? undefined
     : { needs: t`IP addresses without ports, separated by spaces`, repair: ipIn(text) };
+}
+
+/** Source: dskit kv/memberlist/tcp_transport.go, FinalAdvertiseAddr. */
+function ringAddressProblem(text: string): ValueProblem | undefined {
+  return isIp(text) || /[{}]/.test(text)
+    ? undefined
+    : { needs: t`one IP address, without a port`, repair: ipIn(text) };
 }
 
 function isIp(text: string): boolean {

@@ -1,6 +1,7 @@
 /**
  * Reads the `memberlist` block of Loki, Tempo, Mimir and Cortex, in their own config or in a chart's values.
  */
+import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { RING_SYSTEMS } from "../../view/members/ringRoles.ts";
 import { closestName } from "../config/ruleNames.ts";
 import { readAssignments, renamed, type Assignment, type ConfigDocument } from "../model/assignments.ts";
@@ -108,7 +109,7 @@ export function readMemberlist(
         ...readLabelFlag(document, values),
         ...readRingSize(document, values),
         ...(path.length === 1 || block.entries.length === 0
-          ? readOutsideBlock({ ...document, root: parent })
+          ? readOutsideBlock({ ...document, root: parent }, reachesProgram(own) ? system : "")
           : []),
         ...[...new Set([values, parent])].flatMap((root) => readStores(document, root)),
       ],
@@ -164,15 +165,16 @@ const OF_INGESTERS = {
   ],
 };
 
-/** The other ports of a ring's member, by their settings, with the default if all systems share it. */
-export const RING_PORTS: ReadonlyMap<string, { readonly service: string; readonly usual?: number }> = new Map(
+/** The other ports of a ring's member, by their settings, with their defaults. */
+export const RING_PORTS = new Map([
   [
-    ["server.http_listen_port", { service: "HTTP" }],
-    ["server.grpc_listen_port", { service: "gRPC", usual: 9095 }],
+    "server.http_listen_port",
+    { service: "HTTP", usual: (system: string) => PRODUCTS[productNamed(system)].httpPort },
   ],
-);
+  ["server.grpc_listen_port", { service: "gRPC", usual: () => 9095 }],
+]);
 
-function readOutsideBlock(document: ConfigDocument): Assignment[] {
+function readOutsideBlock(document: ConfigDocument, system: string): Assignment[] {
   const settings = readAssignments(document);
   const isInMemberlist = settings.some(
     ({ key, node }) => key.endsWith("ring.kvstore.store") && stringOf(node) === "memberlist",
@@ -186,7 +188,19 @@ function readOutsideBlock(document: ConfigDocument): Assignment[] {
     ...ports,
     ...ofIngesters,
     ...(isInMemberlist ? replicas.map((setting) => ({ ...setting, key: RING_REPLICAS })) : []),
+    ...(system === "mimir" ? replicasOfMimir(settings, replicas) : []),
   ];
+}
+
+/** By default, Mimir keeps its ring in memberlist, with factor 3. With Kafka, one ingester is enough. */
+function replicasOfMimir(settings: readonly Assignment[], replicas: readonly Assignment[]): Assignment[] {
+  const block = settings.find(({ key }) => key === "memberlist");
+  const store = renamed(settings, OF_INGESTERS[RING_STORE], RING_STORE).at(-1);
+  const hasKafka = settings.some(({ key }) => key === "ingest_storage.enabled");
+  if (block === undefined || hasKafka || (store && stringOf(store.node) !== "memberlist")) return [];
+
+  const node = { kind: "number", span: block.node.span, value: 3 } as const;
+  return [{ ...(replicas.at(-1) ?? { ...block, node }), key: RING_REPLICAS }];
 }
 
 /** A tag alone on its line, which may add settings. */

@@ -344,7 +344,8 @@ function ringPorts(draft: AgentDraft, settings: Assignments): AgentPorts {
   const others = new Map<number, string>();
   for (const [key, { service, usual }] of RING_PORTS) {
     const setting = numberSetting(settings, key);
-    const port = setting === undefined && RING_SYSTEMS.includes(draft.system) ? usual : known(setting);
+    const port =
+      setting === undefined && RING_SYSTEMS.includes(draft.system) ? usual(draft.system) : known(setting);
     if (port !== undefined) others.set(port, service);
   }
 

@@ -47,6 +47,7 @@ import { readPeerValues } from "./clusterPeers.ts";
 import { readInstalls } from "./helmCommands.ts";
 import { readOverlay } from "./kustomize.ts";
 import { mentionsJoin, unreadCode } from "./programCode.ts";
+import { withPlaceholders } from "./replacedWords.ts";
 import { readMemberlist } from "./memberlist.ts";
 import { readPieces } from "./genericTrees.ts";
 import { readChartMentions, readChartValues, readReleases } from "./releases.ts";
@@ -460,7 +461,7 @@ function withValues(source: SourceText, { values }: FileContext): SourceText {
 
 function readYaml(written: SourceText, isNamed: boolean, context: FileContext): ReadFile {
   const isCompose = /^services:/m.test(written.text);
-  const source = isCompose ? withValues(written, context) : written;
+  const source = withPlaceholders(isCompose ? withValues(written, context) : written, context.words);
   const isOverlay = KUSTOMIZATION.test(source.path);
   if (!isOverlay && !isNamed && !YAML_HINT.test(source.text)) return readAs(source, {});
 
