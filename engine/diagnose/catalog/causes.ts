@@ -459,6 +459,15 @@ export const CAUSES: readonly Cause[] = [
     source: "grafana/dskit netutil/netutil.go, GetFirstAddressOf",
   },
   {
+    id: "advertised-no-ip",
+    isLocal: true,
+    words: /[Ff]ailed to parse advertise address/,
+    example: 'failed to get final advertise address: failed to parse advertise address "mimir-9"',
+    means: "The advertised address must be an IP address, without a port.",
+    todo: "Set {addressSetting} to the IP address at which the other members reach it.",
+    source: "dskit kv/memberlist/tcp_transport.go, FinalAdvertiseAddr",
+  },
+  {
     id: "no-private-address",
     isLocal: true,
     words: /(?<problem>no private IP(?:v4)?(?: address)? found|multiple private IP(?:s|v4 addresses) found)/i,

@@ -31,6 +31,8 @@ const EXITED_MS = 60_000;
 
 /** Errors that mean a failed start, even if the text doesn't show the start's beginning. */
 const ENDS_START = /^(?:unable to initialize gossip mesh|error running (?:loki|application|Tempo))\b/;
+/** Loki, Tempo and Mimir log this for the module that fails, and then for each that needs it. */
+const MODULE_FAILED = /^module failed\b/;
 /**
  * The error with which an agent exits after `retry_max` failed joins. It counts as a failed start, though the agent
  * ran.
@@ -86,6 +88,8 @@ class Agent {
   private failed: Start | undefined;
   /** The last error of this start. It is the reason if the agent then shuts down. */
   lastError: FailedStart | undefined;
+  /** The first module that has failed by itself in this start. The line that ends the start only says "failed services". */
+  failedModule: FailedStart | undefined;
   /**
    * The outcomes of the first and the last start in the text. Both are kept, since viewers may show the newest line
    * first.
@@ -130,6 +134,7 @@ class Agent {
     this.phase = phase;
     this.start = { isReplaced: false };
     this.lastError = undefined;
+    this.failedModule = undefined;
     this.sinceMs = undefined;
   }
 
@@ -186,6 +191,7 @@ export class StartWatcher {
     else if (level === "" && UNIT_STARTED.test(text)) agent.noteUnit("runs");
     else if (isPrinted || endsStart(seen, agent)) followError(seen, agent, isPrinted);
     else if (agent.phase === "running") return agent.start;
+    else if (level === "ERROR" && MODULE_FAILED.test(text)) followModule(seen, agent);
     else if (RUNS.test(text)) this.markRunning(seen, true);
     else if (isLogged && agent.hasOutlivedStart(timeIn(time))) this.markRunning(seen, false);
     else if (agent.phase === "starting" && level === "ERROR") agent.lastError = errorOf(seen);
@@ -267,7 +273,15 @@ function followError(seen: MessageInContext, agent: Agent, isPrinted: boolean): 
   // Nomad prints its error and then logs it too, so a logged error right after a failure belongs to the same start.
   const isSameStart = agent.phase === "starting" || (agent.phase === "failed" && !isPrinted);
   if (!isSameStart) agent.enter("starting");
-  agent.fail(errorOf(seen));
+  agent.fail(agent.failedModule ?? errorOf(seen));
+}
+
+/** A module that another one has taken down is no cause, even if it is logged first. */
+function followModule(seen: MessageInContext, agent: Agent): void {
+  if (agent.phase !== "starting") agent.enter("starting");
+  agent.lastError = errorOf(seen);
+  if (!/because it depends on module|context canceled/.test(seen.message.text))
+    agent.failedModule ??= agent.lastError;
 }
 
 /**
