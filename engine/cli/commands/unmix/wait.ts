@@ -4,7 +4,7 @@
  */
 import { t } from "../../../base/message.ts";
 import type { RunbookState } from "../../../remediate/runbook/driver.ts";
-import { offeredAt, type Journal } from "../../../remediate/runbook/state/journal.ts";
+import { hasStatement, offeredAt, type Journal } from "../../../remediate/runbook/state/journal.ts";
 import type { Observation } from "../../../remediate/runbook/state/observation.ts";
 import { currentStep, isOptional, neededReadings, stepNumber } from "../../../remediate/runbook/runbook.ts";
 import { actionKey, type Action, type RunbookStep } from "../../../remediate/runbook/state/step.ts";
@@ -64,6 +64,9 @@ export class Wait {
     const { alarm, actions, check } = status;
     if (check.isStopped === true) return true;
     if (alarm !== "" || answers.includes("done") || step.report !== undefined) return true;
+    // After a confirmed round of restarts, the lists need up to a minute to drop the old names.
+    if (actions.some(({ kind }) => kind === "restart") && hasStatement(journal, step.id)) return false;
+
     const isOverdue = nowMs - this.startedMs >= EFFECT_MS + estimateMs(step, journal);
     const isNew = (action: Action): boolean =>
       (offeredAt(journal, actionKey(action)) ?? 0) <= journal.stepSinceMs;

@@ -3,12 +3,13 @@
  * Gossip doesn't show a member's settings, so a person confirms each round of restarts, and the lists must
  * agree.
  */
+import { formatAddress } from "../../../base/address.ts";
 import { distinct, either, listed, msg, type Message } from "../../../base/message.ts";
 import { isPresent } from "../../../diagnose/evidence/member.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { sideFinder, type SideKey } from "../../../diagnose/census/sides.ts";
 
-import { hostOf, isNamedAtStart } from "../../../view/members/ringRoles.ts";
+import { hostOf, isNamedAtStart, ringBit } from "../../../view/members/ringRoles.ts";
 import type { StrayInstance } from "../../../view/pool/poolView.ts";
 import { otherSide } from "../state/case.ts";
 import { downMembers, hasStatement, type Journal } from "../state/journal.ts";
@@ -148,6 +149,26 @@ function checkOf(missing: readonly Message[], shown: Message, confirm: Message |
     : { isDone: false, progress, missing: [...missing, confirm], confirm };
 }
 
+/**
+ * The members that still run under the name that they had before this round. A list may keep an old name for a while, so
+ * a new name at its address, or for its host on the same side, outweighs it.
+ */
+function notRestarted(context: RunbookContext): string[] {
+  const { journal } = context;
+  const before = new Set(journal.runningNames ?? journal.case.members.map(({ name }) => name));
+  const members = listsOf(context).flatMap((list) => list.members);
+  const placesOf = (member: (typeof members)[number]): string[] => [
+    ...(member.ip === "" ? [] : [formatAddress(member)]),
+    ...(member.side === undefined ? [] : [`${member.side} ${hostOf(member.name)}`]),
+  ];
+
+  const renewed = new Set(members.filter(({ name }) => !before.has(name)).flatMap(placesOf));
+  return members
+    .filter(({ name, side }) => side !== "apart" && isNamedAtStart(name) && before.has(name))
+    .filter((member) => !placesOf(member).some((place) => renewed.has(place)))
+    .map(({ name }) => name);
+}
+
 /** A round of restarts with other settings. */
 function round(id: RestartRound, words: Omit<RunbookStep, "id" | "check" | "doneWhen">): RunbookStep {
   const isApart = id === "verifyLabels";
@@ -162,13 +183,7 @@ function round(id: RestartRound, words: Omit<RunbookStep, "id" | "check" | "done
     ...words,
     check: (context) => {
       const { journal } = context;
-      const before = new Set(journal.runningNames ?? journal.case.members.map(({ name }) => name));
-      const old = listsOf(context).flatMap(({ members }) =>
-        members.flatMap(({ name, side }) =>
-          side !== "apart" && isNamedAtStart(name) && before.has(name) ? [name] : [],
-        ),
-      );
-
+      const old = notRestarted(context);
       return checkOf(
         [
           ...(old.length === 0 ? [] : [msg`Not restarted in this step: ${namesOf(old)}.`]),
@@ -195,6 +210,10 @@ function straysOn(context: RunbookContext, key: SideKey): StrayInstance[] {
     .filter(({ id, ip, isUnhealthy }) => isUnhealthy || sideOf({ name: id, ip, port: 0 }) === otherSide(key));
 }
 
+function isInUnknownRing({ key }: StrayInstance): boolean {
+  return key !== "" && ringBit(key) === 0;
+}
+
 /**
  * Each side forgets the other side's hosts and the strays in its rings, but never a name that both sides
  * have.
@@ -210,6 +229,8 @@ function forgetActions(context: RunbookContext): Action[] {
       .map(({ name }) => hostOf(name))
       .filter((host) => !own.has(host));
     const strays = journal.verified.verifyLabels === undefined ? [] : straysOn(context, key);
+    if (strays.length > 0 && strays.every(isInUnknownRing)) return [];
+
     const instances = [...new Set([...hosts, ...strays.map(({ id }) => id)])].sort();
     return instances.length === 0 ? [] : [{ kind: "forget", on: key, instances }];
   });
@@ -237,6 +258,9 @@ const forget: RunbookStep = {
           ];
     });
 
+    const unknown = SIDES.flatMap((key) => straysOn(context, key)).filter(isInUnknownRing);
+    const byHand = msg`The scripts don't know the page of ${namesOf(unknown.map(({ key }) => key))}. Find it in your product's manual, and forget the instances there.`;
+
     const untilMs = journal.stepSinceMs + UNHEALTHY_MS;
     const isEarly =
       left.length === 0 && lists.some(({ strays = [], atMs }) => strays.length > 0 && atMs < untilMs);
@@ -245,6 +269,7 @@ const forget: RunbookStep = {
     const check = checkOf(
       [
         ...left,
+        ...(unknown.length > 0 ? [byHand] : []),
         ...(isEarly ? [msg`Some instances match no member. Wait to see whether their heartbeats stop.`] : []),
         ...missingInLists(context, true),
         ...missingOwners(context),

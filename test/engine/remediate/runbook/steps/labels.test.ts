@@ -23,6 +23,7 @@ import {
   recordStatement,
 } from "../../../../../engine/remediate/runbook/runbook.ts";
 import type { OwnedPartition, StrayInstance } from "../../../../../engine/view/pool/poolView.ts";
+import { worded } from "../../../../support/worded.ts";
 import { helmValuesOf } from "../helmValues.ts";
 
 const A = ["prod-0", "prod-1"];
@@ -87,6 +88,37 @@ it("ends a round only when all members have restarted and are back", () => {
   expect(stepAfter(second, [page(ALL, 1)])).toBe("setLabels");
   expect(stepAfter(second, [page(ALL.slice(1), 2)])).toBe("setLabels");
   expect(stepAfter(second, [page(ALL, 2)])).toBe("verifyLabels");
+});
+
+it("counts a new suffix as a restart, although another list still has the old name", () => {
+  const [fresh, stale] = [page(ALL, 2), page(["dev-1"], 1)];
+  const nowMs = second.stepSinceMs + 1_000;
+  const missing = (...pages: Evidence[]): string => {
+    const seen = observeEvidence(
+      pages.map((evidence) => ({ evidence, reporter: "" })),
+      second.case,
+      nowMs,
+    );
+    return runbookStatus(second, seen, nowMs).check.missing.map(worded).join(" ");
+  };
+  expect(missing(stale)).toContain("Not restarted in this step: dev-1-00000001");
+  expect(missing(fresh, stale)).not.toContain("Not restarted");
+});
+
+it("forgets in the queriers' ring, and offers no script for a ring whose page it doesn't know", () => {
+  expect(forgetCommands(last.case, "a", B).files?.[0]?.text).toContain(" /querier/ring ");
+
+  const nowMs = last.stepSinceMs + 1_000;
+  const seen = observeEvidence(
+    APART.map((evidence) => ({ evidence, reporter: "" })),
+    last.case,
+    nowMs,
+  );
+  const strays = [{ key: "collectors/sorter", id: "dev-0", ip: "10.9.9.9", isUnhealthy: true }];
+  const rings = (seen.rings ?? []).map((list, at) => ({ ...list, strays: at === 0 ? strays : [] }));
+  const { actions, check } = runbookStatus(last, { ...seen, rings }, nowMs);
+  expect(actions).not.toContainEqual(expect.objectContaining({ on: "a" }));
+  expect(check.missing.map(worded).join(" ")).toContain("don't know the page of collectors/sorter");
 });
 
 it("calls the sides separate only when both were read, and neither is torn", () => {
