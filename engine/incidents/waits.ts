@@ -13,6 +13,7 @@ import { countsServers } from "../view/kinds/findingKinds.ts";
 import type { Problem, Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { whereIs } from "../view/kinds/subject.ts";
+import { RESTART_MS } from "../view/members/namedPeers.ts";
 import type { Incident } from "./incident.ts";
 import { recoveryOf } from "./recovery.ts";
 import { arePlacedAlike, isOutage, isWaveKind, type Symptom } from "./symptom.ts";
@@ -107,6 +108,8 @@ export function waitFor(
 ): number {
   const { kind, status, finding, live } = problem;
   if (topic === "merge" || topic === "nearMerge") return WAIT_MS.merge;
+  // With one owner for each partition, queries fail during every restart. The diagnosis doesn't wait that out.
+  if (kind === "ownerlessPartition") return RESTART_MS.unannounced;
   if (kind === "silent") return WAIT_MS.lostSource;
   if (status === "unchecked")
     return topic === "blind" && mayHaveCause(problem, report) ? WAIT_MS.cause : WAIT_MS.lostSource;

@@ -11,6 +11,7 @@ import { Lab, labObstacle, type Outcome } from "./lab.ts";
 const PROGRAM = path.resolve("out/ring-member");
 const LANEKEEPER = path.resolve("dist/lanekeeper.cjs");
 const PAGES = { mimir: { port: 8080, ring: "/ingester/ring" }, loki: { port: 3100, ring: "/ring" } };
+const OTHER_PAGES = ["/distributor/ring", "/ingester/partition-ring", "/metrics"];
 
 /** Prints the path and the text of each message for Slack. */
 const RECEIVER = `require("node:http").createServer(async (request, response) => {
@@ -164,6 +165,8 @@ export class RingLab {
   /** Runs `check-pool` with each source. */
   async checkAll(when: string): Promise<Outcome[]> {
     this.note(`${when}: ${await this.goodWrites()} of 1,000 writes have enough replicas`);
+    const queries = await this.get("a1", "/queries");
+    if (queries.code === 0) this.note(`partitions that a query asks, and its error: ${queries.stdout}`);
     const checks = await Promise.all(
       SOURCES.map((source) => this.lanekeeper("check-pool", ...this.wordsFor(source))),
     );
@@ -185,7 +188,7 @@ export class RingLab {
       const ip = this.lab.ip(host);
       const gossip = await this.lab.exec("rt", process.execPath, ["-e", ASKER, ip, request]);
       const own: Record<string, string> = { gossip: gossip.stdout };
-      for (const page of ["/memberlist", PAGES[this.product].ring, "/distributor/ring", "/metrics"]) {
+      for (const page of ["/memberlist", PAGES[this.product].ring, ...OTHER_PAGES]) {
         const { code, stdout } = await this.get(host, page);
         if (code === 0)
           own[page] =

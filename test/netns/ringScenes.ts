@@ -21,6 +21,8 @@ export interface Scene {
   readonly pages: readonly [number, number, number];
   /** By default, all pages of a source belong to one. */
   readonly incidents?: number;
+  /** What every watcher must have paged before the repair. */
+  readonly paged?: RegExp;
   /** What the check with all URLs says. */
   readonly says: RegExp;
 }
@@ -41,6 +43,29 @@ function zones(flags: readonly string[] = []): Record<string, RingMember> {
     b1: ingester("b", 0, all),
     b2: ingester("c", 0, all),
   };
+}
+
+/** As in Mimir's chart. */
+const SLOW_HEARTBEATS = [
+  "-heartbeat=2m",
+  "-ingester.heartbeat-timeout=10m",
+  "-ingester.ring.heartbeat-timeout=10m",
+];
+
+/** A distributor on a1, and the ingesters a-0 and a-1 on a2 and b1, which own a partition each. */
+function withKafka(flags: readonly string[] = [], others: Record<string, RingMember> = {}): RingLab {
+  const distributor = { name: "mimir-distributor-0", target: "distributor" } as const;
+  const all = Object.entries<RingMember>({
+    a1: distributor,
+    a2: ingester("a", 0),
+    b1: ingester("a", 1),
+    ...others,
+  });
+  return new RingLab(
+    Object.fromEntries(
+      all.map(([host, each]) => [host, { ...each, flags: ["-kafka", ...(each.flags ?? []), ...flags] }]),
+    ),
+  );
 }
 
 /** Two Lokis that run all components. loki-3 also joins the first, once the network lets it. */
@@ -74,7 +99,7 @@ async function forget(ring: RingLab): Promise<void> {
 }
 
 async function restartAll(ring: RingLab, ...flags: readonly string[]): Promise<void> {
-  for (const host of ["a2", "b1", "b2", "a1"]) {
+  for (const host of [...ring.own.slice(1), "a1"]) {
     await ring.restart(host, ...flags);
     await pause(15_000);
   }
@@ -95,6 +120,62 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     codes: [1, 1, 1],
     pages: [1, 2, 1],
     says: /mimir-ingester-c-0 and mimir-ingester-c-1/,
+  },
+  "one killed, and later a second": {
+    ring: () => new RingLab(zones()),
+    ...stop("SIGKILL", "b1", "b2"),
+    async trouble(ring) {
+      await ring.lab.stop("b2", "SIGKILL");
+      await pause(100_000);
+      await ring.lab.stop("b1", "SIGKILL");
+    },
+    codes: [1, 1, 1],
+    pages: [2, 3, 2],
+    paged: /Writes fail/,
+    says: /Writes fail/,
+  },
+  "Kafka: an owner stops": {
+    capture: "kafka-stopped",
+    ring: () => withKafka(),
+    ...stop("SIGTERM", "b1"),
+    codes: [1, 1, 1],
+    pages: [1, 2, 1],
+    paged: /partition 1 has no running owner/,
+    says: /partition 1 has no running owner/,
+  },
+  "Kafka: an owner with slow heartbeats is killed": {
+    capture: "kafka-killed",
+    ring: () => withKafka(SLOW_HEARTBEATS),
+    ...stop("SIGKILL", "b1"),
+    codes: [1, 1, 1],
+    pages: [1, 2, 2],
+    paged: /partition 1 has no running owner/,
+    says: /partition 1 has no running owner/,
+  },
+  "Kafka: one owner of two stops": {
+    capture: "kafka-spare",
+    ring: () => withKafka([], { b2: ingester("b", 1) }),
+    ...stop("SIGTERM", "b1"),
+    // Only the user's URLs say that it should run.
+    codes: [0, 1, 0],
+    pages: [0, 1, 0],
+    says: /is missing/,
+  },
+  "Kafka: an owner is cut off": {
+    capture: "kafka-cut-off",
+    ring: () => withKafka(SLOW_HEARTBEATS),
+    trouble: (ring) => ring.cut(["a1", "a2"], ["b1"]),
+    repair: reconnect,
+    codes: [1, 1, 1],
+    pages: [1, 2, 2],
+    says: /mimir-ingester-a-1 runs, but is cut off/,
+  },
+  "Kafka: rolling restart": {
+    ring: () => withKafka([KEEPS_PLACE, ...SLOW_HEARTBEATS]),
+    trouble: restartAll,
+    codes: [0, 0, 0],
+    pages: [0, 0, 0],
+    says: /peers of this pool are healthy/,
   },
   "one frozen, writes fail": {
     ring: () => new RingLab(zones(["-ingester.distributor.replication-factor=2"])),
@@ -199,14 +280,14 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     trouble: restartAll,
     codes: [0, 0, 0],
     pages: [0, 0, 0],
-    says: /No problem found/,
+    says: /peers of this pool are healthy/,
   },
   "rolling restart, still registered": {
     ring: () => new RingLab(zones([KEEPS_PLACE]), "loki"),
     trouble: restartAll,
     codes: [0, 0, 0],
     pages: [0, 0, 0],
-    says: /No problem found/,
+    says: /peers of this pool are healthy/,
   },
   "rollout of a label": {
     ring: () => new RingLab(zones()),
@@ -220,7 +301,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     // By gossip, Lanekeeper asks for the new label.
     codes: [0, 0, 2],
     pages: [0, 0, 1],
-    says: /No problem found/,
+    says: /peers of this pool are healthy/,
   },
   "scaling up and down": {
     ring: () =>
@@ -237,6 +318,6 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     },
     codes: [0, 0, 0],
     pages: [0, 0, 0],
-    says: /No problem found/,
+    says: /peers of this pool are healthy/,
   },
 };

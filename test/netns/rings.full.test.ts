@@ -13,6 +13,8 @@ const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
 const CALM_MS = 30_000;
 /** Longer than the heartbeat timeout of one minute. */
 const TROUBLE_MS = 90_000;
+/** A watcher first allows a minute for a restart. */
+const PAGE_MS = 40_000;
 const RECOVERY_MS = 180_000;
 
 const isEnd = ({ text }: Page): boolean => /\b(?:Over: |No longer listed|reads the source again)/.test(text);
@@ -61,6 +63,12 @@ describe.skipIf(isSkipped).concurrent("a ring of dskit", { timeout: 900_000 }, (
     expect.soft(checks.map(({ code }) => code)).toEqual(scene.codes);
     expect.soft(checks[1]?.stdout).toMatch(scene.says);
     expect.soft(ring.pages.filter(isEnd)).toEqual([]);
+
+    const { paged } = scene;
+    if (paged !== undefined) {
+      const havePaged = () => Promise.resolve(!countPages(ring, ({ text }) => paged.test(text)).includes(0));
+      await eventually(`each watcher to page ${paged.source}`, havePaged, PAGE_MS);
+    }
 
     const running = ring.own.filter((host) => ring.lab.runs(host) && host !== scene.frozen);
     if (scene.repair !== undefined) {

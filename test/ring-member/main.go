@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -45,6 +46,7 @@ var logger = log.With(log.NewLogfmtLogger(log.NewSyncWriter(os.Stderr)), "ts", l
 type member struct {
 	product
 	name, ip string
+	hasKafka bool
 	gossip   memberlist.KVConfig
 	ingester ring.LifecyclerConfig
 	pages    *http.ServeMux
@@ -57,6 +59,8 @@ func main() {
 	target := flag.String("target", "ingester,distributor", "the components to run")
 	flag.StringVar(&m.name, "name", "", "the host name")
 	flag.StringVar(&m.ip, "ip", "", "the address to listen on")
+	flag.BoolVar(&m.hasKafka, "kafka", false, "have Mimir's partitions; an ingester owns the one whose number ends its name")
+	heartbeat := flag.Duration("heartbeat", 0, "the time between heartbeats, instead of the product's default")
 	m.gossip.RegisterFlags(flag.CommandLine)
 	m.ingester.RegisterFlagsWithPrefix("ingester.", flag.CommandLine, logger)
 	flag.Parse()
@@ -64,6 +68,7 @@ func main() {
 	if m.product = products[*productName]; m.httpPort == "" || m.name == "" || m.ip == "" {
 		check(fmt.Errorf("give -name, -ip and a known -product"))
 	}
+	m.heartbeat = cmp.Or(*heartbeat, m.heartbeat)
 	registry := prometheus.NewRegistry()
 	m.metrics = prometheus.WrapRegistererWithPrefix(m.metricsPrefix, registry)
 	m.pages.Handle("/metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
@@ -74,6 +79,9 @@ func main() {
 	}
 	if strings.Contains(*target, "ingester") {
 		parts = append(parts, m.newIngester(!strings.Contains(*target, "distributor")))
+		if m.hasKafka {
+			parts = append(parts, m.newOwner())
+		}
 	}
 
 	stopped, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
@@ -92,7 +100,7 @@ func (m *member) newGossip() services.Service {
 	m.gossip.NodeName = m.name
 	m.gossip.AdvertiseAddr = m.ip
 	m.gossip.TCPTransport.BindAddrs = []string{m.ip}
-	m.gossip.Codecs = []codec.Codec{ring.GetCodec()}
+	m.gossip.Codecs = []codec.Codec{ring.GetCodec(), ring.GetPartitionRingCodec()}
 
 	resolver := dns.NewProvider(dns.GolangResolverType, 0, logger, m.metrics)
 	gossip := memberlist.NewKVInitService(&m.gossip, logger, resolver, m.metrics)
@@ -140,6 +148,9 @@ func (m *member) newDistributor() []services.Service {
 	store := must(kv.NewClient(config.KVStore, ring.GetCodec(), nil, logger))
 	delegate := ring.NewLeaveOnStoppingDelegate(ring.NewInstanceRegisterDelegate(ring.ACTIVE, 1), logger)
 	entry := must(ring.NewBasicLifecycler(own, "distributor", "distributor", store, delegate, logger, m.metrics))
+	if m.hasKafka {
+		return []services.Service{ingesters, distributors, entry, m.newPartitionReader(ingesters)}
+	}
 	return []services.Service{ingesters, distributors, entry}
 }
 

@@ -38,7 +38,7 @@ export function gossipIn(scene: string, ip: string): PushPullColumns | undefined
 export async function serveRing(
   scene: string,
   ips = MIMIR,
-  change = (pages: Pages): Pages => pages,
+  change = (pages: Pages, _ip: string): Pages => pages,
 ): Promise<string[]> {
   const moved = (text: string): string => text.replaceAll("10.77.", `${LOOPBACK}.`);
   const port = await freePort(moved("10.77.1.11"));
@@ -47,7 +47,7 @@ export async function serveRing(
     const pages = answersIn(scene)[ip];
     if (pages !== undefined) {
       const server = createServer((request, response) => {
-        const page = change(pages)[request.url ?? ""];
+        const page = change(pages, ip)[request.url ?? ""];
         response.writeHead(page === undefined ? 404 : 200).end(moved(page ?? ""));
       }).listen(port, moved(ip));
       onTestFinished(() => void server.close());

@@ -1,10 +1,10 @@
 /** What `lanekeeper force-leave` prints for a ring: the commands that forget its dead instances. */
-import { listed, t } from "../../base/message.ts";
+import { listed, t, textOf } from "../../base/message.ts";
 import { NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
-import { deadInstances } from "../../diagnose/evidence/rings.ts";
-import { forgetLine, RING_WAY } from "../../diagnose/steps/steps.ts";
-import { hostOf } from "../../view/members/ringRoles.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
+import { deadInstances } from "../../diagnose/evidence/rings.ts";
+import { forgetByHand, forgetLines, RING_WAY } from "../../diagnose/steps/steps.ts";
+import { hostOf } from "../../view/members/ringRoles.ts";
 import { verbatim } from "../secretGuard.ts";
 import { exitWith, warn } from "../terminal.ts";
 
@@ -15,7 +15,10 @@ interface RingSource {
 
 /** Without a name, it prints a command for each dead instance. */
 export function printForget({ view, evidence = NO_EVIDENCE }: RingSource, name?: string): number {
-  const all = view === undefined ? deadInstances(evidence) : (view.deadInstances ?? []);
+  const all =
+    view === undefined
+      ? deadInstances(evidence)
+      : (view.deadInstances ?? []).map((each) => ({ ip: "", ring: "", ...each }));
   if (all.length === 0 && name !== undefined)
     return exitWith(1, t`${name} isn't listed as unhealthy in a ring, so there is nothing to remove.`);
   if (all.length === 0) return exitWith(1, t`No unhealthy instance was seen in a ring. ${RING_WAY}`);
@@ -32,9 +35,14 @@ export function printForget({ view, evidence = NO_EVIDENCE }: RingSource, name?:
     warn(
       t`${listed(unasked)} ${unasked.length}{wasn't|weren't} asked. Don't forget an instance of yours that runs: it is only cut off.`,
     );
+  const lines = forgetLines(wanted);
   warn(
-    t`If an instance can come back, start it again: it may have data that was never flushed. If it is gone for good, run this, with your own HTTP port if that differs:`,
+    lines.length === 0
+      ? t`If an instance can come back, start it again. If it is gone for good, forget it on its ring's page.`
+      : t`If an instance can come back, start it again: it may have data that was never flushed. If it is gone for good, run this, with your own HTTP port if that differs:`,
   );
-  for (const line of new Set(wanted.map(forgetLine))) process.stdout.write(verbatim(`${line}\n`));
-  return 0;
+  for (const line of lines) process.stdout.write(verbatim(`${line}\n`));
+  const byHand = forgetByHand(wanted);
+  if (byHand !== "") warn(textOf(byHand));
+  return lines.length > 0 ? 0 : 1;
 }

@@ -1,7 +1,7 @@
 /** The pods of a Kubernetes cluster, as far as they matter for gossip pools. */
 import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { RingMember } from "../../view/pool/ringCopy.ts";
+import type { KafkaPartition, RingMember } from "../../view/pool/ringCopy.ts";
 import type { KubePlace } from "../../view/pool/poolView.ts";
 import type { Member } from "./member.ts";
 
@@ -69,6 +69,10 @@ export interface SeenRing {
   /** Only by gossip or URL: the members that have this copy of the ring, and the instances that work in another copy. */
   readonly side?: readonly RingMember[];
   readonly runningElsewhere?: readonly string[];
+  /** Only by gossip or URL: the instances whose members are missing in that copy's list. Absent if the list can't tell. */
+  readonly unlisted?: ReadonlySet<string> | undefined;
+  /** The partitions that its instances own, if there are any, and they were read. */
+  readonly partitions?: readonly KafkaPartition[] | undefined;
   /** They have unregistered in the last minutes. */
   readonly departed?: readonly Member[];
 }

@@ -2,7 +2,13 @@
 import { groupBy, memoize } from "../../base/collections.ts";
 import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
-import { hostOf, ringOfInstance, ringOfRole, systemOfName } from "../../view/members/ringRoles.ts";
+import {
+  hostOf,
+  ringOfInstance,
+  ringOfRole,
+  ringsOfKeys,
+  systemOfName,
+} from "../../view/members/ringRoles.ts";
 import type { CopiedRing, RingCopy, RingEntry, RingMember } from "../../view/pool/ringCopy.ts";
 import type { DeadInstance } from "../../view/pool/poolView.ts";
 import type { Evidence } from "./evidence.ts";
@@ -38,9 +44,15 @@ function liveRings(evidence: Evidence): SeenRing[] {
 
     const { ring, copy } = worst;
     const decidesWrites = copy.isOfDistributor || !all.some((each) => each.copy.isOfDistributor);
+    const unlisted = unlistedIn(worst, evidence);
+    // A ring may wait ten minutes for a heartbeat, and until then its page calls a dead instance active.
+    const isDead = ({ name, state, isLate }: RingEntry): boolean =>
+      state === "alive" && isLate === true && unlisted?.has(name) === true;
     return {
       ...ring,
-      instances: ring.instances.map(asMember),
+      instances: ring.instances.map((each) => asMember(isDead(each) ? { ...each, state: "failed" } : each)),
+      unlisted,
+      partitions: ring.partitions ?? all.find((each) => each.ring.partitions)?.ring.partitions,
       departed: (ring.departed ?? []).map(asMember),
       takesWrites: decidesWrites && all.every((each) => each.ring.takesWrites),
       replicas,
@@ -51,6 +63,21 @@ function liveRings(evidence: Evidence): SeenRing[] {
         .map(({ name }) => name),
     };
   });
+}
+
+/**
+ * Undefined if no member can be matched with an instance, as when they have other names and addresses in the ring. A match
+ * in another ring counts only if this one is gossiped: the instances of a ring in Consul or etcd needn't be members.
+ */
+function unlistedIn({ ring, copy }: Held, { stores }: Evidence): Set<string> | undefined {
+  const isListed = listedBy(copy.members, ring.instances);
+  const isGossiped =
+    ring.url === undefined ||
+    stores.some(({ keys }) => ringsOfKeys(keys).some(({ role }) => role === ring.role));
+  const canTell = (isGossiped ? copy.rings : [ring]).some(({ instances }) => instances.some(isListed));
+  return canTell
+    ? new Set(ring.instances.filter((each) => !isListed(each)).map(({ name }) => name))
+    : undefined;
 }
 
 /** A copy with trouble comes first, and of those a distributor's. The dead of two copies never add up. */
@@ -66,7 +93,7 @@ function worstFirst(a: Held, b: Held): number {
 
 /** The active instances whose members run. */
 const workingIn = memoize(({ ring, copy }: Held): RingEntry[] => {
-  const isListed = listedBy(copy.members);
+  const isListed = listedBy(copy.members, ring.instances);
   return ring.instances.filter((each) => !isOutOfRing(each) && isListed(each));
 });
 
@@ -77,13 +104,20 @@ export function hasLoneIngester(evidence: Evidence): boolean {
   );
 }
 
-/** Tells whether one of these members runs an instance. */
-export function listedBy(members: readonly RingMember[]): (instance: Named) => boolean {
-  const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
-  return ({ name, ip }) => running.has(name) || running.has(ip);
+/**
+ * Tells whether one of these members runs an instance. Addresses don't count in a `ring` whose instances are named after
+ * their hosts: a pod may have got that of a dead instance.
+ */
+export function listedBy(
+  members: readonly RingMember[],
+  ring: readonly Named[] = [],
+): (instance: Named) => boolean {
+  const isNamed = namedAfter(members);
+  const ips = new Set(ring.some(isNamed) ? [] : members.map(({ ip }) => ip));
+  return (instance) => isNamed(instance) || ips.has(instance.ip);
 }
 
-function asMember(entry: RingEntry): Member {
+function asMember({ isLate: _isLate, ...entry }: RingEntry): Member {
   return { ...memberByName(entry.name), ...entry };
 }
 
@@ -91,11 +125,18 @@ function ownCopies({ ringCopies }: Evidence): RingCopy[] {
   return ringCopies.filter(({ isOfOtherCluster }) => !isOfOtherCluster);
 }
 
+/** Its `url` is "" if the page of its ring isn't known. */
+export interface DeadEntry extends DeadInstance {
+  readonly ip: string;
+  /** Its ring's role, or the key of a ring that Lanekeeper doesn't know. */
+  readonly ring: string;
+}
+
 /**
  * The instances whose heartbeats have stopped, once for each ring, unless they are known to run in this cluster.
  * Those in Kubernetes are left out, since no URL leads to their page.
  */
-export function deadInstances(evidence: Evidence): DeadInstance[] {
+export function deadInstances(evidence: Evidence): DeadEntry[] {
   const runsHere = namedAfter(ownCopies(evidence).flatMap(({ members }) => members));
   const isOfOtherCluster = namedAfter(
     evidence.ringCopies.flatMap((copy) => (copy.isOfOtherCluster ? copy.members : [])),
@@ -105,14 +146,15 @@ export function deadInstances(evidence: Evidence): DeadInstance[] {
     .filter(({ page }) => page === undefined)
     .flatMap(({ role, instances, url, side, runningElsewhere = [] }) =>
       instances.flatMap((instance) => {
-        const { name, state } = instance;
+        const { name, ip, state } = instance;
         const asked = askedAt(instance, evidence);
         const runs = runsHere(instance) || runningElsewhere.includes(name) || asked.some((each) => each.runs);
         if (state !== "failed" || runs) return [];
 
         const isUnasked = side !== undefined && asked.length === 0 && !isOfOtherCluster(instance);
         const running = side ?? instances.filter((each) => each.state === "alive");
-        return { id: name, url: url ?? usualUrl(name, role, running), ...(isUnasked && { isUnasked }) };
+        const page = url ?? usualUrl(name, role, running);
+        return { id: name, ip, ring: role, url: page, ...(isUnasked && { isUnasked }) };
       }),
     )
     .sort((a, b) => compareNames(a.id, b.id));
@@ -123,25 +165,25 @@ function askedAt({ name, ip }: Named, { unanswered }: Evidence): Evidence["unans
   return unanswered.filter(({ host }) => host === ip || host.split(".")[0] === name);
 }
 
-/** Addresses don't count: a pod may have got that of a dead instance. */
 function namedAfter(members: readonly RingMember[]): (instance: Named) => boolean {
   const hosts = new Set(members.map(({ name }) => hostOf(name)));
   return ({ name }) => hosts.has(name);
 }
 
-/** The page of an instance's ring on one of these members, with the product's usual port. What is unknown is in capitals. */
+/** The page of an instance's ring on one of these members, with the product's usual port. An unknown host or port is in capitals. */
 function usualUrl(id: string, ringRole: string, members: readonly RingMember[]): string {
   const ring = ringRole === "" ? ringOfInstance(id) : ringOfRole(ringRole);
-  const isOfIngesters = ring?.role === "ingester";
+  if (ring === undefined) return "";
+  const isOfIngesters = ring.role === "ingester";
 
   // Distributors show the ingesters' ring. Any other ring is shown by its own instances.
   const running = members.filter(({ ip }) => ip !== "");
-  const role = isOfIngesters ? "distributor" : ring?.role;
+  const role = isOfIngesters ? "distributor" : ring.role;
   const host = running.find(({ roles = "" }) => roles.split(",").some((each) => each === role)) ?? running[0];
 
   const system = (host && (host.system ?? systemOfName(host.name))) || systemOfName(id);
   const { httpPort = "PORT", ingestersPage } = PRODUCTS[productNamed(system)];
   const { ip = "MEMBER" } = host ?? {};
-  const page = isOfIngesters ? (ingestersPage ?? PRODUCTS.mimir.ingestersPage) : ring?.pages[0];
-  return `http://${ip.includes(":") ? `[${ip}]` : ip}:${httpPort}${page ?? "/PAGE"}`;
+  const page = isOfIngesters ? (ingestersPage ?? PRODUCTS.mimir.ingestersPage) : ring.pages[0];
+  return `http://${ip.includes(":") ? `[${ip}]` : ip}:${httpPort}${page ?? ""}`;
 }

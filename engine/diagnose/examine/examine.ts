@@ -10,6 +10,7 @@ import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, memberByName } from "../evidence/member.ts";
 import { failedAtEnd } from "../evidence/memberEvents.ts";
+import { arePartitionsRead } from "../../view/pool/ringCopy.ts";
 import { hasLoneIngester } from "../evidence/rings.ts";
 import { statesOf } from "../health/fromEvidence.ts";
 import { allServers, summaryOf } from "../health/servers.ts";
@@ -64,7 +65,8 @@ function seenIn(all: Pools, servers: readonly ServerSummary[]): Survey {
     planes: pools.map(({ plane }) => plane),
     servers,
     isAnonymous: program === "alertmanager" && lanes.length + evidence.pods.length === 0,
-    mayHavePartitions: program === "ring" && ringProduct(evidence) !== "loki",
+    mayHavePartitions:
+      program === "ring" && ringProduct(evidence) !== "loki" && !arePartitionsRead(evidence.ringCopies),
     hasLoneIngester: hasLoneIngester(evidence),
     leftOfTwoSets: censusesOf(all).find((census) => census.leftOfTwoSets)?.leftOfTwoSets,
     mayBeTwoSets: censusesOf(all).some((census) => census.mayBeTwoSets),

@@ -15,7 +15,7 @@ import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import type { FirstStep } from "../../view/kinds/findingKinds.ts";
-import type { DeadInstance } from "../../view/pool/poolView.ts";
+import type { DeadEntry } from "../evidence/rings.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { kubectlLine, membersPath, type RingPage } from "../evidence/pods.ts";
@@ -303,9 +303,11 @@ export const FIRST = {
 
     // `isUnasked`: we haven't tried the instance's own address, so it may be running and only cut off from the others. Such
     // an instance gets no ready-made command that forgets it.
-    const lines = [...new Set(instances.filter(({ isUnasked }) => !isUnasked).map(forgetLine))];
+    const asked = instances.filter(({ isUnasked }) => !isUnasked);
+    const lines = forgetLines(asked);
+    const byHand = forgetByHand(asked);
     const onPage = detail(msg`The ingesters' ring is on the page ${ingestersPage(program)}.`);
-    if (lines.length === 0)
+    if (asked.length === 0)
       return [
         caution(msg`If such an instance is yours, start it again. If it runs, it is cut off.`),
         {
@@ -320,12 +322,27 @@ export const FIRST = {
     return [
       caution(msg`If such an instance is yours, start it again.`),
       say(
-        msg`Only if it is another cluster's or gone for good, forget it on its ring's page. Your port may differ:`,
+        lines.length === 0
+          ? msg`Only if it is another cluster's or gone for good, forget it on its ring's page.`
+          : msg`Only if it is another cluster's or gone for good, forget it on its ring's page. Your port may differ:`,
         ...lines.slice(0, FORGET_LINES_MAX),
       ),
+      ...(byHand === "" ? [] : [say(byHand)]),
       onPage,
     ];
   },
+  startOwners: ({ members = [], who = "", page }) => [
+    members.length === 0
+      ? say(msg`Start the ingester or live-store whose name ends in the number of partition ${who}.`)
+      : say(
+          msg`Start ${namesOf(members)} again. If ${members.length}{it runs, it is|they run, they are} cut off or still starting.`,
+          ...(page === undefined ? [] : [kubectl(page, "describe", "pod", members[0]?.name ?? "")]),
+        ),
+    caution(msg`Forgetting an instance doesn't help, because its partition stays.`),
+    detail(
+      msg`To scale down, make the partition inactive first, and keep its owner running until queries no longer ask it.`,
+    ),
+  ],
   makeWritable: ({ members = [] }) => [
     say(msg`Make ${namesOf(members)} take writes again, or add ingesters before you scale down.`),
     detail(msg`In Mimir, send DELETE to /ingester/prepare-instance-ring-downscale on each.`),
@@ -438,9 +455,19 @@ function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
 
 const FORGET_LINES_MAX = 10;
 
-/** The command that removes an instance from its ring: `curl -d forget=ingester-2 http://10.1.0.4:3100/ring`. */
-export function forgetLine({ id, url }: DeadInstance): string {
-  return `${curlToForget(id)} ${quoteIfNeeded(url)}`;
+/** The commands that remove instances from their rings: `curl -d forget=ingester-2 http://10.1.0.4:3100/ring`. */
+export function forgetLines(instances: readonly DeadEntry[]): string[] {
+  return [
+    ...new Set(instances.flatMap(({ id, url }) => (url ? `${curlToForget(id)} ${quoteIfNeeded(url)}` : []))),
+  ];
+}
+
+/** Names the rings for which there is no such command; "" if there are none. */
+export function forgetByHand(instances: readonly DeadEntry[]): Message {
+  const keys = [...new Set(instances.flatMap(({ ring, url }) => (url === "" ? ring : [])))];
+  return keys.length === 0
+    ? ""
+    : msg`Lanekeeper doesn't know the page of the ${keys.length}{ring|rings} ${listed(keys)}. Find it in your product's manual.`;
 }
 
 function curlToForget(instance: string): string {

@@ -3,10 +3,12 @@ import { groupBy } from "../../base/collections.ts";
 import { podName, proxyPath, type Pod, type SeenRing } from "../../diagnose/evidence/pods.ts";
 import {
   needsReplicas,
+  partitionsFailed,
   readInstances,
   readReplicas,
   ringNotRead,
 } from "../../observe/client/rings/membersPage.ts";
+import { readPartitions } from "../../observe/client/rings/partitionsPage.ts";
 import { ringsOfKeys, takesWrites } from "../../view/members/ringRoles.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { Kubectl } from "./kubectl.ts";
@@ -22,7 +24,7 @@ export async function readRings(
   pods: readonly Pod[],
   keys: readonly string[],
 ): Promise<{ rings: SeenRing[]; problems: PoolProblem[] }> {
-  const reading = ringsOfKeys(["ring", ...keys]).map(async ({ role, pages }) => {
+  const reading = ringsOfKeys(["ring", ...keys]).map(async ({ role, pages, partitions }) => {
     const found = await findPage(kubectl, pods, role, pages, readInstances);
     if (found === undefined) return [];
 
@@ -33,13 +35,24 @@ export async function readRings(
     const metric = isInDoubt
       ? await findPage(kubectl, pods, "distributor", ["/metrics"], readReplicas)
       : undefined;
-    return { ...ring, page: { context: kubectl.context, pod, path }, replicas: metric?.value };
+    const owned = partitions && (await findPage(kubectl, [pod], role, [partitions.page], readPartitions));
+    const page = { context: kubectl.context, pod, path };
+    return { ...ring, page, replicas: metric?.value, partitions: owned?.value };
   });
 
   const rings = (await Promise.all(reading)).flat();
   const isIngesters = ({ role }: { readonly role: string }): boolean => role === "ingester";
   const isExpected = keys.length === 0 || ringsOfKeys(keys).some(isIngesters);
-  return { rings, problems: isExpected && !rings.some(isIngesters) ? [ringNotRead()] : [] };
+  if (isExpected && !rings.some(isIngesters)) return { rings, problems: [ringNotRead()] };
+
+  // The store may have another product's partitions, left from a merge.
+  const product = pods[0]?.agent?.product;
+  const unread = ringsOfKeys(keys).flatMap(({ role, partitions }) =>
+    partitions?.system === product && !rings.some((ring) => ring.role === role && ring.partitions)
+      ? (partitions?.page ?? [])
+      : [],
+  );
+  return { rings, problems: unread.map(partitionsFailed) };
 }
 
 /** Asks one pod of each component, first those that are named after the role. */

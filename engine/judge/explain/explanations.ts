@@ -69,8 +69,10 @@ const IDENTITIES = [
   "sharedNodeId",
   "strayInstance",
 ] as const;
+/** A ring's writes or queries fail. */
+const RING_OUTAGES = ["ringUnusable", "ownerlessPartition"] as const;
 /** Faults that show in member lists, Raft's peers, or hash rings. */
-const IN_LISTS = [...IDENTITIES, "rpcAddress", "raftStranger", "goneInstance", "ringUnusable"] as const;
+const IN_LISTS = [...IDENTITIES, "rpcAddress", "raftStranger", "goneInstance", ...RING_OUTAGES] as const;
 /** What an agent's log says when a connection or a request has failed. */
 const FAILED_CALLS = [
   "cutOffHost",
@@ -150,7 +152,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "datacenter",
     keepsRow: true,
   },
-  { causes: WERE_MERGED, effects: ["ringUnusable"], share: "datacenter", keepsRow: true },
+  { causes: WERE_MERGED, effects: RING_OUTAGES, share: "datacenter", keepsRow: true },
 
   // One member and the others list each other as failed (`oneApart`). Any more specific problem of that member explains
   // it.
@@ -206,12 +208,12 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   {
     causes: ["peersApart", "split", "cutOff"],
-    effects: ["ringUnusable"],
+    effects: RING_OUTAGES,
     share: "datacenter",
     keepsRow: true,
   },
   {
-    causes: ["ringUnusable", "strayInstance"],
+    causes: [...RING_OUTAGES, "strayInstance"],
     effects: ["peerMissing", "peerReplaced", "vanished"],
     share: "datacenter",
     keepsRow: true,

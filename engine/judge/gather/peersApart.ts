@@ -36,9 +36,11 @@ export function peersApart(cluster: WholeCluster): Reason[] {
   const who = listed(names);
   const areAll = apart.length === peers.length;
   const sides = twoSides(views);
+  const pair = areAll || sides !== undefined ? undefined : brokenPairs(apart, views);
   const sentence = areAll
     ? msg`${who} run, but don't all list each other.`
-    : msg`${who} ${names.length}{runs, but is|run, but are} cut off from the other peers.`;
+    : (pair?.sentence ??
+      msg`${who} ${names.length}{runs, but is|run, but are} cut off from the other peers.`);
   return [
     {
       kind: "peersApart",
@@ -48,11 +50,11 @@ export function peersApart(cluster: WholeCluster): Reason[] {
         sides === undefined
           ? sentence
           : msg`The pool is split in two: ${sides[0]} on one side, ${sides[1]} on the other.`,
-      label: sides === undefined ? msg`${who} cut off` : msg`split in two`,
+      label: sides === undefined ? (pair?.label ?? msg`${who} cut off`) : msg`split in two`,
       effect: { check: "network", status: isNew ? "warning" : "error" },
       step: reconnectPeers(
         productIn(views[0]),
-        sides?.[1] ?? (areAll ? msg`each peer` : who),
+        sides?.[1] ?? (areAll || pair ? msg`each peer` : who),
         apart[0]?.port,
       ),
     },
@@ -65,7 +67,8 @@ export function peersApart(cluster: WholeCluster): Reason[] {
  */
 export function withSplitAsCause(reason: Reason): Reason {
   const { kind, label, step } = reason.explainedBy ?? {};
-  if (reason.kind !== "ringUnusable" || kind !== "peersApart" || label === undefined) return reason;
+  const isOfRing = reason.kind === "ringUnusable" || reason.kind === "ownerlessPartition";
+  if (!isOfRing || kind !== "peersApart" || label === undefined) return reason;
   return { ...reason, label, step };
 }
 
@@ -86,11 +89,35 @@ function twoSides(views: readonly PoolView[]): readonly [Message, Message] | und
   return areTwo ? [listed(a), listed(b)] : undefined;
 }
 
+/**
+ * Early in a cut, loki-2 may have given up loki-0, while nobody has given up loki-2 yet. So one list that lacks a peer
+ * doesn't say which of the two is cut off. Undefined if several lists lack it, or it lists nobody else itself.
+ */
+function brokenPairs(apart: readonly MemberRow[], views: readonly PoolView[]) {
+  const lacking = apart.map((peer) => views.filter((view) => lacks(view, peer)));
+  const isAlone = ({ address }: MemberRow): boolean =>
+    views.some((view) => runningPeers(view).every((peer) => peer.address === address));
+  if (lacking.some(({ length }) => length > 1) || apart.every(isAlone)) return undefined;
+
+  const pairs = [...new Set(lacking.flat())].map((view) => {
+    const [asked, ...others] = answererOf(view);
+    const lister = asked === undefined || others.length > 0 ? view.info.name : hostOf(peerName(asked));
+    const missed = apart.filter((peer) => lacks(view, peer)).map((peer) => hostOf(peerName(peer)));
+    return msg`${lister} doesn't list ${listed([...new Set(missed)].sort(compareNames))}`;
+  });
+  return {
+    sentence: msg`${listed(pairs)}, although they all run. That doesn't show yet which is cut off.`,
+    label: msg`peers' lists differ`,
+  };
+}
+
+function lacks(view: PoolView, peer: MemberRow): boolean {
+  return !runsIn(view, peer) || isForgottenBy(view, peer);
+}
+
 /** The peers that the most lists lack: the smaller side of a split, or all if the sides are equal. */
 function mostMissed(peers: readonly MemberRow[], views: readonly PoolView[]): MemberRow[] {
-  const misses = peers.map(
-    (peer) => views.filter((view) => !runsIn(view, peer) || isForgottenBy(view, peer)).length,
-  );
+  const misses = peers.map((peer) => views.filter((view) => lacks(view, peer)).length);
   const most = Math.max(1, ...misses);
   return peers.filter((_, at) => misses[at] === most);
 }

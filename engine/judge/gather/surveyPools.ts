@@ -26,6 +26,7 @@ import {
 import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../../view/members/ringRoles.ts";
 import { rpcAddressOf } from "../../view/members/role.ts";
 import { peerCount, placesOf, type DownMember, type Survey } from "../../view/cluster/survey.ts";
+import { arePartitionsRead } from "../../view/pool/ringCopy.ts";
 import type { Leadership } from "../../view/pool/raft.ts";
 import {
   countStates,
@@ -82,6 +83,8 @@ export const surveyPool = memoize((view: PoolView): Survey => {
       ),
     mayHavePartitions:
       isRing &&
+      !isOfPods(view) &&
+      !arePartitionsRead(view.ringCopy ? [view.ringCopy] : []) &&
       !states.some((_, id) =>
         [ALERTMANAGER, "loki"].includes(systemOf(view, id) || systemOfName(memberName(view, id))),
       ),
@@ -101,13 +104,15 @@ function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
   }));
 }
 
+/** Through Kubernetes, rings and partitions always count as read: a page that can't be is among the view's problems. */
+function isOfPods({ info, reporters }: PoolView): boolean {
+  return info.attach === "api" && reporters.length > 1;
+}
+
 /** Whether the pool has hash rings, as Loki, Mimir and Tempo do, and whether those were read. */
 function ringsIn(view: PoolView): Survey["rings"] {
   if (productIn(view) === ALERTMANAGER) return "none";
-  // Through Kubernetes, the rings always count as read: a ring page that can't be read is already among the view's
-  // problems.
-  const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
-  if (isOfPods || view.deadInstances !== undefined) return "read";
+  if (isOfPods(view) || view.deadInstances !== undefined) return "read";
 
   // A recorded session has no `deadInstances`. It only says which rings each member is in.
   return view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
@@ -195,7 +200,8 @@ function withCurrentSources(joined: Survey, pools: readonly ClusterPool[]): Surv
   const isRead = (role: string): boolean =>
     views.some(({ ringCopy }) => ringCopy?.rings.some((ring) => ring.role === role));
   const unreadRings = views.flatMap((view) => view.unreadRings ?? []).filter(({ role }) => !isRead(role));
-  const ofRings = { rings, hasLoneIngester, unreadRings };
+  const mayHavePartitions = [joined, ...current].every((each) => each.mayHavePartitions);
+  const ofRings = { rings, hasLoneIngester, unreadRings, mayHavePartitions };
   const isNamed = views.some((view) => view.named !== undefined);
   if (!isNamed) return { ...joined, ...ofRings, servers: current[0]?.servers ?? joined.servers };
 

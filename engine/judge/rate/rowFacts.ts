@@ -416,7 +416,7 @@ function remoteServers(each: Leadership, survey: Survey): RowFacts {
 
 /**
  * The Rings row, for the hash rings of Loki, Mimir and Tempo. It stays `unchecked` if a ring wasn't read, if a single
- * ingester may be too few, or if the data may be in Kafka partitions, whose owners we don't check.
+ * ingester may be too few, or if the data may be in Kafka partitions, which weren't read.
  */
 function rings({ rings, unreadRings = [], mayHavePartitions = false, hasLoneIngester }: Survey): RowFacts {
   const partitions = mayHavePartitions && {

@@ -125,7 +125,7 @@ function ofFinding(
 
   // For these, the finding's own sentence serves as the headline.
   if (
-    isKind(problem, "datacenterCut", "forwardingFails", "thisMachine") ||
+    isKind(problem, "datacenterCut", "forwardingFails", "thisMachine", "ownerlessPartition") ||
     finding.kind === "clientsDown" ||
     (kind === "bridge" && finding.change !== undefined) ||
     (kind === "packetLoss" && subject.kind !== "members") ||

@@ -74,6 +74,13 @@ groups:
         annotations:
           summary: "Writes to {{ $labels.pool }} fail for lack of replicas."
           description: Start the ingesters again, with their data. `lanekeeper observe --kube` names them.
+      - alert: GossipPartitionOwnerless
+        expr: max without (kind, certainty) (lanekeeper_findings{kind="ownerlessPartition", certainty="certain"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Queries to {{ $labels.pool }} fail: a partition has no running owner."
+          description: Start its ingester or live-store again. `lanekeeper observe` names it.
       - alert: GossipRingUnhealthy
         expr: max without (certainty) (lanekeeper_findings{kind=~"strayInstance|goneInstance|wrongEndpoints"}) > 0
         for: 10m
@@ -153,7 +160,7 @@ groups:
                 unless ignoring (alertname, alertstate, severity, kind, check, status)
                   lanekeeper_check{check=~"servers|leader", status="error"} == 1)
             or lanekeeper_check{check="rings"} and ignoring (alertname, alertstate, severity, kind, check, status)
-              ALERTS{alertstate="firing", alertname="GossipRingUnusable"}
+              ALERTS{alertstate="firing", alertname=~"GossipRingUnusable|GossipPartitionOwnerless"}
             or lanekeeper_check{check="network"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind=~"split|cutOff|networkDown"}
           )

@@ -12,9 +12,12 @@
  * Alertmanager 0.25 and 0.28.
  */
 import { EMPTY_BYTES, textFromBytes } from "../../base/bytes.ts";
+import { addTo } from "../../base/collections.ts";
 import { snappyDecompress } from "./compression.ts";
 
-const INSTANCE_STATES = ["active", "leaving", "pending", "joining", "left"] as const;
+export const INSTANCE_STATES = ["active", "leaving", "pending", "joining", "left"] as const;
+/** By their numbers. Unknown and deleted partitions have no name. */
+export const PARTITION_STATES = [undefined, "pending", "active", "inactive"] as const;
 
 export interface RingInstance {
   readonly key: string;
@@ -36,6 +39,7 @@ export interface RingInstance {
 export interface RingPartition {
   readonly key: string;
   readonly number: number;
+  readonly state: NonNullable<(typeof PARTITION_STATES)[number]>;
   /** Ids of instances. */
   readonly owners: readonly string[];
 }
@@ -119,22 +123,22 @@ function addInstances(instances: RingInstance[], key: string, ring: Uint8Array):
   return entries !== undefined;
 }
 
-const DELETED_STATE = { partition: 4, owner: 2 };
+const DELETED_OWNER = 2;
 
 function addPartitions(partitions: RingPartition[], key: string, ring: Uint8Array): boolean {
   const listed = entriesOf(ring);
   const owners = entriesOf(ring, 2);
   const ownersOf = new Map<number, string[]>();
-  for (const entry of listed ?? []) {
-    const fields = fieldsOf(bytesOf(entry, 2)) ?? [];
-    if (numberOf(fields, 2) !== DELETED_STATE.partition) ownersOf.set(numberOf(fields, 4), []);
-  }
   for (const entry of owners ?? []) {
     const fields = fieldsOf(bytesOf(entry, 2)) ?? [];
-    if (numberOf(fields, 2) !== DELETED_STATE.owner)
-      ownersOf.get(numberOf(fields, 1))?.push(textOf(entry, 1));
+    if (numberOf(fields, 2) !== DELETED_OWNER) addTo(ownersOf, numberOf(fields, 1), textOf(entry, 1));
   }
-  for (const [number, ids] of ownersOf) partitions.push({ key, number, owners: ids });
+  for (const entry of listed ?? []) {
+    const fields = fieldsOf(bytesOf(entry, 2)) ?? [];
+    const number = numberOf(fields, 4);
+    const state = PARTITION_STATES[numberOf(fields, 2)];
+    if (state !== undefined) partitions.push({ key, number, state, owners: ownersOf.get(number) ?? [] });
+  }
   return listed !== undefined && owners !== undefined;
 }
 

@@ -63,7 +63,7 @@ export interface Survey {
   readonly isAnonymous: boolean;
   /** In a live pool without Raft: how many running members are at addresses that the user gave, and how many aren't. */
   readonly peers?: { readonly named: number; readonly unnamed: number } | undefined;
-  /** The product may be Mimir or Tempo, which can keep data in Kafka partitions. Who owns those isn't checked. */
+  /** The product may be Mimir or Tempo, which can keep data in Kafka partitions. None were read. */
   readonly mayHavePartitions?: boolean;
   /** The ring has one ingester, and the replication factor is unknown. */
   readonly hasLoneIngester?: boolean | undefined;

@@ -13,6 +13,7 @@
  */
 import { msg, type Message } from "../../base/message.ts";
 import type { KindRow } from "./kindRow.ts";
+import { RING_KINDS } from "./ringKinds.ts";
 
 export { CERTAINTIES, type Certainty, type StepFacts, type KindRow } from "./kindRow.ts";
 
@@ -50,12 +51,9 @@ const MISSING_SERVERS = [
   { missing: "stopped", step: "startUnlessRecovered" },
 ] as const;
 
-/** This and the next five constants are `when` cases that several entries share. `StepFacts` explains their fields. */
+/** These are `when` cases that several entries share. `StepFacts` explains their fields. */
 const CHECK_LIVE = { isListed: true, step: "checkLive" } as const;
 const FIX_OWN_ERROR = { hasOwnError: true, step: "fixOwnError" } as const;
-const RECONNECT_RING = { isApart: true, step: "reconnectSides" } as const;
-const START_PODS = { isOfPods: true, step: "startPods" } as const;
-const IN_RING = [{ isReadOnly: true, step: "makeWritable" }, START_PODS, RECONNECT_RING] as const;
 const FIND_PODS = { isEffect: true, isListed: false, platform: "kubernetes", step: "findPods" } as const;
 
 export const KINDS = {
@@ -236,20 +234,7 @@ export const KINDS = {
     nature: "fault",
     step: "correctSelector",
   },
-  strayInstance: {
-    title: msg`Unhealthy instances in a ring`,
-    check: "rings",
-    nature: "absence",
-    when: IN_RING,
-    step: "forgetInstances",
-  },
-  ringAddress: { title: msg`Odd ring address`, check: "rings", nature: "hint", step: "correctRingAddress" },
-  goneInstance: {
-    title: msg`Ring instances without a pod`,
-    check: "rings",
-    nature: "fault",
-    step: "startOrForget",
-  },
+  ...RING_KINDS,
 
   quorumLost: {
     ...HEALTH,
@@ -457,17 +442,6 @@ export const KINDS = {
     nature: "fault",
     when: [FIX_OWN_ERROR, CHECK_LIVE, { isEffect: true, step: "readMembers" }],
     step: "startConsul",
-  },
-  ringUnusable: {
-    title: msg`Ring unusable`,
-    check: "rings",
-    nature: "outage",
-    when: [
-      ...IN_RING,
-      { isOfRing: true, step: "forgetInstances" },
-      { isListed: true, step: "compareReplicas" },
-    ],
-    step: "readRing",
   },
   noPath: {
     title: msg`Destination not reached`,

@@ -26,7 +26,18 @@ interface Ring {
   readonly system?: string;
   /** The HTTP pages on which the products show it. */
   readonly pages: readonly string[];
+  /** Set if its instances own Kafka's partitions, and each query needs an owner of each. */
+  readonly partitions?: PartitionRing;
 }
+
+export interface PartitionRing {
+  /** The end of its key. */
+  readonly key: string;
+  readonly system: string;
+  readonly page: string;
+}
+
+export type KnownRing = Pick<Ring, "role" | "pages" | "partitions">;
 
 /**
  * A ring's position is its bit in the column `rings`, which recordings keep: add new ones at the end.
@@ -36,7 +47,12 @@ const RINGS: readonly Ring[] = [
   // Alertmanager has no ring, but every peer gossips its silences under this key, which identifies the product.
   { key: "sil", role: "", system: ALERTMANAGER, pages: [] },
   { key: "rulers/ring", role: "ruler", pages: ["/ruler/ring"] },
-  { key: "ring", role: "ingester", pages: [...new Set(INGESTER_PAGES)] },
+  {
+    key: "ring",
+    role: "ingester",
+    pages: [...new Set(INGESTER_PAGES)],
+    partitions: { key: "ingester-partitions", system: "mimir", page: "/ingester/partition-ring" },
+  },
   { key: "distributor", role: "distributor", pages: ["/distributor/ring"] },
   { key: "compactor", role: "compactor", pages: ["/compactor/ring"] },
   { key: "rulers", role: "ruler", system: "loki", pages: ["/ruler/ring"] },
@@ -44,7 +60,13 @@ const RINGS: readonly Ring[] = [
   { key: "index-gateway", role: "index-gateway", system: "loki", pages: ["/indexgateway/ring"] },
   { key: "pattern-ring", role: "pattern-ingester", system: "loki", pages: ["/pattern/ring"] },
   { key: "ingest-limits", role: "ingest-limits", system: "loki", pages: ["/ingest-limits/ring"] },
-  { key: "live-store", role: "live-store", system: "tempo", pages: ["/live-store/ring"] },
+  {
+    key: "live-store",
+    role: "live-store",
+    system: "tempo",
+    pages: ["/live-store/ring"],
+    partitions: { key: "livestore-partitions", system: "tempo", page: "/partition-ring" },
+  },
   {
     key: "metrics-generator",
     role: "metrics-generator",
@@ -56,37 +78,62 @@ const RINGS: readonly Ring[] = [
   { key: "query-scheduler", role: "scheduler", pages: ["/query-scheduler/ring"] },
   { key: "alertmanager", role: "alertmanager", system: "mimir", pages: ["/multitenant_alertmanager/ring"] },
   { key: "overrides-exporter", role: "overrides-exporter", pages: ["/overrides-exporter/ring"] },
+  { key: "querier", role: "querier", system: "mimir", pages: ["/querier/ring"] },
+  {
+    key: "usage-tracker-instances",
+    role: "usage-tracker",
+    system: "mimir",
+    pages: ["/usage-tracker/instance-ring"],
+  },
+  { key: "dataobj-consumer", role: "dataobj-consumer", system: "loki", pages: ["/dataobj-consumer/ring"] },
+  {
+    key: "ingest-limits-frontend",
+    role: "ingest-limits-frontend",
+    system: "loki",
+    pages: ["/ingest-limits-frontend/ring"],
+  },
 ];
 
 export const RING_PAGES: readonly string[] = [...new Set(RINGS.flatMap(({ pages }) => pages))];
 
 /** The bit of a key in the column `rings`; 0 for a key that isn't known. */
 export function ringBit(key: string): number {
-  const at = RINGS.findIndex((ring) => `/${key}`.endsWith(`/${ring.key}`));
+  const at = RINGS.findIndex((ring) => endsIn(key, ring.key));
   return at < 0 ? 0 : 1 << at;
+}
+
+function endsIn(key: string, end: string): boolean {
+  return `/${key}`.endsWith(`/${end}`);
 }
 
 function ringsIn(bits: number): Ring[] {
   return RINGS.filter((_, at) => (bits & (1 << at)) !== 0);
 }
 
-/** The rings that a store with these keys has, one for each role. */
-export function ringsOfKeys(keys: readonly string[]): Pick<Ring, "role" | "pages">[] {
+/** The known rings that a store with these keys has, one for each role. Each has `partitions` only if the store does. */
+export function ringsOfKeys(keys: readonly string[]): KnownRing[] {
   const rings = ringsIn(keys.reduce((bits, key) => bits | ringBit(key), 0));
-  return [...new Map(rings.map((ring) => [ring.role, ring])).values()];
+  const owning = keys.flatMap((key) => ownersOfKey(key) ?? []);
+  const plain = rings.map(({ role, pages }) => ({ role, pages }));
+  return [...new Map<string, KnownRing>([...plain, ...owning].map((ring) => [ring.role, ring])).values()];
 }
 
-export function ringOfRole(role: string): Pick<Ring, "role" | "pages"> | undefined {
+/** The ring whose instances own the partitions under this key. */
+export function ownersOfKey(key: string): KnownRing | undefined {
+  return RINGS.find(({ partitions }) => partitions !== undefined && endsIn(key, partitions.key));
+}
+
+export function ringOfRole(role: string): KnownRing | undefined {
   return RINGS.find((ring) => ring.role === role);
 }
 
 /** Whether each write goes to several instances of this ring. With Kafka, writes go to partitions instead. */
 export function takesWrites(role: string, keys: readonly string[]): boolean {
-  return role === "ingester" && !keys.some((key) => key.includes("partitions"));
+  return role === "ingester" && !keys.some((key) => /(?:ingester|livestore)-partitions/.test(key));
 }
 
 /** The ring that an instance's name suggests, as in `mimir-compactor-0`; by default the ingesters'. */
-export function ringOfInstance(name: string): Pick<Ring, "role" | "pages"> | undefined {
+export function ringOfInstance(name: string): KnownRing | undefined {
   const named = RINGS.filter(({ role }) => role !== "" && name.includes(role));
   return named.sort((a, b) => b.role.length - a.role.length)[0] ?? ringOfRole("ingester");
 }
@@ -97,7 +144,7 @@ export function ringOfInstance(name: string): Pick<Ring, "role" | "pages"> | und
  */
 export function ringPageIn(message: string): string | undefined {
   if (/\bpartition \d+: /.test(message))
-    return message.includes("live-store") ? "/partition-ring" : "/ingester/partition-ring";
+    return ringOfRole(message.includes("live-store") ? "live-store" : "ingester")?.partitions?.page;
 
   const [named] =
     /compactor|(?<!query-)scheduler|(?:store|index)[- ]gateway|(?:metrics-|finding )generator|live-store/.exec(

@@ -7,6 +7,9 @@
  * them.
  */
 
+/** By default, a ring calls an instance unhealthy after this time without a heartbeat, ms. Source: dskit ring/ring.go. */
+export const HEARTBEAT_TIMEOUT_MS = 60_000;
+
 /** What one member has answered. */
 export interface RingCopy {
   /** The gossip address or URL that was asked. */
@@ -20,6 +23,8 @@ export interface RingCopy {
   readonly isOfOtherCluster?: true;
   /** The replication factor, if the member's metrics have shown it. */
   readonly replicas?: number | undefined;
+  /** Set if the member gossips Kafka's partitions, but hasn't shown their page. */
+  readonly lacksPartitions?: true;
 }
 
 /**
@@ -43,7 +48,7 @@ export interface RingMember {
 }
 
 export interface CopiedRing {
-  /** Such as `ingester`. */
+  /** Such as `ingester`. For a ring that Lanekeeper doesn't know, its key. */
   readonly role: string;
   /** Where the ring was read, for display: its key in the gossiped store, or its HTTP page. */
   readonly from: string;
@@ -53,6 +58,16 @@ export interface CopiedRing {
   readonly instances: readonly RingEntry[];
   /** The instances that have unregistered in the last minutes. Only gossip has them. */
   readonly departed?: readonly RingEntry[];
+  /** The partitions that its instances own, if there are any, and they were read. */
+  readonly partitions?: readonly KafkaPartition[] | undefined;
+}
+
+/** A `pending` partition isn't used yet. An `inactive` one gets no more writes, but is queried for some hours. */
+export interface KafkaPartition {
+  readonly number: number;
+  readonly state: "pending" | "active" | "inactive";
+  /** Names of instances. */
+  readonly owners: readonly string[];
 }
 
 /** One instance in a ring. It is `failed` if its heartbeats have stopped. */
@@ -65,6 +80,8 @@ export interface RingEntry {
   readonly isJoining?: true;
   readonly hasNoTokens?: true;
   readonly isReadOnly?: true;
+  /** Its page shows a heartbeat older than `HEARTBEAT_TIMEOUT_MS`. That is normal where heartbeats are slow. */
+  readonly isLate?: true;
 }
 
 /** The copies of a cluster's rings from all the addresses that were asked. */
@@ -72,6 +89,11 @@ export interface RingReadings {
   readonly ringCopies: readonly RingCopy[];
   /** The hosts that were asked, and gave no copy. `runs` is true if one is known to be up, as when it refuses our key. */
   readonly unanswered: readonly { readonly host: string; readonly runs: boolean }[];
+}
+
+/** Whether one of these copies shows Kafka's partitions, or that there are none. */
+export function arePartitionsRead(copies: readonly RingCopy[]): boolean {
+  return copies.some(({ lacksPartitions }) => lacksPartitions !== true);
 }
 
 /**

@@ -3,7 +3,7 @@
  *
  * It first reads the page that lists the gossip members, such as http://loki-0:3100/memberlist, or Alertmanager's
  * /api/v2/status. Then it reads the pages of the hash rings, in which the instances of one role (ingester, compactor
- * and so on) register, such as /compactor/ring. It reads /metrics for the replication factor, and for Alertmanager.
+ * and so on) register, such as /compactor/ring, and that of Kafka's partitions. It reads /metrics for the replication factor, and for Alertmanager.
  */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { membersPath } from "../../../diagnose/evidence/pods.ts";
@@ -11,6 +11,7 @@ import type { AgentReading } from "../../../observe/client/members/answer.ts";
 import {
   needsReplicas,
   noRingPage,
+  partitionsFailed,
   problemsInMetrics,
   readMembersPage,
   readReplicas,
@@ -19,6 +20,8 @@ import {
   withRings,
   type RingPageRead,
 } from "../../../observe/client/rings/membersPage.ts";
+import { readPartitions } from "../../../observe/client/rings/partitionsPage.ts";
+import { readStoredRing, storedRingPath, unknownRings } from "../../../observe/client/rings/storedRing.ts";
 import type { ApiAccess } from "../../../view/requests/poolProtocol.ts";
 import { ALERTMANAGER, ringsOfKeys } from "../../../view/members/ringRoles.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
@@ -82,24 +85,27 @@ export class RingAgent implements ApiAgent {
       if (status === 404) continue;
       if (status !== 200) break;
       this.paths = [path];
-      const page = readMembersPage(this.reporter, answer.value.body.toString("utf8"));
+      const body = answer.value.body.toString("utf8");
+      const page = readMembersPage(this.reporter, body);
       if (!page.ok || !this.readsMore) return page;
       return ok(
-        await (page.value.rings?.isAlertmanager ? this.withMetrics(page.value) : this.readRings(page.value)),
+        await (page.value.rings?.isAlertmanager
+          ? this.withMetrics(page.value)
+          : this.readRings(page.value, unknownRings(body))),
       );
     }
     return fail(this.client.withProxy(noRingPage(this.reporter, status)));
   }
 
   private async withMetrics(reading: AgentReading): Promise<AgentReading> {
-    return { ...reading, problems: problemsInMetrics(reading, await this.readMetrics()) };
+    return { ...reading, problems: problemsInMetrics(reading, await this.readPage("/metrics")) };
   }
 
   /**
    * Adds the hash rings to the result of a poll. Some components serve no ring page; the report then says that no ring was
    * read.
    */
-  private async readRings(reading: AgentReading): Promise<AgentReading> {
+  private async readRings(reading: AgentReading, unknownKeys: readonly string[]): Promise<AgentReading> {
     const { stores = [], members = [], problems } = reading;
     const keys = stores.flatMap((store) => store.keys);
 
@@ -109,10 +115,13 @@ export class RingAgent implements ApiAgent {
     const pages: RingPageRead[] = [];
     const unreadRings: UnreadRing[] = [];
     const failures: PoolProblem[] = [];
-    for (const { role, pages: paths } of ringsOfKeys(["ring", ...keys])) {
+    for (const { role, pages: paths, partitions } of ringsOfKeys(["ring", ...keys])) {
       const page = await this.readRing(role, paths, keys);
       if (page?.ok) {
-        pages.push(page.value);
+        const owned = partitions && readPartitions(await this.readPage(partitions.page));
+        if (partitions !== undefined && owned === undefined && !this.absent.has(partitions.page))
+          failures.push(partitionsFailed(`${this.reporter}${partitions.page}`));
+        pages.push({ ...page.value, ring: { ...page.value.ring, partitions: owned } });
         this.shown.set(role, page.value.ring.from);
         continue;
       }
@@ -127,6 +136,13 @@ export class RingAgent implements ApiAgent {
       if (shownAt !== undefined) failures.push(ringFailed(shownAt));
     }
 
+    for (const key of unknownKeys) {
+      const body = await this.readPage(storedRingPath(key));
+      const rings = readStoredRing(this.reporter, key, body, reading.rings?.members ?? new Map());
+      if (rings === undefined) unreadRings.push({ role: key, isLost: false });
+      else pages.push(...rings.map((ring) => ({ ring, ages: new Map<string, number>() })));
+    }
+
     const read = { ...reading, unreadRings, problems: [...problems, ...failures] };
     const ingesters = pages.find(({ ring }) => ring.takesWrites)?.ring.instances;
     if (ingesters === undefined) return withRings(read, pages, undefined);
@@ -134,7 +150,7 @@ export class RingAgent implements ApiAgent {
     // /metrics is long, so read it again only if there are few ingesters, or some are down.
     const isInDoubt = needsReplicas(ingesters, ({ ip }) => members.some((each) => each.ip === ip));
     if (isInDoubt || this.factor === undefined)
-      this.factor = { replicas: readReplicas(await this.readMetrics()) ?? this.factor?.replicas };
+      this.factor = { replicas: readReplicas(await this.readPage("/metrics")) ?? this.factor?.replicas };
     return withRings(read, pages, this.factor.replicas);
   }
 
@@ -162,9 +178,12 @@ export class RingAgent implements ApiAgent {
     return undefined;
   }
 
-  private async readMetrics(): Promise<string> {
-    const answer = await this.client.get("/metrics", this.headers);
-    return answer.ok ? answer.value.body.toString("utf8") : "";
+  /** "" if the member doesn't show it. */
+  private async readPage(path: string): Promise<string> {
+    const answer = await this.client.get(path, this.headers);
+    if (answer.ok && answer.value.status === 404) this.absent.add(path);
+    else this.absent.delete(path);
+    return answer.ok && answer.value.status === 200 ? answer.value.body.toString("utf8") : "";
   }
 
   end(): void {

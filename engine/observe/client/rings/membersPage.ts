@@ -1,5 +1,5 @@
 /** Reads the pages of Loki, Tempo or Mimir, or Alertmanager's status: the pool's members, and a ring's instances. */
-import { asList, asRecord, asText, field, parseJson } from "../../../base/foreignJson.ts";
+import { asList, asRecord, asText, field, parseJson, type JsonRecord } from "../../../base/foreignJson.ts";
 import { msg } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { isoMs } from "../../../base/time.ts";
@@ -8,8 +8,8 @@ import { isOutOfRing } from "../../../diagnose/evidence/pods.ts";
 import { NO_COMMAND, type FoundRecords } from "../../../diagnose/input/text/block.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
 import { findRecords } from "../../../diagnose/input/lists/records.ts";
-import { hostOf, ringBit, takesWrites } from "../../../view/members/ringRoles.ts";
-import type { CopiedRing, RingEntry } from "../../../view/pool/ringCopy.ts";
+import { hostOf, ringBit, ringsOfKeys, takesWrites } from "../../../view/members/ringRoles.ts";
+import { HEARTBEAT_TIMEOUT_MS, type CopiedRing, type RingEntry } from "../../../view/pool/ringCopy.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import type { AgentReading } from "../members/answer.ts";
 import { problem } from "../connection/problems.ts";
@@ -48,6 +48,7 @@ export function readMembersPage(reporter: string, body: string): Result<AgentRea
       strays: [],
       partitions: [],
       instances: new Map(),
+      queried: new Map(),
     },
     stores: stores.map((store) => ({ ...store, from: reporter })),
   });
@@ -76,22 +77,31 @@ export function readRingPage(
   keys: readonly string[],
   body: string,
 ): RingPageRead | undefined {
-  const instances = readInstances(body)?.map(asEntry);
-  if (instances === undefined) return undefined;
+  const listed = readInstances(body);
+  if (listed === undefined) return undefined;
 
   const json = parseJson(body);
-  const shards = (json.ok ? asList(field(asRecord(json.value), "shards")) : undefined) ?? [];
-  const ages = shards.map(asRecord).map((shard): [string, number] => {
-    const timeOf = (name: string): number => isoMs(asText(field(shard, name)) ?? "") ?? 0;
+  const page = json.ok ? asRecord(json.value) : undefined;
+  const ages = new Map<string, number>();
+  const late = new Set<string>();
+  for (const shard of (asList(field(page, "shards")) ?? []).map(asRecord)) {
+    const id = asText(field(shard, "id")) ?? "";
+    const heartbeatMs = timeIn(shard, "timestamp");
     // An instance that doesn't say has the year 1.
-    const registeredMs = timeOf("registered_timestamp");
-    const ageMs = registeredMs > 0 ? timeOf("timestamp") - registeredMs : 0;
-    return [asText(field(shard, "id")) ?? "", Math.max(0, ageMs)];
-  });
-  return {
-    ring: { from: url, url, role, instances, takesWrites: takesWrites(role, keys) },
-    ages: new Map(ages),
-  };
+    const registeredMs = timeIn(shard, "registered_timestamp");
+    ages.set(id, registeredMs > 0 ? Math.max(0, heartbeatMs - registeredMs) : 0);
+    if (heartbeatMs > 0 && timeIn(page, "now") - heartbeatMs > HEARTBEAT_TIMEOUT_MS) late.add(id);
+  }
+
+  const instances = listed.map((each) => ({
+    ...asEntry(each),
+    ...(late.has(each.name) && { isLate: true as const }),
+  }));
+  return { ring: { from: url, url, role, instances, takesWrites: takesWrites(role, keys) }, ages };
+}
+
+function timeIn(record: JsonRecord | undefined, name: string): number {
+  return isoMs(asText(field(record, name)) ?? "") ?? 0;
 }
 
 function asEntry({ agent: _agent, known: _known, state, ...place }: Member): RingEntry {
@@ -104,7 +114,7 @@ export function withRings(
   pages: readonly RingPageRead[],
   replicas: number | undefined,
 ): AgentReading {
-  const { reporter: from, rings: summary } = reading;
+  const { reporter: from, rings: summary, stores = [] } = reading;
   if (summary === undefined || pages.length === 0) return reading;
 
   const members = [...summary.members].map(([name, { ip }]) => ({ name, ip }));
@@ -118,10 +128,20 @@ export function withRings(
   const strays = rings
     .flatMap(({ instances }) => instances.filter(({ name }) => !hosts.has(name)))
     .map(({ name, ip, state }) => ({ key: "", id: name, ip, isUnhealthy: state === "failed" }));
+  const lacksPartitions = ringsOfKeys(stores.flatMap(({ keys }) => keys)).some(
+    ({ role, partitions }) => partitions && !rings.some((ring) => ring.role === role && ring.partitions),
+  );
   return {
     ...reading,
     rings: { ...summary, members: new Map(aged), strays },
-    ringCopy: { from, members, rings, replicas, isOfDistributor: replicas !== undefined },
+    ringCopy: {
+      from,
+      members,
+      rings,
+      replicas,
+      isOfDistributor: replicas !== undefined,
+      ...(lacksPartitions && { lacksPartitions }),
+    },
   };
 }
 
@@ -191,6 +211,14 @@ export function ringFailed(url: string): PoolProblem {
     "partial",
     msg`${url} didn't show its ring, so the health of its instances is unknown.`,
     msg`Open that page, or give the URL of another distributor.`,
+  );
+}
+
+export function partitionsFailed(where: string): PoolProblem {
+  return problem(
+    "partial",
+    msg`${where} didn't show Kafka's partitions, so it is unknown whether each has an owner.`,
+    msg`Open that page, or give a gossip address.`,
   );
 }
 

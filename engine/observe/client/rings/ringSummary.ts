@@ -11,27 +11,33 @@ import type { MemberOrigin } from "../../../view/pool/columns.ts";
 import { RESTART_MS } from "../../../view/members/namedPeers.ts";
 import {
   hostOf,
+  ownersOfKey,
   ringBit,
   ringRoles,
   startOfPeer,
+  systemOfName,
   systemOfRings,
   takesWrites,
 } from "../../../view/members/ringRoles.ts";
-import type { RingCopy, RingEntry, RingMember } from "../../../view/pool/ringCopy.ts";
+import {
+  HEARTBEAT_TIMEOUT_MS,
+  type KafkaPartition,
+  type RingCopy,
+  type RingEntry,
+  type RingMember,
+} from "../../../view/pool/ringCopy.ts";
 import type { MemberId, OwnedPartition, StrayInstance } from "../../../view/pool/poolView.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { RingInstance, RingStore } from "../../../protocol/wire/ringStore.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
-/** A ring calls an instance unhealthy after this time without a heartbeat, ms. Source: dskit ring/ring.go. */
-const HEARTBEAT_TIMEOUT_MS = 60_000;
 /** A member is listed within this time after its start, ms. */
 const JOIN_MS = 20_000;
 /** All members of a merged pool appear within this time, ms. */
 const TOGETHER_MS = 30_000;
 const STRAYS_MAX = 1_000;
 
-interface RunningMember {
+export interface RunningMember {
   ip: string;
   isSuspect?: boolean;
   /** As bits of `view/members/ringRoles.ts`. */
@@ -47,17 +53,22 @@ export interface RingSummary {
   readonly members: ReadonlyMap<string, Readonly<RunningMember>>;
   /** Keys under which a running member has a fresh heartbeat. */
   readonly keys: readonly string[];
-  /** Only entries under `keys`, because no member reads the other keys. */
+  /** Only entries of the rings that this pool uses. */
   readonly strays: readonly StrayInstance[];
   readonly partitions: readonly OwnedPartition[];
   /** The rings that this pool uses, by key. An instance that has unregistered is `left` for some minutes. */
   readonly instances: ReadonlyMap<string, readonly RingEntry[]>;
+  /** The partitions that queries need, by the key of their owners' ring. */
+  readonly queried: ReadonlyMap<string, readonly KafkaPartition[]>;
 }
 
 export function summarizeRings(store: RingStore, rows: PushPullColumns): RingSummary {
+  return matchRings(store, runningIn(rows, store.of === "alertmanager" ? ringBit("sil") : 0));
+}
+
+/** It adds each member's rings and age to `members`. */
+export function matchRings(store: RingStore, members: ReadonlyMap<string, RunningMember>): RingSummary {
   const { instances, partitions } = store;
-  const isAlertmanager = store.of === "alertmanager";
-  const members = runningIn(rows, isAlertmanager ? ringBit("sil") : 0);
   const namesAtIp = groupBy([...members.keys()], (name) => members.get(name)?.ip);
   const namesOnHost = groupBy([...members.keys()], hostOf);
 
@@ -74,11 +85,10 @@ export function summarizeRings(store: RingStore, rows: PushPullColumns): RingSum
   const nowMs = beats.sort((a, b) => a - b)[Math.floor(beats.length * 0.75)] ?? 0;
 
   const keys = new Set<string>();
+  const usedKeys = new Set<string>();
   const running = new Map<string, readonly string[]>();
   const strays: StrayInstance[] = [];
-  // The ingesters' ring counts even if it is empty.
-  const ofIngesters = store.keys.filter((key) => ringBit(key) === ringBit("ring"));
-  const byKey = new Map<string, RingEntry[]>(ofIngesters.map((key) => [key, []]));
+  const byKey = new Map<string, RingEntry[]>(store.keys.map((key) => [key, []]));
   for (const instance of located) {
     const { key, id, ip, state, heartbeatMs, registeredMs } = instance;
     const owners = ownersOf(instance);
@@ -89,9 +99,13 @@ export function summarizeRings(store: RingStore, rows: PushPullColumns): RingSum
     const isInDoubt = isStray || owners.every((name) => members.get(name)?.isSuspect);
     addTo(byKey, key, asEntry(instance, isInDoubt ? nowMs - heartbeatMs : 0));
 
-    if (owners.length === 0 || !isFresh) continue;
-    keys.add(key);
+    // Heartbeats may be minutes apart, so an old one still counts if an alive member has the instance's name.
+    if (isStray || (isInDoubt && !isFresh)) continue;
+    usedKeys.add(key);
     running.set(id, owners);
+    // But it shows no product: it may be left from a merge with another program on the same host.
+    if (!isFresh && systemOfRings(ringBit(key)) !== "") continue;
+    if (isFresh) keys.add(key);
 
     // If several members may own the instance, its address has to decide.
     const candidates = owners.length === 1 ? owners : (namesAtIp.get(ip) ?? []);
@@ -103,25 +117,48 @@ export function summarizeRings(store: RingStore, rows: PushPullColumns): RingSum
 
   for (const each of instances) if (each.state === "left") addTo(byKey, each.key, asEntry(each, 0));
 
-  const used = strays.filter(({ key }) => keys.has(key)).slice(0, STRAYS_MAX);
+  const used = strays.filter(({ key }) => usedKeys.has(key)).slice(0, STRAYS_MAX);
   const owned = partitions.slice(0, STRAYS_MAX).map(({ key, number, owners }) => ({
     key,
     number,
     members: owners.flatMap((id) => running.get(id) ?? []),
   }));
 
+  const queried = queriedPartitions(store, members, running);
   // Distributors need the ingesters' ring even if no ingester runs.
   const isUsed = (key: string): boolean =>
-    keys.has(key) || (partitions.length === 0 && keys.has(key.replace(/ring$/, "distributor")));
-  const inUse = new Map([...byKey].filter(([key]) => isUsed(key)));
+    usedKeys.has(key) ||
+    queried.has(key) ||
+    (partitions.length === 0 && usedKeys.has(key.replace(/ring$/, "distributor")));
   return {
-    isAlertmanager,
+    isAlertmanager: store.of === "alertmanager",
     members,
     keys: [...keys].sort(),
     strays: used,
     partitions: owned,
-    instances: inUse,
+    instances: new Map([...byKey].filter(([key]) => isUsed(key))),
+    queried,
   };
+}
+
+/** Leaves out what a merge with another product has left behind: no owner runs, and the members are of other products. */
+function queriedPartitions(
+  { keys, partitions }: RingStore,
+  members: RingSummary["members"],
+  running: ReadonlyMap<string, unknown>,
+): RingSummary["queried"] {
+  const systems = [...members].map(([name, { rings }]) => systemOfRings(rings, name) || systemOfName(name));
+  const queried = new Map<string, KafkaPartition[]>();
+  for (const [key, all] of groupBy(partitions, (each) => each.key)) {
+    const ring = ownersOfKey(key);
+    const ringKey = keys.find((each) => ringRoles(ringBit(each)) === ring?.role);
+    const isOwn =
+      all.some(({ owners }) => owners.some((id) => running.has(id))) ||
+      systems.some((system) => system === ring?.partitions?.system) ||
+      systems.every((system) => system === "");
+    if (ringKey !== undefined && isOwn) queried.set(ringKey, all);
+  }
+  return queried;
 }
 
 function runningIn(rows: PushPullColumns, rings: number): Map<string, RunningMember> {
@@ -168,6 +205,7 @@ export function copyOf(from: string, holder: string, summary: RingSummary): Ring
       instances: entries.filter(({ state }) => state !== "left"),
       departed: entries.filter(({ state }) => state === "left"),
       takesWrites: takesWrites(role, partitionKeys),
+      partitions: summary.queried.get(key),
     };
   });
 

@@ -12,7 +12,7 @@ async function check(...words: string[]) {
 }
 
 it.each([
-  ["before-split", 0, "No problem found in the 4 members"],
+  ["before-split", 0, "All 4 peers of this pool are healthy"],
   ["one-killed", 1, "writes still have enough replicas (replication factor 3)"],
   ["two-leaving", 1, "Writes fail for lack of replicas: of 3 ingesters"],
   ["two-left", 1, "a write needs 2 ingesters"],
@@ -59,6 +59,17 @@ it("forgets an instance only if its own address was asked, or the user asks for 
   });
 });
 
+it("names the pair while only one peer has given up another", async () => {
+  const urls = await serveRing("before-split", MIMIR, (pages, ip) => {
+    const list = JSON.parse(pages["/memberlist"] ?? "") as { SortedMembers: { Addr: string }[] };
+    const SortedMembers = list.SortedMembers.filter(({ Addr }) => ip !== MIMIR[3] || Addr !== MIMIR[0]);
+    return { ...pages, "/memberlist": JSON.stringify({ ...list, SortedMembers }) };
+  });
+  const { stdout } = await check(...urls);
+  expect(stdout).toContain("mimir-ingester-c-0 doesn't list mimir-distributor-0");
+  expect(stdout).not.toMatch(/but (?:is|are) cut off/);
+});
+
 it("forgets the other cluster's instances in each ring after a separation", async () => {
   const [url = ""] = await serveRing("cut-apart", LOKI);
   const { stdout } = await runInProcess("force-leave", "loki-3", "--from", url);
@@ -68,7 +79,7 @@ it("forgets the other cluster's instances in each ring after a separation", asyn
 it.each([
   ["one-killed", "/metrics", /.+/s, "", 1, "the replication factor wasn't read"],
   ["two-left", "/metrics", /.+/s, "", 0, "one ingester, which is enough only with replication factor 1"],
-  ["two-leaving", "/metrics", /.+/s, "", 1, "1 of 3 ingesters is active"],
+  ["two-leaving", "/metrics", /.+/s, "", 1, "Writes fail for lack of replicas"],
   ["before-split", "/ingester/ring", /.+/s, "<html>Sign in</html>", 2, "didn't show its ring"],
   [
     "before-split",
@@ -78,7 +89,15 @@ it.each([
     1,
     "one address in the ingester ring",
   ],
-  ["one-killed", "/ingester/ring", /UNHEALTHY/, "ACTIVE", 2, "mimir-ingester-c-0 takes no writes"],
+  ["one-killed", "/ingester/ring", /UNHEALTHY/, "ACTIVE", 1, "mimir-ingester-c-0 is unhealthy"],
+  [
+    "one-killed",
+    "/ingester/ring",
+    /UNHEALTHY|(?<="now":")[^"]+/g,
+    "ACTIVE",
+    2,
+    "mimir-ingester-c-0 takes no writes",
+  ],
 ])("%s with another %s (%s)", async (scene, path, part, other, code, words) => {
   const urls = await serveRing(scene, MIMIR.slice(0, 1), (pages) => ({
     ...pages,

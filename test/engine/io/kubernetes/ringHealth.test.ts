@@ -169,7 +169,16 @@ describe("an instance in the ring", () => {
     expect((await watch(ingesters(5), { pages: { "/ring": page } }).round()).found).toEqual([]);
   });
 
-  it.each(["ACTIVE,UNHEALTHY", "ACTIVE,ACTIVE,UNHEALTHY", "ACTIVE,PENDING,PENDING"])(
+  it.each(["ACTIVE,UNHEALTHY", "ACTIVE,UNHEALTHY,UNHEALTHY"])(
+    "fails writes among %s with any replication factor",
+    async (states) => {
+      const instances = states.split(",").map((state, n) => `tempo-ingester-${n} 10.1.0.1${n} ${state}`);
+      const pods = instances.map((_, n) => pod("tempo", `prod/tempo-ingester-${n}`, `10.1.0.1${n}`));
+      expect((await watch(instances, { pods }, "prod/tempo").round()).found).toEqual(["ringUnusable"]);
+    },
+  );
+
+  it.each(["ACTIVE,ACTIVE,UNHEALTHY", "ACTIVE,PENDING,PENDING"])(
     "of Tempo is named among %s, without a guess at the replication factor",
     async (states) => {
       const instances = states.split(",").map((state, n) => `tempo-ingester-${n} 10.1.0.1${n} ${state}`);

@@ -53,22 +53,30 @@ it.each([
   ["before-split", [], /^$/],
   [
     "split-early",
-    ["split", "strayInstance"],
+    ["split", "ringUnusable"],
     /split in two: mimir-distributor-0\S+ and mimir-ingester-a-0\S+ on one side/,
   ],
   [
     "split",
-    ["split", "strayInstance"],
+    ["split", "ringUnusable"],
     /split in two: mimir-distributor-0\S+ and mimir-ingester-a-0\S+ on one side/,
   ],
-  [
-    "cut-apart",
-    ["split", "strayInstance"],
-    /loki-3 and loki-4 run, but not in the ring of loki-1 and loki-2/,
-  ],
+  ["cut-apart", ["split", "ringUnusable"], /loki-3 and loki-4 run, but not in the ring of loki-1 and loki-2/],
   ["one-cut-off", ["cutOff", "strayInstance"], /mimir-ingester-c-0 runs, but not in the ring/],
-  ["two-leaving", ["strayInstance"], /more than a rolling restart stops at once/],
+  ["two-leaving", ["ringUnusable"], /Writes fail .* mimir-ingester-b-0 and mimir-ingester-c-0 take none/],
   ["two-left", ["strayInstance"], /one ingester remains/],
+  [
+    "kafka-stopped",
+    ["ownerlessPartition"],
+    /partition 1 has no running owner. It belongs to mimir-ingester-a-1/,
+  ],
+  [
+    "kafka-killed",
+    ["ownerlessPartition"],
+    /partition 1 has no running owner. It belongs to mimir-ingester-a-1/,
+  ],
+  ["kafka-cut-off", ["ownerlessPartition", "cutOff"], /mimir-ingester-a-1 runs, but not in the ring/],
+  ["kafka-spare", [], /^$/],
   ["wrong-addresses", [], /another address in the ring than in gossip/],
 ])("%s has the errors %j, and nothing to forget", (scene, kinds, words) => {
   const { errors, text, step } = check(scene);

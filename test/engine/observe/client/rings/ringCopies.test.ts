@@ -57,6 +57,20 @@ function watch(ask: Ask) {
   };
 }
 
+it("allows a minute for the restart of a partition's only owner", () => {
+  const read = watch(byGossip);
+  const distributor = MIMIR.slice(0, 1);
+  expect(read("kafka-stopped", distributor, 55).events).toEqual([]);
+  expect(read("kafka-stopped", distributor, 20).events).toEqual(["opened servers"]);
+});
+
+it("pages again by gossip when a second ingester is away, so that writes fail", () => {
+  const read = watch(byGossip);
+  const distributor = MIMIR.slice(0, 1);
+  expect(read("one-killed", distributor, 60).events).toEqual(["opened members"]);
+  expect(read("two-leaving", distributor, 60).events).toEqual(["worsened members"]);
+});
+
 it("a split is one incident that lasts after both sides have forgotten each other", () => {
   const read = watch(byGossip);
   expect(read("before-split", MIMIR, 40).events).toEqual([]);
@@ -82,7 +96,7 @@ it("after a separation, the merge ends, and only the other cluster's instances a
   read("two-clusters", LOKI.slice(0, 2), 30);
   read("merged", LOKI, 40);
   const { events, forgotten } = read("cut-apart", LOKI, 300);
-  expect(events).toEqual(["opened members", "ended merge"]);
+  expect(events).toEqual(["opened servers", "ended merge"]);
   for (const line of forgotten) expect(line).toMatch(/^loki-[34] http:\/\/10\.77\.1\.1[12]:3100\//);
   expect(
     forgotten

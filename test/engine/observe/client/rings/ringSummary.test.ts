@@ -70,7 +70,7 @@ it.each([
   ["cured-loki-0", []],
   // Its ring of distributors still has those of Loki.
   ["cured-tempo-live-store-0", ["strayInstance certain"]],
-  ["two-lokis-cured-prod-0", ["strayInstance certain"]],
+  ["two-lokis-cured-prod-0", ["ringUnusable/writes likely"]],
 ])("finds in %s: %j", (name, findings) => {
   expect(captured(name)[1]).toBeDefined();
   expect(found(viewOf(captured(name)))).toEqual(findings);
@@ -84,6 +84,30 @@ it("knows which running member owns a partition", () => {
       number: 0,
       members: [expect.stringMatching(/^tempo-live-store-0-/)],
     },
+  ]);
+});
+
+it("keeps a ring whose running instances have all been silent for minutes", () => {
+  const [rows, store] = captured("healthy-loki-0");
+  const { instances = [] } = store ?? {};
+  const slow = instances.map((each) =>
+    each.key === "collectors/compactor" ? { ...each, heartbeatMs: each.heartbeatMs - 110_000 } : each,
+  );
+  const dead = slow
+    .filter(({ key, id }) => key === "collectors/compactor" && id === "loki-0")
+    .map((each) => ({ ...each, id: "loki-3", address: "10.1.0.3:9095" }));
+  expect(found(viewOf([rows, store && { ...store, instances: slow }]))).toEqual([]);
+  expect(found(viewOf([rows, store && { ...store, instances: [...slow, ...dead] }]))).toEqual([
+    "strayInstance certain",
+  ]);
+});
+
+it("finds Tempo's partition without an owner, although no live-store is left", () => {
+  const [rows, store] = captured("healthy-tempo-live-store-0");
+  const instances = (store?.instances ?? []).filter(({ key }) => !key.endsWith("live-store"));
+  const partitions = (store?.partitions ?? []).map((each) => ({ ...each, state: "active" as const }));
+  expect(found(viewOf([rows, store && { ...store, instances, partitions }]))).toEqual([
+    "ownerlessPartition/live-store/active certain",
   ]);
 });
 

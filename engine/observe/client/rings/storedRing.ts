@@ -1,0 +1,57 @@
+/**
+ * Reads a ring whose own page isn't known, as /memberlist shows it from the gossiped store.
+ * Source: dskit kv/memberlist/http_status_handler.go, viewKey.
+ */
+import { asRecord, asText, asUint, field, parseJson } from "../../../base/foreignJson.ts";
+import { INSTANCE_STATES, type RingInstance } from "../../../protocol/wire/ringStore.ts";
+import { ringBit } from "../../../view/members/ringRoles.ts";
+import type { CopiedRing } from "../../../view/pool/ringCopy.ts";
+import { copyOf, matchRings, type RingSummary } from "./ringSummary.ts";
+
+/** Each costs a request in every poll. */
+const RINGS_MAX = 20;
+
+/** The keys of such rings, from the JSON of /memberlist. */
+export function unknownRings(membersPage: string): string[] {
+  const json = parseJson(membersPage);
+  const store = json.ok ? asRecord(field(asRecord(json.value), "Store")) : undefined;
+  return Object.entries(store ?? {})
+    .filter(([key, value]) => ringBit(key) === 0 && field(asRecord(value), "CodecID") === "ringDesc")
+    .map(([key]) => key)
+    .slice(0, RINGS_MAX);
+}
+
+export function storedRingPath(key: string): string {
+  return `/memberlist?format=json&viewKey=${encodeURIComponent(key)}`;
+}
+
+/** Judges it as gossip does. Empty if no running member is in that ring, and undefined if the page wasn't understood. */
+export function readStoredRing(
+  from: string,
+  key: string,
+  body: string,
+  members: RingSummary["members"],
+): readonly CopiedRing[] | undefined {
+  const json = parseJson(body);
+  const entries = json.ok ? asRecord(field(asRecord(json.value), "ingesters")) : undefined;
+  if (entries === undefined) return undefined;
+
+  const instances = Object.entries(entries).map(([id, value]): RingInstance => {
+    const entry = asRecord(value);
+    const numberOf = (name: string): number => asUint(field(entry, name), Number.MAX_SAFE_INTEGER);
+    return {
+      key,
+      id,
+      address: asText(field(entry, "addr")) ?? "",
+      state: INSTANCE_STATES[numberOf("state")] ?? "unknown",
+      zone: asText(field(entry, "zone")) ?? "",
+      hasTokens: field(entry, "tokens") !== undefined,
+      isReadOnly: field(entry, "read_only") === true,
+      heartbeatMs: 1_000 * numberOf("timestamp"),
+      registeredMs: 0,
+    };
+  });
+  const store = { of: "ring", keys: [key], instances, partitions: [] } as const;
+  return copyOf(from, "", matchRings(store, new Map([...members].map(([name, each]) => [name, { ...each }]))))
+    .rings;
+}
