@@ -8,12 +8,19 @@ import type { Fleet } from "./model/fleet.ts";
 import { exampleOfSite, lacksEnvironment } from "./model/site.ts";
 import type { SourceOf } from "./model/source.ts";
 
+/** Whether these agents, which are of one product and deployed together, are more than one cluster. */
+type AreSeveral = (agents: readonly Agent[], fleet: Fleet) => boolean;
+
 /** One finding for each line, however many addresses it has. */
 export function uncheckedJoins(coverage: LintCoverage, fleet: Fleet, sourceOf: SourceOf): LintFinding[] {
-  const mayLeadElsewhere = hasOtherCluster(coverage, fleet);
+  const mayLeadElsewhere = {
+    computed: isAmong(areSeveralClusters, coverage, fleet),
+    // The rules have compared a fixed address with the other clusters'. Only another environment can get the same file.
+    fixed: isAmong(areSeveralEnvironments, coverage, fleet),
+  };
   const findings = gapsOf(coverage).flatMap(({ at, what, join }) => {
     const source = sourceOf(at.path);
-    if (join === undefined || source === undefined || !mayLeadElsewhere(at.path)) return [];
+    if (join === undefined || source === undefined || !mayLeadElsewhere[join](at.path)) return [];
     return findingAt(source, JOIN_NOT_CHECKED, at.span, what);
   });
 
@@ -21,17 +28,21 @@ export function uncheckedJoins(coverage: LintCoverage, fleet: Fleet, sourceOf: S
   return [...byLine.values()].flatMap((ofLine) => ofLine.slice(0, 1));
 }
 
-/** Tells whether a file's agents have a second cluster beside them. A file of no known agent may be any cluster's. */
-function hasOtherCluster({ terraformEnvironments }: LintCoverage, fleet: Fleet): (path: string) => boolean {
-  if (terraformEnvironments.length > 1) return () => true;
+/** Tells whether a file's agents are among several. A file of no known agent may be any cluster's. */
+function isAmong(areSeveral: AreSeveral, coverage: LintCoverage, fleet: Fleet): (path: string) => boolean {
+  if (coverage.terraformEnvironments.length > 1) return () => true;
 
   const deployed = fleet.agents.filter(({ isDev }) => !isDev);
   const alike = groupBy(deployed, ({ product, site }) => `${product} ${exampleOfSite(site)}`);
-  const amongSeveral = [...alike.values()].filter((agents) => areSeveralClusters(agents, fleet)).flat();
+  const amongSeveral = [...alike.values()].filter((agents) => areSeveral(agents, fleet)).flat();
 
   const paths = new Set(amongSeveral.flatMap(({ files }) => files));
   const allPaths = new Set(fleet.agents.flatMap(({ files }) => files));
   return (path) => (allPaths.has(path) ? paths.has(path) : paths.size > 0);
+}
+
+function areSeveralEnvironments(agents: readonly Agent[]): boolean {
+  return differ(agents.map(({ site }) => site).filter((site) => !lacksEnvironment(site)));
 }
 
 /**
@@ -39,11 +50,14 @@ function hasOtherCluster({ terraformEnvironments }: LintCoverage, fleet: Fleet):
  * environments, two names, or two sets of servers that each work alone.
  */
 function areSeveralClusters(agents: readonly Agent[], { clusters }: Fleet): boolean {
-  const areSeveral = (values: readonly unknown[]): boolean => new Set(values).size > 1;
   return (
-    areSeveral(agents.map(({ site }) => site).filter((site) => !lacksEnvironment(site))) ||
-    areSeveral(agents.flatMap((agent) => clusterOf(agent) ?? [])) ||
-    areSeveral(agents.map(({ system }) => system)) ||
-    areSeveral(agents.filter((agent) => clusters.standsAlone(agent)).map((agent) => clusters.of(agent)))
+    areSeveralEnvironments(agents) ||
+    differ(agents.flatMap((agent) => clusterOf(agent) ?? [])) ||
+    differ(agents.map(({ system }) => system)) ||
+    differ(agents.filter((agent) => clusters.standsAlone(agent)).map((agent) => clusters.of(agent)))
   );
+}
+
+function differ(values: readonly unknown[]): boolean {
+  return new Set(values).size > 1;
 }

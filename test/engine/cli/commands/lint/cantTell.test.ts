@@ -59,6 +59,16 @@ it.each<[string, Files, number]>([
   expect((await run(folder, "rehearse .")).exit).toBe(2);
 });
 
+it("a template's fixed join fails only if several environments may get it", async () => {
+  const template = {
+    "consul.hcl.tftpl": 'datacenter = "ams"\nnode_name = "${name}"\nretry_join = ["10.2.0.1"]\n',
+  };
+  const exitWith = async (files: Files) =>
+    (await run(write({ ...template, ...files }), "lint . --fail-on error")).exit;
+  expect(await exitWith({ "fra/server.hcl": server("fra") })).toBe(0);
+  expect(await exitWith({ "prod.tfvars": "", "staging.tfvars": "" })).toBe(2);
+});
+
 it("names the join in every format, and marks it in a pull request", async () => {
   const folder = write(TWO);
   for (const format of ["stylish", "json", "sarif", "junit"])
