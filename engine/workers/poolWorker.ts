@@ -120,7 +120,14 @@ async function check({
 }: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
   const readRaft = () => watched?.raftAnswers?.filter((answer) => !isFromRpcPort(answer));
 
-  const run = await checkPool({ ...request, seeds: [request.seed], lastSeen, isOnePool, readRaft });
+  const run = await checkPool({
+    ...request,
+    seeds: [request.seed],
+    lastSeen,
+    isOnePool,
+    readRaft,
+    observers: request.memory?.observers,
+  });
   if (!run.ok) return reply({ kind: "problem", problem: run.error });
   reply({ kind: "checked", result: pingResult(run.value, Date.now(), background) });
 }

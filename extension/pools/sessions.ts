@@ -195,7 +195,7 @@ export class Sessions implements vscode.Disposable {
     cancel: vscode.CancellationToken,
   ): Promise<PingResult> {
     requireNetwork();
-    const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
+    const request = this.requestFor(pool, await this.secretsOf(pool));
 
     return new Promise((resolve, reject) => {
       const worker = startPoolWorker(

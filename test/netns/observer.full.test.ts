@@ -17,7 +17,8 @@ const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
 
 const serf = new SerfLab("lkos");
 const consul = new ConsulLab("lkoc");
-afterAll(() => Promise.all([serf.lab.remove(), consul.remove()]));
+const firewalled = new SerfLab("lkou");
+afterAll(() => Promise.all([serf.lab.remove(), consul.remove(), firewalled.lab.remove()]));
 
 interface Agents {
   readonly lab: Lab;
@@ -52,6 +53,26 @@ it.skipIf(isSkipped).concurrent(
       statuses: (host) => consul.statuses(host),
     }),
   SCENE_MS_MAX,
+);
+
+it.skipIf(isSkipped).concurrent(
+  "an observer that no UDP reaches leaves within a minute, and says why",
+  async () => {
+    const { lab } = firewalled;
+    await lab.build(["a1", "a2", LAPTOP]);
+    for (const host of ["a1", "a2"]) await firewalled.start(host);
+    await firewalled.serf("a2", "join", lab.ip("a1"));
+
+    await lab.drop(LAPTOP, "iifname eth0 meta l4proto udp", "");
+    const words = ["observe", `${lab.ip("a1")}:7946`, "--attach=member", "--yes-join=laptop"];
+    lab.start(LAPTOP, "observe", process.execPath, [CLI, ...words]);
+    const isListedAs = (status: string) => async () =>
+      (await firewalled.statuses("a1")).get("laptop") === status;
+    await eventually("the observer to join", isListedAs("alive"));
+
+    await eventually("the observer to leave", isListedAs("left"), 60_000);
+    expect(lab.log("observe")).toMatch(/UDP doesn't get through.*Open that port for UDP/s);
+  },
 );
 
 async function joinAndSuffer(agents: Agents): Promise<void> {

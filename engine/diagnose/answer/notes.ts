@@ -32,7 +32,7 @@ const REASONS: Readonly<Partial<Record<Refusal, Sentence>>> = {
   label: msg`the memberlist labels differ, or one side has none`,
 };
 
-/** Notes on refused joins (one for each log and reason), and on listed members that are Lanekeeper itself. */
+/** Notes on refused joins (one for each log and reason), and on members that are Lanekeeper itself. */
 export function* notesOn({ pools, evidence }: Pools): Generator<Note> {
   for (const log of evidence.logs) {
     const byRefusal = grouped(factsOf(log, "joinFailed", "refusedHere"), (fact) => fact.refusal);
@@ -47,12 +47,19 @@ export function* notesOn({ pools, evidence }: Pools): Generator<Note> {
   }
   for (const { from, members } of pools) {
     const own = members.filter(({ agent }) => agent.isObserver);
-    if (own.length === 0) continue;
-    yield {
-      sentence: msg`${namedAll(own)} ${own.length}{is|are} Lanekeeper, joined as a member from a window of VS Code or a terminal, here or on another machine. It leaves when you stop observing.`,
-      evidence: [from],
-    };
+    if (own.length > 0) yield observerNote(namedAll(own), own.length, from);
   }
+  for (const log of evidence.logs) {
+    const own = new Set(factsOf(log, "observerSeen").map(({ name }) => name));
+    if (own.size > 0) yield observerNote(listed([...own]), own.size, log.from);
+  }
+}
+
+function observerNote(names: Message, count: number, from: string): Note {
+  return {
+    sentence: msg`${names} ${count}{is|are} Lanekeeper, joined as a member from a window of VS Code or a terminal, here or on another machine. It leaves when you stop observing.`,
+    evidence: [from],
+  };
 }
 
 /** Something that the pasted input doesn't cover. The diagnosis may still say that nothing is wrong in that input. */

@@ -9,8 +9,7 @@ import { merge } from "../model/finding.ts";
 import { byDatacenter, otherProducts, type Pool } from "../model/pools.ts";
 import { namedAll } from "../model/words.ts";
 
-/** Consul's roles, and Lanekeeper's when it has joined as a member. */
-const KNOWN_ROLES = ["consul", "node", "observer"];
+const CONSUL_ROLES = ["consul", "node"];
 
 export const otherProduct: Detector = {
   *inPool(pool) {
@@ -42,7 +41,7 @@ export const otherProduct: Detector = {
         .map((fact) => [fact.name, fact]),
     );
     for (const { name, ip, role, line, atMs } of skipped.values())
-      if (!KNOWN_ROLES.includes(role))
+      if (!CONSUL_ROLES.includes(role))
         yield {
           ...merge("bridge", name),
           subject: aboutSidesInLog(log),

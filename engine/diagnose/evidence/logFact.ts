@@ -71,6 +71,8 @@ export type LogFact = At &
     /** `leader` is an address, "" while none is known. */
     | { readonly kind: "raftFollows"; readonly leader: string }
     | { readonly kind: "bootstrapConflict"; readonly node: string; readonly other: string }
+    /** Consul's leader has logged a member with the tags of Lanekeeper's observer. */
+    | { readonly kind: "observerSeen"; readonly name: string }
     | {
         readonly kind: "notReconciled";
         readonly name: string;

@@ -18,6 +18,7 @@ import { PartCursor, type Line, type LogLine } from "./text/line.ts";
 import { readBareLine } from "./logs/logLine.ts";
 import { readContinuation, readLogMessage, readMessage, readUnknownLine } from "./logs/logMessage.ts";
 import { MessageCounter, type MessageSummary } from "./logs/messageGroups.ts";
+import { ObserversInLog } from "./logs/observers.ts";
 import { readPodTable } from "./lists/podTable.ts";
 import { isProse, messagesQuotedIn } from "./text/prose.ts";
 import { readRingPage } from "./lists/ringPages.ts";
@@ -78,6 +79,7 @@ const CONFIGS_MAX = 20;
 export class Parser {
   readonly builder: EvidenceBuilder;
   readonly counter: MessageCounter;
+  private readonly observers = new ObserversInLog();
   private readonly unread: TextLine[] = [];
   private unreadCount = 0;
   /** How many lines the earlier calls of `parse` have had. A long log is parsed in several parts. */
@@ -106,6 +108,7 @@ export class Parser {
     const part = { from: this.from, lines, offset: this.offset };
     const texts = lines.map(({ text }) => text);
     const readers = createReaders();
+    this.observers.find(lines);
 
     for (let at = 0; at < lines.length;) {
       const cursor = new PartCursor(part, at);
@@ -196,7 +199,7 @@ export class Parser {
     const below = readContinuation(cursor.part.lines, cursor.at);
     for (const first of cursor.line.messages) {
       const message = withContinuation(first, below);
-      const parsed = readLogMessage(message, cursor.line);
+      const parsed = this.observers.reread(readLogMessage(message, cursor.line));
       this.builder.addMessage(message, parsed, cursor);
       this.counter.add(message, parsed, cursor, below.length, this.builder.logs.run, this.builder.section);
     }

@@ -46,6 +46,7 @@ export interface CheckRequest extends Pick<
   readonly onlyLinks?: CheckOptions["onlyLinks"];
   readonly readRaft?: CheckOptions["readRaft"];
   readonly missingServers?: CheckOptions["missingServers"];
+  readonly observers?: CheckOptions["observers"];
   readonly onProgress?: CheckOptions["onProgress"];
   /** Addresses by member name from earlier observing, for failed members that the pool no longer lists. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
@@ -102,6 +103,7 @@ export async function checkPool(
       onlyLinks: request.onlyLinks,
       lastSeen: request.lastSeen ?? new Map(),
       missingServers: request.missingServers,
+      observers: request.observers,
       security: guestSecurity(request),
       confirmed: validCidrs(request.confirmedCidrs),
       onListed,

@@ -14,6 +14,7 @@ import {
   combineLists,
   doListsDiffer,
   latestLists,
+  withoutObservers,
   listsAsActive,
   type KnownMember,
   type LiveMemberList,
@@ -36,6 +37,8 @@ export interface CheckTarget {
   readonly onlyLinks?: { readonly spentMs: number } | undefined;
   /** Addresses by member name from earlier observing, for failed members that the lists have forgotten. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
+  /** The names of the observers that a watch has seen in the pool. */
+  readonly observers?: readonly string[] | undefined;
   /** The servers that an API misses. They are asked even if gossip lists them as left, since they may run. */
   readonly missingServers?: readonly (Address & { readonly name: string })[] | undefined;
 }
@@ -90,7 +93,7 @@ export class Results {
       listsIn(exchanges.filter((exchange) => !isRepeated(exchange))),
       listsIn(exchanges.filter(isRepeated)),
     );
-    const lists = withForgotten(latest);
+    const lists = withForgotten(withoutObservers(latest, target.observers ?? []));
     this.lists = lists;
     this.newcomers = newcomers;
 

@@ -6,7 +6,7 @@ import { attachMember, planMember } from "../../../io/network/attach.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
-import { warn } from "../../terminal.ts";
+import { problemText, warn } from "../../terminal.ts";
 
 /** Joins if the user has agreed; if not, says what joining would mean, and joins nothing. */
 export async function joinPool(
@@ -36,8 +36,12 @@ export async function joinPool(
   const onLeft = (isConfirmed: boolean): void => {
     if (!isConfirmed) warn(`${ifLeaveFails.message} ${ifLeaveFails.command}`);
   };
-  if (yesJoin !== undefined) return attachMember(request, plan.value, onLeft);
-  return fail(notJoining("Nothing was joined.", `To join, run the same command with --yes-join ${name}.`));
+  if (yesJoin === undefined)
+    return fail(notJoining("Nothing was joined.", `To join, run the same command with --yes-join ${name}.`));
+
+  const joined = await attachMember(request, plan.value, onLeft);
+  if (joined.ok) void joined.value.withdrawal.then((problem) => warn(problemText(problem)));
+  return joined;
 }
 
 function notJoining(message: string, advice: string): PoolProblem {

@@ -82,6 +82,17 @@ export const CONSUL_SERVERS = family("Consul", [
     source: "consul agent/consul/leader.go, handleDeregisterMember",
   },
   {
+    id: "reconcile-skipped-observer",
+    line: /^skipping reconcile of node: member="?\{(?<member>\S+) (?<ip>\S+) (?<port>\d+) map\[by:lanekeeper (?:\S+ )*?role:observer[\] ].*$/s,
+    example:
+      'skipping reconcile of node: member="{laptop 10.1.0.9 8301 map[by:lanekeeper rc_tm:2m role:observer] alive 1 5 2 2 5 4}"',
+    weight: "routine",
+    means:
+      "{member} is Lanekeeper, joined as an observer. It is no agent, so its failure needs no repair. The leader warns of it every minute while gossip lists it.",
+    source: "consul agent/consul/leader.go, reconcileMember",
+    fact: ({ member = "" }) => ({ kind: "observerSeen", name: member }),
+  },
+  {
     id: "reconcile-skipped",
     line: /^skipping reconcile of node: member="?\{(?<member>\S+) (?:(?<ip>\S+) \d+ map\[(?<tags>.*?)\])?.*$/s,
     example: 'skipping reconcile of node: member="{web-3 10.1.0.3 8301 map[role:node] alive 1 5 2 2 5 4}"',

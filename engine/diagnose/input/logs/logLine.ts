@@ -235,13 +235,24 @@ function readJsonFields(record: JsonRecord): LogLine | undefined {
   return logLine(textOf("@timestamp"), levelNamed(textOf("@level")), textOf("@module") || "agent", text);
 }
 
+/** A member of Serf, up to its tags. JSON and the text format both sort them. */
+function asMember(value: unknown): string | undefined {
+  const { Name: name, Addr: ip, Port: port, Tags: tags } = asRecord(value) ?? {};
+  if (typeof name !== "string" || typeof ip !== "string" || typeof port !== "number") return undefined;
+  const pairs = Object.entries(asRecord(tags) ?? {}).map(([tag, text]) => `${tag}:${String(text)}`);
+  return `{${name} ${ip} ${port} map[${pairs.join(" ")}]}`;
+}
+
 const SUFFRAGES = ["Voter", "Nonvoter", "Staging"];
 
-/** Formats a JSON value as the text format prints it. Of objects, only addresses and Raft servers are supported. */
+/** Formats a JSON value as the text format prints it. Of objects, only addresses, members and Raft servers are supported. */
 function asPrinted(value: unknown): string | undefined {
   if (typeof value === "string" || typeof value === "number") return String(value);
   const list = asList(value)?.filter((one) => typeof one === "string");
   if (list !== undefined) return `[${list.join(", ")}]`;
+
+  const member = asMember(value);
+  if (member !== undefined) return member;
 
   const { IP: ip, Port: port, Suffrage: suffrage, ID: id, Address: address } = asRecord(value) ?? {};
   if (typeof ip === "string" && typeof port === "number") return formatAddress({ ip, port });

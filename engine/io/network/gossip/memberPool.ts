@@ -65,6 +65,9 @@ export class MemberPool extends GuestPool {
   private readonly identity: JoinIdentity;
   private readonly seed: Address;
   private readonly onLeft: MemberPoolOptions["onLeft"];
+  /** Resolves, by `withdrawNow`, with the reason if our member leaves by itself. */
+  readonly withdrawal: Promise<PoolProblem>;
+  private withdrawNow: (problem: PoolProblem) => void = () => undefined;
   private hasWithdrawn = false;
   private hasLostName = false;
   /** Resolves, by `goneNow`, when our member is no longer in the pool. */
@@ -81,6 +84,7 @@ export class MemberPool extends GuestPool {
     this.seed = seed;
     this.onLeft = onLeft;
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
+    this.withdrawal = new Promise((resolve) => (this.withdrawNow = resolve));
     this.hasKeys = keyring !== undefined;
     this.queryTime = queryTime;
 
@@ -243,6 +247,7 @@ export class MemberPool extends GuestPool {
     viewBuilder.set("info", { ...viewBuilder.get("info"), attach: "shadow" });
     const problem = { kind: "quarantined", message, advice } as const;
     this.observer.reporterFailed(wallMs(), formatAddress(this.identity.address), problem);
+    this.withdrawNow(problem);
     this.notify();
   }
 

@@ -26,6 +26,8 @@ export interface LiveMemberList {
   readonly reporter: string;
   readonly kind: PoolKind;
   readonly members: ReadonlyMap<string, KnownMember>;
+  /** The names that it lists with an observer's tags. They aren't among `members`. */
+  readonly observers?: readonly string[];
   readonly rings: RingSummary | undefined;
   /** It was read again, after news of the members in all other lists had time to spread. */
   readonly isSettled?: true;
@@ -38,6 +40,7 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): LiveMemb
   const rings = store && summarizeRings(store, rows);
 
   const members = new Map<string, KnownMember>();
+  const observers: string[] = [];
   let kind: PoolKind = serf === undefined ? "memberlist" : "serf";
   let reporter = "";
 
@@ -49,6 +52,7 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): LiveMemb
   for (const [row, name] of rows.names.entries()) {
     if (isObserverRow(rows, row)) {
       members.delete(name);
+      observers.push(name);
       continue;
     }
 
@@ -66,7 +70,21 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): LiveMemb
 
   // Signals keep the empty name for this machine.
   members.delete("");
-  return { from: askedAt, reporter, kind, members, rings };
+  return { from: askedAt, reporter, kind, members, observers, rings };
+}
+
+/** Gossip soon has only the name of an observer that is gone. Another list or our memory may still know what it was. */
+export function withoutObservers(
+  lists: readonly LiveMemberList[],
+  remembered: readonly string[],
+): LiveMemberList[] {
+  const names = new Set([...remembered, ...lists.flatMap(({ observers = [] }) => observers)]);
+  return lists.map((list) => {
+    const isObserver = (name: string): boolean =>
+      names.has(name) && list.members.get(name)?.known === "nothing";
+    if (![...names].some(isObserver)) return list;
+    return { ...list, members: new Map([...list.members].filter(([name]) => !isObserver(name))) };
+  });
 }
 
 /** Whether the list's reporter still gossips with the member at this address. */

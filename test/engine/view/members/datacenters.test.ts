@@ -14,6 +14,12 @@ it.each([
   expect(lineOf(poolOf(plane, { a: members }))).toBe(line);
 });
 
+it("doesn't count a member as a client that has left and lost its tags", () => {
+  const pool = poolOf("lan", { a: "a-s1 a-c1 a-c2:left a-c3:left" });
+  pool.columns.tags[3] = pool.tagSets.length;
+  expect(lineOf(pool)).toBe("1 server · 2 clients, 1 has left");
+});
+
 it("counts the servers that a finding misses, although they have left or lost their tags", () => {
   const pool = poolOf("lan", { a: "a-s1 a-s2:left", "": "a-s3:failed" });
   pool.columns.ip[2] = 0;
