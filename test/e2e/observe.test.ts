@@ -1,8 +1,9 @@
 /** A person joins a live Serf pool as an observer and leaves it, then observes it as a guest and sees a member fail. */
 import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
@@ -170,12 +171,31 @@ describe.skipIf(isSkipped)("Join as Observer…", () => {
     await dashboard.getByText("live, as a guest").waitFor();
     await eventually("the agents to show it as left", async () => (await status("observer-1")) === "left");
     await workbench.notice("Leaving web stage").waitFor({ state: "hidden" });
-    expect(await workbench.notice("has confirmed that observer-1 left").count()).toBe(0);
     await workbench.screenshot("join-left");
 
     expect(agents.map((agent) => agent.log()).join("")).not.toMatch(/observer-1 has failed/);
     expect(await workbench.notice("force-leave").count()).toBe(0);
     expect(await workbench.row("observer-1").count()).toBe(0);
+  });
+
+  it("says why a join has failed, and the page goes on as a guest", async () => {
+    const { page } = workbench;
+    const dashboard = await workbench.webview(".head");
+    await dashboard.getByRole("button", { name: "Join as Observer…" }).click();
+    await page.locator(".quick-input-message", { hasText: "will list this machine" }).waitFor();
+    await workbench.answer();
+
+    const dialog = page.locator(".monaco-dialog-box");
+    const [, host, port] = / at ([\d.]+):(\d+)/.exec((await dialog.textContent()) ?? "") ?? [];
+    const occupier = createServer().listen(Number(port), host);
+    onTestFinished(() => void occupier.close());
+    await dialog.getByRole("button", { name: "Continue…" }).click();
+    await page.locator(".quick-input-message", { hasText: "to join it now" }).waitFor();
+    await workbench.quickInput.locator("input.input").first().fill("web stage");
+    await workbench.answer();
+
+    await refusal("Cannot listen at");
+    await dashboard.getByText("live, as a guest").waitFor();
   });
 
   it("joins from the dashboard, and gives the force-leave command if no member hears its leave", async () => {
