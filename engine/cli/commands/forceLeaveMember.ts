@@ -8,7 +8,13 @@ import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
 import { leaveOne, leavePasted, type NoLeave } from "../../remediate/forceLeave/leaveOne.ts";
 import { PoolWords } from "../input/accessArguments.ts";
-import { readRoster, sourcesOf, type RosterOptions, type RosterSource } from "../input/rosterSource.ts";
+import {
+  askForDead,
+  readRoster,
+  sourcesOf,
+  type RosterOptions,
+  type RosterSource,
+} from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";
 import { exitWith, warn } from "../terminal.ts";
 import { printForget } from "./forgetInstance.ts";
@@ -21,7 +27,7 @@ interface Listed {
 }
 
 export async function forceLeaveMember(name: string, options: RosterOptions): Promise<number> {
-  const source = await readRoster({ ...options, takesRingPage: true });
+  const source = await readRoster({ ...options, takesRingPage: true }, askForDead);
   if (!source.ok) return exitWith(2, source.error);
   const { roster } = source.value;
   if (roster.kind === "ring") return printForget(source.value, name);

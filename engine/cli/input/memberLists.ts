@@ -1,13 +1,12 @@
 /** Asks more members of a LAN pool for their lists. An agent that has restarted no longer lists the dead, but others do. */
 import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
-import { attachPool } from "../../io/network/attach.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { isRingView } from "../../view/members/ringRoles.ts";
 import { findMember, memberRow, type PoolView } from "../../view/pool/poolView.ts";
 import { stateAt, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { askAddress } from "./askOnce.ts";
 import type { LocalSession } from "./localSession.ts";
 
 /** Asks as many as a check does, clients first. It tries failed members too, which answer if the pool is only split. */
@@ -15,8 +14,7 @@ export async function listsOfMembers(
   { view, request }: LocalSession,
   whole: WholeCluster,
 ): Promise<PoolView[]> {
-  if (view === undefined || request.api !== undefined || request.plane !== "lan" || isRingView(view))
-    return [];
+  if (view === undefined || request.api !== undefined || request.plane !== "lan") return [];
 
   // An API may still have an address that gossip has forgotten.
   const members = rosterOfView(view)
@@ -41,7 +39,7 @@ async function listOf(
   { name, ip, port }: RosterMember,
   request: AttachRequest,
 ): Promise<PoolView | undefined> {
-  const pool = await attachPool({
+  const { view } = await askAddress({
     ...request,
     poolId: `${request.poolId}/${name}`,
     seed: { host: ip, port },
@@ -49,10 +47,8 @@ async function listOf(
     confirmedCidrs: [],
     asksServers: false,
   });
-  if (!pool.ok) return undefined;
+  if (view === undefined) return undefined;
 
-  const view = pool.value.snapshot();
-  await pool.value.detach();
   const id = findMember(view, name);
   return id !== undefined && stateAt({ view, id }) === "alive" ? view : undefined;
 }

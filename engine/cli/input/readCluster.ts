@@ -8,6 +8,7 @@ import { asOnePool } from "../../view/separation/declaredPools.ts";
 import type { Report } from "../../view/report/report.ts";
 import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { problemText } from "../terminal.ts";
+import { withDeadInstances } from "./askRing.ts";
 import { listsOfMembers } from "./memberLists.ts";
 import { looksLikeFile, sourcesOf, type RosterOptions } from "./rosterSource.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
@@ -21,7 +22,10 @@ export interface ReadCluster {
   readonly report: Report;
 }
 
-/** Fails unless every source answers, and all are of one cluster. `asksMembers` adds the lists of further members. */
+/**
+ * Fails unless every source answers, and all are of one cluster. `asksMembers` adds the lists of further members. Of a
+ * ring, it then needs only one answer, and `whole` has just that, with the dead instances.
+ */
 export async function readCluster(
   options: ReadClusterOptions,
   { asksMembers = false } = {},
@@ -40,6 +44,12 @@ export async function readCluster(
     wantsFederation: () => true,
   });
   try {
+    const ring = asksMembers ? await withDeadInstances(cluster.named) : undefined;
+    if (ring !== undefined) {
+      const alone = new WholeCluster({ view: ring }, []);
+      return ok({ whole: alone, report: makeReport({ cluster: alone }) });
+    }
+
     const failures = cluster.named.flatMap(({ view, problem }) =>
       view === undefined ? (problem ?? []) : [],
     );

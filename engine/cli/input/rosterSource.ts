@@ -16,7 +16,6 @@ import { decodeText, readStream } from "../../io/files/decodeText.ts";
 import { openText } from "../../io/files/readText.ts";
 import { ownAddresses } from "../../io/network/transport/addresses.ts";
 import { apiOf, hasApi } from "../../io/network/access/apiAccess.ts";
-import { attachPool } from "../../io/network/attach.ts";
 import {
   NAME_A_POOL,
   parseClusterAccess,
@@ -42,10 +41,11 @@ import {
 } from "../../remediate/runbook/state/case.ts";
 import type { MergeKind } from "../../view/kinds/findingKinds.ts";
 import { capital } from "../../view/text/formatting.ts";
-import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import type { PoolKind, PoolProblem, Plane, PoolView } from "../../view/pool/poolView.ts";
+import type { PoolKind, Plane, PoolView } from "../../view/pool/poolView.ts";
 import { problemText, warn, type CommandProblem } from "../terminal.ts";
 import { withDefaultPool } from "./poolArguments.ts";
+import { askAddress, type AddressAnswer } from "./askOnce.ts";
+import { withDeadInstances } from "./askRing.ts";
 
 export interface RosterOptions extends Partial<PoolAccess> {
   /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
@@ -217,20 +217,19 @@ async function readLive(
 
 /** Rules and runbooks rest on what each agent says by itself, so nothing is shared between the views. */
 async function askEach(access: ClusterAccess): Promise<Result<PoolView[], string>> {
-  const answers = await Promise.all(requestsOf(access).map(askOnce));
-  const failure = answers.find((each) => !each.ok);
-  return failure === undefined
-    ? ok(answers.flatMap((each) => (each.ok ? each.value : [])))
-    : fail(problemText(failure.error));
+  return allViews(await Promise.all(requestsOf(access).map(askAddress)));
 }
 
-export async function askOnce(request: AttachRequest): Promise<Result<PoolView, PoolProblem>> {
-  const attached = await attachPool(request);
-  if (!attached.ok) return attached;
+/** The same, but of a ring it needs only one answer, and returns just that, with the dead instances. */
+export async function askForDead(access: ClusterAccess): Promise<Result<PoolView[], string>> {
+  const answers = await Promise.all(requestsOf(access).map(askAddress));
+  const ring = await withDeadInstances(answers);
+  return ring === undefined ? allViews(answers) : ok([ring]);
+}
 
-  const view = attached.value.snapshot();
-  await attached.value.detach();
-  return ok(view);
+function allViews(answers: readonly AddressAnswer[]): Result<PoolView[], string> {
+  const [failure] = answers.flatMap(({ problem }) => problem ?? []);
+  return failure === undefined ? ok(answers.flatMap(({ view }) => view ?? [])) : fail(problemText(failure));
 }
 
 /** Seen on real agents and in virtual time: gossip alone may miss a member, and the next push/pull tells it. */

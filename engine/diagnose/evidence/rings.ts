@@ -153,7 +153,7 @@ export function deadInstances(evidence: Evidence): DeadEntry[] {
 
         const isUnasked = side !== undefined && asked.length === 0 && !isOfOtherCluster(instance);
         const running = side ?? instances.filter((each) => each.state === "alive");
-        const page = url ?? usualUrl(name, role, running);
+        const page = url ?? usualUrl(name, role, running, instances);
         return { id: name, ip, ring: role, url: page, ...(isUnasked && { isUnasked }) };
       }),
     )
@@ -170,20 +170,32 @@ function namedAfter(members: readonly RingMember[]): (instance: Named) => boolea
   return ({ name }) => hosts.has(name);
 }
 
-/** The page of an instance's ring on one of these members, with the product's usual port. An unknown host or port is in capitals. */
-function usualUrl(id: string, ringRole: string, members: readonly RingMember[]): string {
-  const ring = ringRole === "" ? ringOfInstance(id) : ringOfRole(ringRole);
+/**
+ * The page of an instance's ring on one of these members, with the product's usual port; "" if the ring isn't known. An
+ * unknown host or port is in capitals.
+ */
+function usualUrl(
+  id: string,
+  role: string,
+  members: readonly RingMember[],
+  instances: readonly Named[],
+): string {
+  const ring = role === "" ? ringOfInstance(id) : ringOfRole(role);
   if (ring === undefined) return "";
-  const isOfIngesters = ring.role === "ingester";
 
-  // Distributors show the ingesters' ring. Any other ring is shown by its own instances.
+  // A member that runs several components has none of them in its name, but is an instance itself.
+  const { shownBy = ring.role } = ring;
   const running = members.filter(({ ip }) => ip !== "");
-  const role = isOfIngesters ? "distributor" : ring.role;
-  const host = running.find(({ roles = "" }) => roles.split(",").some((each) => each === role)) ?? running[0];
+  const hosts = new Set(instances.map(({ name }) => name));
+  const host =
+    running.find(({ name, roles = "" }) => roles.split(",").includes(shownBy) || name.includes(shownBy)) ??
+    running.find(({ name }) => hosts.has(hostOf(name))) ??
+    running[0];
 
-  const system = (host && (host.system ?? systemOfName(host.name))) || systemOfName(id);
+  const system =
+    (host && (host.system ?? systemOfName(host.name))) || systemOfName(id) || (ring.system ?? "");
   const { httpPort = "PORT", ingestersPage } = PRODUCTS[productNamed(system)];
   const { ip = "MEMBER" } = host ?? {};
-  const page = isOfIngesters ? (ingestersPage ?? PRODUCTS.mimir.ingestersPage) : ring.pages[0];
+  const page = ring.role === "ingester" ? (ingestersPage ?? PRODUCTS.mimir.ingestersPage) : ring.pages[0];
   return `http://${ip.includes(":") ? `[${ip}]` : ip}:${httpPort}${page ?? ""}`;
 }

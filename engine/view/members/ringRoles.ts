@@ -26,6 +26,8 @@ interface Ring {
   readonly system?: string;
   /** The HTTP pages on which the products show it. */
   readonly pages: readonly string[];
+  /** The component that serves these pages, if its own instances don't. */
+  readonly shownBy?: string;
   /** Set if its instances own Kafka's partitions, and each query needs an owner of each. */
   readonly partitions?: PartitionRing;
 }
@@ -37,7 +39,7 @@ export interface PartitionRing {
   readonly page: string;
 }
 
-export type KnownRing = Pick<Ring, "role" | "pages" | "partitions">;
+export type KnownRing = Pick<Ring, "role" | "system" | "pages" | "shownBy" | "partitions">;
 
 /**
  * A ring's position is its bit in the column `rings`, which recordings keep: add new ones at the end.
@@ -51,6 +53,7 @@ const RINGS: readonly Ring[] = [
     key: "ring",
     role: "ingester",
     pages: [...new Set(INGESTER_PAGES)],
+    shownBy: "distributor",
     partitions: { key: "ingester-partitions", system: "mimir", page: "/ingester/partition-ring" },
   },
   { key: "distributor", role: "distributor", pages: ["/distributor/ring"] },
@@ -78,7 +81,7 @@ const RINGS: readonly Ring[] = [
   { key: "query-scheduler", role: "scheduler", pages: ["/query-scheduler/ring"] },
   { key: "alertmanager", role: "alertmanager", system: "mimir", pages: ["/multitenant_alertmanager/ring"] },
   { key: "overrides-exporter", role: "overrides-exporter", pages: ["/overrides-exporter/ring"] },
-  { key: "querier", role: "querier", system: "mimir", pages: ["/querier/ring"] },
+  { key: "querier", role: "querier", system: "mimir", pages: ["/querier/ring"], shownBy: "query-frontend" },
   {
     key: "usage-tracker-instances",
     role: "usage-tracker",

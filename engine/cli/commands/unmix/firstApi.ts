@@ -13,7 +13,7 @@ import type { CaseMember, RunbookCase } from "../../../remediate/runbook/state/c
 import type { Access } from "../../../remediate/runbook/state/journal.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import { memberRow, type PoolProblem, type PoolView } from "../../../view/pool/poolView.ts";
-import { askOnce } from "../../input/rosterSource.ts";
+import { askOnce } from "../../input/askOnce.ts";
 import { problemText, warn } from "../../terminal.ts";
 import { commonSide, SECRET_FILES } from "./sideSecrets.ts";
 

@@ -3,7 +3,8 @@
  *
  * It first reads the page that lists the gossip members, such as http://loki-0:3100/memberlist, or Alertmanager's
  * /api/v2/status. Then it reads the pages of the hash rings, in which the instances of one role (ingester, compactor
- * and so on) register, such as /compactor/ring, and that of Kafka's partitions. It reads /metrics for the replication factor, and for Alertmanager.
+ * and so on) register, such as /compactor/ring, and that of Kafka's partitions. It reads /metrics for the replication
+ * factor, and for Alertmanager.
  */
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { membersPath } from "../../../diagnose/evidence/pods.ts";
@@ -21,9 +22,9 @@ import {
   type RingPageRead,
 } from "../../../observe/client/rings/membersPage.ts";
 import { readPartitions } from "../../../observe/client/rings/partitionsPage.ts";
-import { readStoredRing, storedRingPath, unknownRings } from "../../../observe/client/rings/storedRing.ts";
+import { readStoredRing, storedRingPath, gossipedRings } from "../../../observe/client/rings/storedRing.ts";
 import type { ApiAccess } from "../../../view/requests/poolProtocol.ts";
-import { ALERTMANAGER, ringsOfKeys } from "../../../view/members/ringRoles.ts";
+import { ALERTMANAGER, ringOfRole, ringsOfKeys } from "../../../view/members/ringRoles.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import type { UnreadRing } from "../../../view/pool/ringCopy.ts";
 import type { ApiAgent } from "./apiPool.ts";
@@ -91,7 +92,7 @@ export class RingAgent implements ApiAgent {
       return ok(
         await (page.value.rings?.isAlertmanager
           ? this.withMetrics(page.value)
-          : this.readRings(page.value, unknownRings(body))),
+          : this.readRings(page.value, gossipedRings(body))),
       );
     }
     return fail(this.client.withProxy(noRingPage(this.reporter, status)));
@@ -105,7 +106,7 @@ export class RingAgent implements ApiAgent {
    * Adds the hash rings to the result of a poll. Some components serve no ring page; the report then says that no ring was
    * read.
    */
-  private async readRings(reading: AgentReading, unknownKeys: readonly string[]): Promise<AgentReading> {
+  private async readRings(reading: AgentReading, ringKeys: readonly string[]): Promise<AgentReading> {
     const { stores = [], members = [], problems } = reading;
     const keys = stores.flatMap((store) => store.keys);
 
@@ -136,12 +137,9 @@ export class RingAgent implements ApiAgent {
       if (shownAt !== undefined) failures.push(ringFailed(shownAt));
     }
 
-    for (const key of unknownKeys) {
-      const body = await this.readPage(storedRingPath(key));
-      const rings = readStoredRing(this.reporter, key, body, reading.rings?.members ?? new Map());
-      if (rings === undefined) unreadRings.push({ role: key, isLost: false });
-      else pages.push(...rings.map((ring) => ({ ring, ages: new Map<string, number>() })));
-    }
+    const stored = await this.readStoredRings(reading, ringKeys, pages);
+    pages.push(...stored.pages);
+    unreadRings.push(...stored.unread);
 
     const read = { ...reading, unreadRings, problems: [...problems, ...failures] };
     const ingesters = pages.find(({ ring }) => ring.takesWrites)?.ring.instances;
@@ -152,6 +150,26 @@ export class RingAgent implements ApiAgent {
     if (isInDoubt || this.factor === undefined)
       this.factor = { replicas: readReplicas(await this.readPage("/metrics")) ?? this.factor?.replicas };
     return withRings(read, pages, this.factor.replicas);
+  }
+
+  /** Reads from the gossiped store what `shown` lacks. The owners of partitions are left out: they need their own pages. */
+  private async readStoredRings(
+    { rings: summary }: AgentReading,
+    keys: readonly string[],
+    shown: readonly RingPageRead[],
+  ): Promise<{ pages: RingPageRead[]; unread: UnreadRing[] }> {
+    const pages: RingPageRead[] = [];
+    const unread: UnreadRing[] = [];
+    for (const key of keys) {
+      const known = ringOfRole(ringsOfKeys([key])[0]?.role ?? key);
+      if (known?.partitions !== undefined || shown.some(({ ring }) => ring.role === known?.role)) continue;
+
+      const body = await this.readPage(storedRingPath(key));
+      const rings = readStoredRing(this.reporter, key, body, summary?.members ?? new Map());
+      if (rings === undefined && known === undefined) unread.push({ role: key, isLost: false });
+      pages.push(...(rings ?? []).map((ring) => ({ ring, ages: new Map<string, number>() })));
+    }
+    return { pages, unread };
   }
 
   /** Reads one role's ring from the first of `paths` that exists. Undefined if the member has none of them. */

@@ -129,7 +129,7 @@ export function matchRings(store: RingStore, members: ReadonlyMap<string, Runnin
   const isUsed = (key: string): boolean =>
     usedKeys.has(key) ||
     queried.has(key) ||
-    (partitions.length === 0 && usedKeys.has(key.replace(/ring$/, "distributor")));
+    (takesWrites("ingester", store.keys) && usedKeys.has(key.replace(/ring$/, "distributor")));
   return {
     isAlertmanager: store.of === "alertmanager",
     members,

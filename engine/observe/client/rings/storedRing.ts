@@ -1,22 +1,21 @@
 /**
- * Reads a ring whose own page isn't known, as /memberlist shows it from the gossiped store.
+ * Reads a ring whose own page the member doesn't serve, or that isn't known, as /memberlist shows it from the gossiped store.
  * Source: dskit kv/memberlist/http_status_handler.go, viewKey.
  */
 import { asRecord, asText, asUint, field, parseJson } from "../../../base/foreignJson.ts";
 import { INSTANCE_STATES, type RingInstance } from "../../../protocol/wire/ringStore.ts";
-import { ringBit } from "../../../view/members/ringRoles.ts";
 import type { CopiedRing } from "../../../view/pool/ringCopy.ts";
 import { copyOf, matchRings, type RingSummary } from "./ringSummary.ts";
 
 /** Each costs a request in every poll. */
-const RINGS_MAX = 20;
+const RINGS_MAX = 30;
 
-/** The keys of such rings, from the JSON of /memberlist. */
-export function unknownRings(membersPage: string): string[] {
+/** The keys of all rings, from the JSON of /memberlist. */
+export function gossipedRings(membersPage: string): string[] {
   const json = parseJson(membersPage);
   const store = json.ok ? asRecord(field(asRecord(json.value), "Store")) : undefined;
   return Object.entries(store ?? {})
-    .filter(([key, value]) => ringBit(key) === 0 && field(asRecord(value), "CodecID") === "ringDesc")
+    .filter(([, value]) => field(asRecord(value), "CodecID") === "ringDesc")
     .map(([key]) => key)
     .slice(0, RINGS_MAX);
 }

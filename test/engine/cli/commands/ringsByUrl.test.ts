@@ -59,6 +59,17 @@ it("forgets an instance only if its own address was asked, or the user asks for 
   });
 });
 
+it("takes a URL that doesn't answer for the proof that its instance is dead, unless none answers", async () => {
+  const urls = await serveRing("one-killed");
+  const stdout = `curl -d forget=mimir-ingester-c-0 ${urls[0]}/ingester/ring\n`;
+  for (const what of ["--failed", "mimir-ingester-c-0"]) {
+    const all = await runInProcess("force-leave", what, ...[...urls].reverse());
+    expect(all).toMatchObject({ status: 0, stdout });
+    expect(all.stderr).not.toContain("wasn't asked");
+    expect(await runInProcess("force-leave", what, urls[3] ?? "")).toMatchObject({ status: 2, stdout: "" });
+  }
+});
+
 it("names the pair while only one peer has given up another", async () => {
   const urls = await serveRing("before-split", MIMIR, (pages, ip) => {
     const list = JSON.parse(pages["/memberlist"] ?? "") as { SortedMembers: { Addr: string }[] };
@@ -68,6 +79,47 @@ it("names the pair while only one peer has given up another", async () => {
   const { stdout } = await check(...urls);
   expect(stdout).toContain("mimir-ingester-c-0 doesn't list mimir-distributor-0");
   expect(stdout).not.toMatch(/but (?:is|are) cut off/);
+});
+
+it("judges a ring whose page it doesn't know, names its key, and prints no command for it", async () => {
+  const urls = await serveRing("one-killed", MIMIR, (pages) => {
+    const ingesters = {
+      "mimir-ingester-a-0": { addr: "10.77.1.12:9095", timestamp: 1_000 },
+      "mimir-ingester-c-0": { addr: "10.77.2.12:9095", timestamp: 900 },
+    };
+    return {
+      ...pages,
+      "/memberlist":
+        pages["/memberlist"]?.replace('"Store":{', '$&"collectors/sorter":{"CodecID":"ringDesc"},') ?? "",
+      "/memberlist?format=json&viewKey=collectors%2Fsorter": JSON.stringify({ ingesters }),
+    };
+  });
+  const { stdout, stderr } = await runInProcess("force-leave", "--failed", ...urls);
+  expect(stdout).toBe(`curl -d forget=mimir-ingester-c-0 ${urls[0]}/ingester/ring\n`);
+  expect(stderr).toContain("doesn't know the page of the ring collectors/sorter");
+  expect((await check(...urls)).stdout).toContain("collectors/sorter");
+});
+
+it("judges a ring whose page this member doesn't serve, and forgets on a member that does", async () => {
+  const [url = ""] = await serveRing("before-split", MIMIR.slice(0, 1), (pages) => {
+    const ingesters = {
+      "mimir-ingester-b-0": { addr: "10.77.2.11:9095", timestamp: 1_000 },
+      "mimir-store-gateway-1": { addr: "10.77.3.1:9095", timestamp: 900 },
+    };
+    return {
+      ...pages,
+      "/memberlist":
+        pages["/memberlist"]?.replace('"Store":{', '$&"store-gateway":{"CodecID":"ringDesc"},') ?? "",
+      "/memberlist?format=json&viewKey=store-gateway": JSON.stringify({ ingesters }),
+    };
+  });
+  expect(await check(url)).toMatchObject({
+    status: 1,
+    headline: expect.stringContaining("mimir-store-gateway-1") as string,
+  });
+  expect((await runInProcess("force-leave", "--failed", url)).stdout).toBe(
+    `curl -d forget=mimir-store-gateway-1 http://${LOOPBACK}.2.11:8080/store-gateway/ring\n`,
+  );
 });
 
 it("forgets the other cluster's instances in each ring after a separation", async () => {
