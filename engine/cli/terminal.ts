@@ -59,11 +59,12 @@ const OUTPUT_CLOSED = 141;
 
 /**
  * Runs a command that may go on for long, and returns its exit code. `stopped` resolves on Ctrl-C, and when nobody
- * reads the output any more, unless `ignoresClosedOutput` lets a short check reach its verdict.
+ * reads the output any more, unless `ignoresClosedOutput` lets a short check reach its verdict, or the command
+ * `isService`: it pages or serves, and prints only on the side.
  */
 export async function untilStopped(
   run: (stopped: Promise<void>) => Promise<number>,
-  { ignoresClosedOutput: isShortCheck = false } = {},
+  { ignoresClosedOutput: isShortCheck = false, isService = false } = {},
 ): Promise<number> {
   let stoppedWith: number | undefined;
   let stop = (): void => undefined;
@@ -80,7 +81,7 @@ export async function untilStopped(
   };
 
   process.once("SIGINT", onSignal).once("SIGTERM", onSignal);
-  if (!isShortCheck) process.stdout.once("error", onClosedOutput);
+  if (!isShortCheck && !isService) process.stdout.once("error", onClosedOutput);
   const code = await run(stopped);
   process.off("SIGINT", onSignal).off("SIGTERM", onSignal);
   process.stdout.off("error", onClosedOutput);

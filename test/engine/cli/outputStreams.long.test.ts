@@ -1,9 +1,9 @@
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { promisify } from "node:util";
 import { readFileSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { configWithErrors, mergedMembers, ShellFolder } from "../../support/shell.ts";
-import { serveConsul } from "../../support/standInApi.ts";
+import { serveApi, serveConsul } from "../../support/standInApi.ts";
 import { itOnUnix } from "../../support/system.ts";
 
 const INPUTS = {
@@ -61,4 +61,45 @@ itOnUnix("a recording that can't be written is a failure", async () => {
     code: 2,
     stderr: expect.stringMatching(/pool.lkrec failed: there is no room for a file of this size.\n$/),
   });
+});
+
+itOnUnix.each([
+  ["a closed pipe", "", "the pipe is closed"],
+  ["a full log", '>"$3/log"', "there is no room for a file of this size"],
+])("a pager outlasts %s, and says so once", async (_, redirection, reason) => {
+  const members = ["n1", "n2", "n3"].map((Name, at) => ({
+    Name,
+    Addr: `127.0.0.${at + 1}`,
+    Port: 1,
+    Status: 1,
+    Tags: { role: "node", dc: "dc1" },
+  }));
+  const api = await serveApi(({ url }, response) =>
+    url === "/v1/agent/members" ? response.end(JSON.stringify(members)) : response.writeHead(403).end(),
+  );
+  let pages = 0;
+  const webhook = await serveApi((_, response) => {
+    pages += 1;
+    response.end();
+  });
+
+  const command = `trap '' XFSZ; ulimit -f 0; exec "$0" dist/lanekeeper.cjs observe "$1" --webhook "$2" ${redirection}`;
+  const pager = spawn("sh", ["-c", command, process.execPath, api, webhook, new ShellFolder().path]);
+  onTestFinished(() => void pager.kill());
+  let said = "";
+  pager.stderr.on("data", (part) => (said += String(part)));
+  pager.stdout.destroy();
+  await vi.waitUntil(() => said.includes("cannot print"), 60_000);
+
+  members.push(
+    ...members.map((each) => ({
+      ...each,
+      Name: `${each.Name}b`,
+      Port: 2,
+      Tags: { role: "node", dc: "dc2" },
+    })),
+  );
+  await vi.waitUntil(() => pages > 0, 60_000);
+  expect(said.match(/cannot print.*/g)).toEqual([`cannot print: ${reason}. The watch goes on.`]);
+  expect(pager.exitCode).toBeNull();
 });

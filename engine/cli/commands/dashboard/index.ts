@@ -10,6 +10,7 @@ import { isNamed } from "../../../observe/cluster/session.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
+import { outlastOutput } from "../../outputStreams.ts";
 import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
 import { acceptOption, stateDirOption, federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
@@ -36,7 +37,10 @@ export function addCommand(program: Command): void {
     .option("--cluster [name]", "show the running test cluster of this name instead")
     .option("--port <number>", "port on 127.0.0.1; 0 takes a free one", "0")
     .action(async (addresses: string[], options: DashboardOptions) => {
-      process.exitCode = await untilStopped((stopped) => runDashboard(addresses, options, stopped));
+      outlastOutput();
+      process.exitCode = await untilStopped((stopped) => runDashboard(addresses, options, stopped), {
+        isService: true,
+      });
     });
 }
 

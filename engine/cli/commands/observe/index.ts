@@ -10,6 +10,7 @@ import {
   poolOptions,
   repeatable,
 } from "../../options.ts";
+import { outlastOutput } from "../../outputStreams.ts";
 import { untilStopped } from "../../terminal.ts";
 import { ALARM_FORMATS } from "./alarmFormats.ts";
 import type { GivenOptions } from "./observe.ts";
@@ -60,8 +61,11 @@ export function addCommand(program: Command): void {
     .addOption(formatOption())
     .action(async (addresses: string[], options: GivenOptions) => {
       const { runObserve } = await import("./observe.ts");
+      const isService = options.webhookTest !== true && (options.webhook ?? options.metrics) !== undefined;
+      if (isService) outlastOutput();
       process.exitCode = await untilStopped((stopped) => runObserve(addresses, options, stopped), {
         ignoresClosedOutput: options.once === true,
+        isService,
       });
     });
   repeatable(command, "--http", "--rpc", "--kube", "--webhook");
