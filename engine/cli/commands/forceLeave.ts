@@ -145,7 +145,9 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
 
   const { roster, view } = source.value;
   if (roster.kind === "ring") return exitWith(1, RING_WAY);
-  if (roster.isPartial === true)
+  if (roster.exceededLimit !== undefined)
+    warn(t`note: ${roster.exceededLimit.message} These commands don't force-leave those: ${RUN.allNames}`);
+  else if (roster.isPartial === true)
     warn(
       t`note: ACLs hide members from this list, and these commands don't force-leave hidden members: ${RUN.allNames}`,
     );

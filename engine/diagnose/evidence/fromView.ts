@@ -29,11 +29,11 @@ const BEGINNERS_MIN = 2;
 /** Reads members from successive states of one view, and parses each tag set only once. */
 export class ViewReader {
   /** By number of the tag set. */
-  private readonly facts: AgentFacts[] = [];
+  private facts: AgentFacts[] = [];
   /** Members as last read: in a large pool most have not changed since. */
-  private readonly last: Member[] = [];
+  private readonly last: (Member | undefined)[] = [];
   /** The datacenter of each member as first read. */
-  private readonly beganIn: string[] = [];
+  private readonly beganIn: (string | undefined)[] = [];
 
   /** All except the reaped ones. */
   members(view: ViewRows): Member[] {
@@ -112,6 +112,16 @@ export class ViewReader {
 
     this.last[id] = read;
     return read;
+  }
+
+  /** The member's row is given to another. */
+  forgetMember(id: MemberId): void {
+    this.last[id] = this.beganIn[id] = undefined;
+  }
+
+  /** The view's tag sets have new numbers. */
+  forgetTagSets(): void {
+    this.facts = [];
   }
 
   private factsOf(view: ViewRows, id: MemberId): AgentFacts {

@@ -12,13 +12,13 @@
  * A pool's `view` is its member table, and `reporters` are the agents that we asked for it. A pool `isStale` if it no longer
  * gives a member list. `isRaftOnly` means that its API gives no list, but still says who leads.
  */
-import { msg, type Message } from "../../base/message.ts";
+import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
 import { durationText } from "../../view/text/formatting.ts";
 import { unansweredQuestion } from "../../view/separation/declaredPools.ts";
-import { isRaftOnly, lastAnswerMs, mayLackMembers } from "../../view/members/poolFacts.ts";
+import { exceededLimit, isRaftOnly, lastAnswerMs, mayLackMembers } from "../../view/members/poolFacts.ts";
 import type { Effect } from "../../view/kinds/reportParts.ts";
 import { isApiOf } from "../../view/cluster/sameCluster.ts";
 import { isLeaderRead } from "../../view/pool/raft.ts";
@@ -70,7 +70,13 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
 
   if (mayLackMembers(view) && !hasListByGossip) {
     const sentence = msg`Can't tell whether pools have merged, because members may be missing from this list.`;
-    yield { kind: "incomplete", sentence, ...row };
+    const limit = pool.isStale ? undefined : exceededLimit(view);
+    yield {
+      kind: "incomplete",
+      sentence: joinMessages([sentence, limit?.message ?? ""]),
+      ...(limit && { step: [{ text: limit.advice }] }),
+      ...row,
+    };
   }
 
   const knowsNoServer = view.problems.some(({ cause }) => cause === "noServers");

@@ -47,6 +47,7 @@ import {
 } from "./members/belief.ts";
 import { addForgotten } from "./members/forgotten.ts";
 import { JoinedObservers } from "./members/joinedObservers.ts";
+import { isServerTags, namesOfList, namesOfState } from "./members/nameLists.ts";
 import { Removals } from "./members/removals.ts";
 import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
 import { UnheardFailures } from "./members/unheardFailures.ts";
@@ -99,7 +100,7 @@ export class Observer {
     this.findings = new LiveFindings(this.viewBuilder, this.contact, memory);
     this.raft = new KnownRaft(this.viewBuilder, this.findings, failedAtMs);
     this.origins = new Origins(this.viewBuilder, memory.sides);
-    this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
+    this.limit = new MemberLimit(this.viewBuilder.table, this.handOverRow.bind(this), membersMax);
     this.observers = new JoinedObservers(this.viewBuilder, memory.observers ?? []);
   }
 
@@ -210,7 +211,7 @@ export class Observer {
     const wasPartial = this.reporters.lastOf(reporter).partial !== undefined;
     const isPartial = partial !== undefined;
     this.findings.signals.departures.confirmed = rest.leftGracefully;
-    if (members !== undefined) this.handleList(nowMs, reporter, members, rest.hasAgentRun);
+    if (members !== undefined) this.handleList(nowMs, reporter, members, isPartial, rest.hasAgentRun);
     else this.reporters.repeatAnswer(reporter, nowMs);
     this.handleUnlisted(nowMs, reporter, rest.catalog, isPartial);
 
@@ -290,6 +291,17 @@ export class Observer {
     }
   }
 
+  /** Forgets all that is kept by a member's id, and gives its row to `name`. */
+  private handOverRow(nowMs: number, id: MemberId, name: string): void {
+    if (this.viewBuilder.state(id) === "left") this.apply(nowMs, id, "", { kind: "api", state: "reaped" });
+
+    const { reporters, absences, removals, unheard, origins, findings } = this;
+    for (const keeper of [reporters, absences, removals, unheard, origins, findings]) keeper.forgetMember(id);
+    this.accusations.drop(id);
+    this.identities.forget(id);
+    this.viewBuilder.reuseRow(id, name, nowMs);
+  }
+
   private setBelief(nowMs: number, id: MemberId, { state, incarnation }: Belief): void {
     // A state's age is unknown in the first answer, and for an old failure that only a later answer lists.
     const held = this.viewBuilder.state(id);
@@ -355,13 +367,17 @@ export class Observer {
     const { table } = this.viewBuilder;
     const answer = new ListedStates(table.count + rows.count + (serf?.known.size ?? 0));
     this.limit.begin();
+    this.limit.admit(
+      nowMs,
+      namesOfState(rows, serf, (name) => table.find(name) === undefined && !this.observers.has(name)),
+    );
 
     for (let row = 0; row < rows.count; row += 1) {
       const name = rows.names[row] ?? "";
       const state = stateOfRow(rows, row, name, serf);
-      if (this.observers.takeRow(rows, row, state) || !this.limit.takesIn(name)) continue;
+      const id = this.observers.takeRow(rows, row, state) ? undefined : this.limit.rowFor(nowMs, name);
+      if (id === undefined) continue;
 
-      const id = table.idOf(name, nowMs);
       const incarnation = rows.incarnations[row] ?? 0;
       answer.set(id, state, incarnation);
 
@@ -410,21 +426,27 @@ export class Observer {
     nowMs: number,
     reporter: string,
     members: readonly ListedMember[],
+    isPartial: boolean,
     hasAgentRun = this.reporters.isAnswering(reporter),
   ): void {
     const answer = new ListedStates(this.viewBuilder.table.count + members.length);
     this.limit.begin();
+    this.limit.admit(nowMs, { ...namesOfList(members), isWhole: !isPartial });
 
     for (const { name, ip, port, tags, versions, status } of members) {
       const state = listedState(status);
       const isKeptOut = isObserver(tags) && this.observers.take(name, { ip, port }, state);
-      if (isKeptOut || !this.limit.takesIn(name)) continue;
+      const id = isKeptOut ? undefined : this.limit.rowFor(nowMs, name);
+      if (id === undefined) continue;
 
-      const id = this.viewBuilder.table.idOf(name, nowMs);
       this.setIdentity(nowMs, id, ip, port, tags, reporter);
       this.viewBuilder.setVersions(id, versions);
-      if (this.viewBuilder.state(id) !== state) this.apply(nowMs, id, reporter, { kind: "api", state });
       answer.set(id, state, 0);
+      if (this.viewBuilder.state(id) === state) continue;
+
+      this.apply(nowMs, id, reporter, { kind: "api", state });
+      // A large pool is examined rarely, but its quorum can't wait.
+      if (isServerTags(tags)) this.findings.hurry();
     }
 
     this.observers.handleList((name) => members.some((member) => member.name === name));
@@ -441,8 +463,9 @@ export class Observer {
     isPartial: boolean,
   ): void {
     const { table } = this.viewBuilder;
-    const names = (catalog?.failed ?? []).filter((name) => this.limit.takesIn(name));
-    const failed = new Set(names.map((name) => table.idOf(name, nowMs)));
+    const names = catalog?.failed ?? [];
+    this.limit.admit(nowMs, { names, standingAt: () => ({ state: "failed", isServer: false }) });
+    const failed = new Set(names.flatMap((name) => table.find(name) ?? []));
     this.removals.handleCatalog(failed, catalog?.hasLeaderRun === true);
 
     const { states } = this.reporters.lastOf(reporter);
@@ -520,10 +543,10 @@ export class Observer {
     const decoded = decodeTags(meta);
     const tags = decoded.ok ? decoded.value : [];
     const isKeptOut = isObserver(tags) && this.observers.take(node, { ip, port }, "alive");
-    if (isKeptOut || !this.limit.takesIn(node)) return;
+    const id = isKeptOut ? undefined : this.limit.rowFor(nowMs, node);
+    if (id === undefined) return;
 
     // An old message must not bring back an old address or old tags.
-    const id = this.viewBuilder.table.idOf(node, nowMs);
     const held = this.viewBuilder.belief(id, nowMs);
     if (!supersedes({ state: "alive", incarnation }, held)) return;
     if (held.state === "unknown") this.origins.handleNewName(id);
@@ -547,8 +570,8 @@ export class Observer {
   ): void {
     this.observers.handleList((name) => serf.known.has(name));
     for (const name of serf.known.keys()) {
-      const known = this.viewBuilder.table.find(name);
-      if (known !== undefined && answer.names(known)) continue;
+      const id = this.viewBuilder.table.find(name);
+      if (id !== undefined && answer.names(id)) continue;
 
       const state = serf.left.has(name) ? "left" : "failed";
       if (this.observers.has(name)) {
@@ -556,8 +579,7 @@ export class Observer {
         continue;
       }
 
-      if (!this.limit.takesIn(name)) continue;
-      const id = this.viewBuilder.table.idOf(name, nowMs);
+      if (id === undefined) continue;
       this.apply(nowMs, id, reporter, { kind: "remembered", state });
       answer.set(id, state, this.viewBuilder.incarnation(id));
     }

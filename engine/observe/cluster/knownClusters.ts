@@ -47,7 +47,8 @@ interface CurrentCluster extends Pick<KnownCluster, "name" | "place" | "keysInde
 }
 
 const CLUSTERS_MAX = 100;
-const MEMBERS_MAX = 20_000;
+/** Of the servers, and of the clients, that no longer run. */
+const GONE_MAX = 5_000;
 /** Of Nomad's keys. The older ones let us recognize a restore of an old snapshot. */
 const KEYS_MAX = 32;
 const POOLS_MAX = 20;
@@ -293,8 +294,8 @@ function emptyCluster({ name, place, keysIndex }: CurrentCluster, id: ClusterId)
 function withMembers(known: KnownCluster, { servers, clients }: Members): KnownCluster {
   return {
     ...known,
-    servers: latest(known.servers, servers, MEMBERS_MAX),
-    clients: latest(known.clients, clients, MEMBERS_MAX),
+    servers: latest(known.servers, servers, servers.length + GONE_MAX),
+    clients: latest(known.clients, clients, clients.length + GONE_MAX),
   };
 }
 

@@ -31,6 +31,7 @@ export function timeOf(entry: RecordedUpdate): number | undefined {
 /** A source that also passes every snapshot, delta and event to its sinks. */
 export class WatchedSource implements PoolSource {
   private readonly sinks = new Set<UpdateSink>();
+  private readonly queue: RecordedUpdate[] = [];
 
   constructor(private readonly source: PoolSource) {}
 
@@ -66,8 +67,16 @@ export class WatchedSource implements PoolSource {
     return this.source.detach();
   }
 
+  /** A sink may answer a delta by asking for a snapshot. The other sinks must still get the delta first. */
   private publish(entry: RecordedUpdate): void {
-    for (const sink of this.sinks) sink.handle(entry);
+    this.queue.push(entry);
+    if (this.queue.length > 1) return;
+
+    try {
+      for (const next of this.queue) for (const sink of this.sinks) sink.handle(next);
+    } finally {
+      this.queue.length = 0;
+    }
   }
 }
 

@@ -21,6 +21,9 @@ import {
 /** Most members that are taken from one answer. */
 export const LISTED_MEMBERS_MAX = 100_000;
 
+/** Why a body wasn't read: it has another form, or it lists too many members. */
+export type Unreadable = string | { readonly members: number };
+
 /** What `/v1/agent/self` says about the agent that answers. */
 export interface ConsulSelf {
   readonly nodeName: string;
@@ -61,7 +64,7 @@ export interface ConsulRaftPeer {
 }
 
 /** `/v1/agent/members`; undefined for `null`, which clients answer about the WAN. */
-export function readAgentMembers(text: string): Result<readonly ListedMember[] | undefined, string> {
+export function readAgentMembers(text: string): Result<readonly ListedMember[] | undefined, Unreadable> {
   const json = parseJson(text);
   if (!json.ok) return json;
   if (json.value === null) return ok(undefined);
@@ -69,8 +72,8 @@ export function readAgentMembers(text: string): Result<readonly ListedMember[] |
   return list === undefined ? fail(t`the body is no list of members`) : membersOf(list);
 }
 
-function membersOf(list: readonly unknown[]): Result<readonly ListedMember[], string> {
-  if (list.length > LISTED_MEMBERS_MAX) return fail(t`it lists ${list.length} members, more than are read`);
+function membersOf(list: readonly unknown[]): Result<readonly ListedMember[], Unreadable> {
+  if (list.length > LISTED_MEMBERS_MAX) return fail({ members: list.length });
   const members: ListedMember[] = [];
   for (const entry of list) {
     const member = readMember(asRecord(entry));
@@ -88,7 +91,7 @@ export interface NomadMembers {
   readonly members: readonly ListedMember[];
 }
 
-export function readNomadMembers(text: string): Result<NomadMembers, string> {
+export function readNomadMembers(text: string): Result<NomadMembers, Unreadable> {
   const json = parseJson(text);
   if (!json.ok) return json;
   const record = asRecord(json.value);

@@ -31,6 +31,7 @@ export interface PolicyRefusal {
     | "unassigned"
     | "sharedAddress"
     | "unreadRows"
+    | "cutList"
     | "noAddress"
     | "noCommonFamily"
     | "emptySide"
@@ -56,6 +57,7 @@ export function refusalOf(
   return (
     lanWanMerge(roster) ??
     unreadRows(roster) ??
+    cutList(roster) ??
     undecided("contested", split.contested) ??
     undecided("unassigned", split.unassigned) ??
     sharedAddress(split) ??
@@ -306,6 +308,16 @@ function raftUnread(roster: Roster, split: Split): PolicyRefusal | undefined {
         ? msg`Both sides have servers of one region, so they may share Raft. No rules are written until Raft shows them apart.`
         : msg`Both sides have servers of one datacenter name, so they may share Raft. No rules are written until Raft shows them apart.`,
     advice: msg`${joinMessages([unanswered, copyFirst(roster.kind)])} Then run \`${listPeers(roster.kind)}\` on every server. If a list has servers of both sides, follow ${CLI.runbook}.`,
+    members: [],
+  };
+}
+
+function cutList({ exceededLimit }: Roster): PolicyRefusal | undefined {
+  if (exceededLimit === undefined) return undefined;
+  return {
+    kind: "cutList",
+    message: msg`No rules are written, because a single missing member keeps the pools connected. ${exceededLimit.message}`,
+    advice: msg`Save an agent's member list to a file, and give that file instead of the address.`,
     members: [],
   };
 }

@@ -7,8 +7,8 @@ import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { hasRaft } from "../../base/products.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { isMemberList, poolsOf, toPool, type Pool } from "../../diagnose/model/pools.ts";
-import { isIncomplete } from "../../view/members/poolFacts.ts";
-import type { MemberState, PoolKind, Plane, PoolView } from "../../view/pool/poolView.ts";
+import { exceededLimit, isIncomplete } from "../../view/members/poolFacts.ts";
+import type { MemberState, PoolKind, Plane, PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { KnownMerge } from "../../view/separation/knownMerge.ts";
 
 export interface Roster {
@@ -21,6 +21,8 @@ export interface Roster {
   readonly unread: readonly TextLine[];
   /** The list was filtered: there may be members that it does not show. */
   readonly isPartial?: boolean;
+  /** Set if we have cut the list ourselves. */
+  readonly exceededLimit?: PoolProblem | undefined;
   /** Raft configurations that were read with the members. */
   readonly raft?: readonly RaftConfiguration[];
   /** Known addresses of others, which no range may cover. */
@@ -51,7 +53,18 @@ export function rosterOfView(view: PoolView): Roster {
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
   const raft = configurationsOf(view);
   const { name, testCluster } = view.info;
-  return { name, kind, plane, members, unread: [], isPartial, raft, ...(testCluster && { testCluster }) };
+  const limit = exceededLimit(view);
+  return {
+    name,
+    kind,
+    plane,
+    members,
+    unread: [],
+    isPartial,
+    raft,
+    ...(limit && { exceededLimit: limit }),
+    ...(testCluster && { testCluster }),
+  };
 }
 
 /** Completes members without an address from `others`. After isolation, gossip soon keeps only their names. */

@@ -26,7 +26,7 @@ import { CLI } from "../../view/text/commandWords.ts";
 import { isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isAboutHealth } from "../../view/kinds/findingKinds.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
-import { isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
+import { exceededLimit, isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
 import { placesOfChosen, toChosen } from "../../view/cluster/chosenMembers.ts";
 import { factsOfMember } from "../../view/report/leaveFacts.ts";
 import {
@@ -286,7 +286,7 @@ export function commandsInTest(places: readonly MemberRef[], where = ""): Comman
   return [{ where, lines, forceLeave: { agent, members } }];
 }
 
-/** Notes on why there may be more failed members than were found: no client was asked, or ACLs hide members. */
+/** Notes on why there may be more failed members than were found: no client was asked, or a list lacks members. */
 function aboutUnread({ pools }: WholeCluster, { survey }: Report): string[] {
   const lans = pools.map(({ view }) => view).filter(({ info }) => info.plane === "lan");
   const hasAskedClient = (view: PoolView): boolean =>
@@ -303,7 +303,9 @@ function aboutUnread({ pools }: WholeCluster, { survey }: Report): string[] {
     );
   if (withoutClients.length > 0)
     notes.push(t`The clients of ${listed(withoutClients)} weren't read. Ask an agent there too.`);
-  if (lans.length > 0 && lans.every(mayLackMembers))
+  const [limit] = lans.flatMap((view) => exceededLimit(view) ?? []);
+  if (limit !== undefined) notes.push(t`More members may have failed. ${limit.message} ${limit.advice}`);
+  else if (lans.length > 0 && lans.every(mayLackMembers))
     notes.push(t`ACLs may hide more members from this token.`);
   return notes;
 }

@@ -111,9 +111,14 @@ export function accusedReporters({ reporters, columns }: PoolView, nowMs: number
   });
 }
 
+/** The limit of ours at which the pool's list was cut or refused, if any. */
+export function exceededLimit({ problems }: Pick<PoolView, "problems">): PoolProblem | undefined {
+  return problems.find(({ kind }) => kind === "tooLarge");
+}
+
 /** Whether members may be missing: ACLs filtered every list, a list was truncated, or some pods are in no list. */
 export function mayLackMembers({ reporters, problems }: Pick<PoolView, "reporters" | "problems">): boolean {
-  if (problems.some(({ kind }) => kind === "unlistedPods" || kind === "tooLarge")) return true;
+  if (exceededLimit({ problems }) || problems.some(({ kind }) => kind === "unlistedPods")) return true;
   const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
   return isPartial && !isOnePartition({ problems });
 }

@@ -58,16 +58,23 @@ export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
     strings: strings.length === 0 ? view.strings : [...view.strings, ...strings],
     tagSets: tagSets.length === 0 ? view.tagSets : [...view.tagSets, ...tagSets],
     columns: changedColumns(view.columns, delta),
-    coordinates: changedCoordinates(view.coordinates, coordinates),
+    coordinates: changedCoordinates(view.coordinates, reusedRows(view.columns, delta), coordinates),
   };
+}
+
+/** The rows that the delta gives to other members. Their coordinates no longer hold. */
+function reusedRows({ name }: MemberColumns, { rows }: ViewDelta): Uint32Array {
+  return rows.ids.filter((id, row) => Boolean(name[id]) && name[id] !== rows.columns.name[row]);
 }
 
 function changedCoordinates(
   old: PoolView["coordinates"],
-  changed: ViewDelta["coordinates"],
+  reused: Uint32Array,
+  changed: ViewDelta["coordinates"] = [],
 ): PoolView["coordinates"] {
-  if (changed === undefined) return old;
+  if (changed.length + reused.length === 0) return old;
   const coordinates = new Map(old);
+  for (const id of reused) coordinates.delete(id);
   for (const [id, coordinate] of changed) coordinates.set(id, coordinate);
   return coordinates;
 }
@@ -137,6 +144,7 @@ export class ViewFold {
     const { rows, strings, tagSets, coordinates, ...rest } = delta;
     if (delta.count > this.columns.name.length)
       this.columns = copyColumns(this.columns, this.last.count, 2 * delta.count);
+    for (const id of reusedRows(this.columns, delta)) this.coordinates.delete(id);
     putRows(rows.columns, rows.ids, this.columns);
     for (const text of strings) this.strings.push(text);
     for (const set of tagSets) this.tagSets.push(set);

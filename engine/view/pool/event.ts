@@ -169,13 +169,17 @@ export class EventRing {
   private drop(count: number): void {
     const gone = this.kept.splice(0, count);
     for (const event of gone) this.fold(event);
+    const inKept = new Set(this.kept.map(({ member }) => member));
+    for (const { member } of gone)
+      if (!this.before.has(member) && !inKept.has(member)) this.mentioned.delete(member);
     this.dropped += gone.length;
     this.fromMs = gone.at(-1)?.atMs ?? this.fromMs;
   }
 
   private fold(event: PoolEvent): void {
     const state = stateAfter(event);
-    if (state !== undefined) this.before.set(event.member, state);
+    if (state === "reaped") this.before.delete(event.member);
+    else if (state !== undefined) this.before.set(event.member, state);
   }
 }
 

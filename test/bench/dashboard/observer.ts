@@ -73,7 +73,7 @@ function apiRows(parseMs: number): void {
   const fold = (body: Buffer, before: Buffer): void => {
     const isSame = before.equals(body);
     const members = isSame ? undefined : readAgentMembers(body.toString("utf8"));
-    if (members?.ok === false) throw new Error(members.error);
+    if (members?.ok === false) throw new Error(JSON.stringify(members.error));
     observer.handleReading((atMs += 10_000), { ...aside, members: members?.value ?? undefined });
     observer.viewBuilder.takeDelta(atMs);
     observer.viewBuilder.takeEvents();

@@ -19,6 +19,11 @@ export async function inVirtualTime<Result>(task: () => Promise<Result>): Promis
   return result;
 }
 
+/** As if the process were suspended for this long: each timer that falls due meanwhile fires once, at the end. */
+export function skipTime(ms: number): void {
+  clock.jump(ms);
+}
+
 /** Reading a file takes no virtual time, however busy the machine is. */
 async function untilIdle(): Promise<void> {
   do await new Promise((resolve) => setImmediate(resolve));

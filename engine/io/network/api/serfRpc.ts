@@ -123,6 +123,8 @@ export class RpcConnection {
       return this.break(apiFailure(this.address, "tooLarge", t`it is longer than ${ANSWER_BYTES_MAX} bytes`));
     }
     const replies = this.replies.push(chunk);
+    if (!replies.ok && replies.error.kind === "tooLarge")
+      return this.break(apiFailure(this.address, "tooLarge", replies.error.message));
     if (!replies.ok) return this.break(notSerfRpc(this.address, replies.error.message));
     for (const reply of replies.value) this.answer(reply);
   }

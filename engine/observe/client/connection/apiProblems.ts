@@ -3,6 +3,8 @@
 import { portIn } from "../../../base/hostPort.ts";
 import { joinMessages, listed, msg, technical, term, type Message } from "../../../base/message.ts";
 import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/products.ts";
+import { LISTED_MEMBERS_MAX } from "../../../protocol/products/agentJson.ts";
+import { wholeText } from "../../../view/text/formatting.ts";
 import type { PathFault } from "../../../view/kinds/kindRow.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import {
@@ -18,6 +20,8 @@ import {
 } from "./apiAdvice.ts";
 import { CHECK_MACOS, checkTunnel, outOfReach, problem, usualService } from "./problems.ts";
 import { checkHttpPort, raftProductsAt } from "./usualPorts.ts";
+
+const ASK_FOR_LESS = msg`Lanekeeper can't read a pool of this size. If most of its members have left or failed, have the agents drop them.`;
 
 type TlsFailure = "plainServer" | "untrusted" | "wrongName" | "expired" | "clientCertificate";
 
@@ -87,7 +91,7 @@ export function apiFailure(address: string, failure: HostFailure, detail: Messag
         checkPort,
       );
     case "tooLarge":
-      return problem("tooLarge", msg`The answer of ${hostAndPort} is refused: ${detail}.`, checkPort);
+      return problem("tooLarge", msg`The answer of ${hostAndPort} is refused: ${detail}.`, ASK_FOR_LESS);
     case "failed":
       return outOfReach("unreachable", msg`${hostAndPort} could not be asked: ${detail}.`, CHECK_ROUTE);
     default:
@@ -246,6 +250,11 @@ function redirectOrigin(location: string): Message {
 /** The answer does not come from Consul. */
 export function notConsul(url: string, what: Message): PoolProblem {
   return problem("notAgent", msg`${url} isn't ${apiAt(url)}: ${what}.`, checkHttpPort(hostPort(url)));
+}
+
+export function tooManyMembers(url: string, count: number): PoolProblem {
+  const what = msg`it lists ${wholeText(count)} members, and the limit is ${wholeText(LISTED_MEMBERS_MAX)}`;
+  return apiFailure(url, "tooLarge", what);
 }
 
 function apiAt(url: string): Message {

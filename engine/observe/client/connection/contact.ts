@@ -143,7 +143,7 @@ export class Contact {
   }
 
   private get usualMs(): number {
-    return Math.max(this.intervalMs, READ_INTERVAL_MS_DEFAULT) * readScale(this.viewBuilder.table.count);
+    return Math.max(this.intervalMs, READ_INTERVAL_MS_DEFAULT) * readScale(this.viewBuilder.size);
   }
 
   private get isLive(): boolean {

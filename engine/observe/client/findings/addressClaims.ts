@@ -49,6 +49,10 @@ export class Claims {
     return hadClaims;
   }
 
+  forgetMember(id: MemberId): void {
+    this.byMember.delete(id);
+  }
+
   private drop(id: MemberId, reporter: string): boolean {
     const byReporter = this.byMember.get(id);
     const isDropped = byReporter?.delete(reporter) === true;

@@ -57,6 +57,10 @@ export class Disagreements {
     return [...lists, ...this.excluded(latest, nowMs)];
   }
 
+  forgetMember(id: MemberId): void {
+    this.refutations.delete(id);
+  }
+
   doubts(nowMs: number): Doubts[] {
     const { table } = this.viewBuilder;
     return this.viewBuilder

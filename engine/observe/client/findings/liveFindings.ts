@@ -52,8 +52,8 @@ export class LiveFindings {
   readonly signals: LiveSignals;
   private examinedSignals: readonly PoolSignals[] = [];
   private readonly shown: ShownFindings;
-  private reader = new ViewReader();
-  /** `ViewBuilder.renumbered` at the time when `reader` was created. */
+  private readonly reader = new ViewReader();
+  /** `ViewBuilder.renumbered` when `reader` last forgot its tag sets. */
   private renumbered = 0;
   private isStale = false;
   /** Kept until a row changes, because listing 10,000 members takes several milliseconds. */
@@ -204,24 +204,28 @@ export class LiveFindings {
     if (this.claims.forget(reporter)) this.touch();
   }
 
+  /** The member's row is about to be given away. */
+  forgetMember(id: MemberId): void {
+    for (const keeper of [this.claims, this.returns, this.signals, this.reader]) keeper.forgetMember(id);
+    this.touch();
+  }
+
   /** Evaluates the pool if something has changed and the minimum pause has passed. */
   evaluate(nowMs: number): void {
     this.followRenumbering();
-    const { count } = this.viewBuilder.table;
     const sinceMs = nowMs - this.evaluatedAtMs;
     const isCensusDue = this.isCensusStale && nowMs >= this.censusDueAtMs;
     const signals = this.signals.gather(nowMs);
     const hasAged = (this.isTimed && sinceMs >= LASTING_MS) || this.shown.isDue(nowMs);
     const isDue = this.isStale || isCensusDue || hasAged || signals !== this.examinedSignals;
-    if (isDue && sinceMs >= pauseMs(count)) this.examine(nowMs, signals);
+    if (isDue && sinceMs >= pauseMs(this.viewBuilder.size)) this.examine(nowMs, signals);
     this.heardAtMs = nowMs;
   }
 
   private followRenumbering(): void {
     if (this.renumbered === this.viewBuilder.renumbered) return;
     this.renumbered = this.viewBuilder.renumbered;
-    this.reader = new ViewReader();
-    this.gaps = new Map();
+    this.reader.forgetTagSets();
     this.touch();
   }
 
@@ -293,7 +297,7 @@ export class LiveFindings {
     const census = withMemberIds(censusOf(pool, evidence, [], this.secondSet), pool);
     this.show("census", { ...census, secondSet: this.secondSet });
     this.isCensusStale = false;
-    this.censusDueAtMs = nowMs + 2 * this.viewBuilder.table.count;
+    this.censusDueAtMs = nowMs + 2 * this.viewBuilder.size;
   }
 
   private decideSides(merges: readonly Finding[], pool: Pool, evidence: Evidence): void {

@@ -96,6 +96,11 @@ export class LiveSignals {
     this.outages = [];
   }
 
+  forgetMember(id: MemberId): void {
+    this.failedAtMs.delete(this.viewBuilder.table.name(id));
+    this.disagreements.forgetMember(id);
+  }
+
   /** Records how a request of this machine ended. A late ack replaces the record of its missed ping. */
   recordProbe(
     atMs: number,
@@ -176,9 +181,9 @@ export class LiveSignals {
 
   /** The current signals. Returns the same array until a refresh is due and something has changed. */
   gather(nowMs: number): readonly PoolSignals[] {
-    const { count } = this.viewBuilder.table;
-    const hasEvidence = count > 0 || this.viewBuilder.get("raftAnswers") !== undefined;
-    if (hasEvidence && nowMs - this.gatheredAtMs >= Math.max(PAUSE_MS, count)) this.renew(nowMs);
+    const { table, size } = this.viewBuilder;
+    const hasEvidence = table.count > 0 || this.viewBuilder.get("raftAnswers") !== undefined;
+    if (hasEvidence && nowMs - this.gatheredAtMs >= Math.max(PAUSE_MS, size)) this.renew(nowMs);
     return this.last.pools;
   }
 

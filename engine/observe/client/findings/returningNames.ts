@@ -62,6 +62,10 @@ export class Returns {
     );
   }
 
+  forgetMember(id: MemberId): void {
+    this.dropped.delete(id);
+  }
+
   private drop(id: MemberId, reporter: string): void {
     const known = this.dropped.get(id);
     if (known !== undefined) {

@@ -48,7 +48,7 @@ export class StoredCoordinates {
       return { name, value, before, hasMoved: before !== undefined && before.value !== value };
     });
 
-    const limitMs = MISSED_UPDATES * longestIntervalMs(this.viewBuilder.table.count);
+    const limitMs = MISSED_UPDATES * longestIntervalMs(this.viewBuilder.size);
     const isAfterPause = nowMs - this.readAtMs >= limitMs;
     // A member that is alone gets no acks.
     const hasPeers = read.filter(({ name }) => this.runningSinceMs(name) < Infinity).length > 1;

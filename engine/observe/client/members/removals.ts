@@ -16,7 +16,7 @@ const DATACENTERS_MAX = 1_000;
 const NO_DATACENTERS = { earlier: [], last: [] };
 
 export class Removals {
-  private inCatalog: ReadonlySet<MemberId> = new Set();
+  private inCatalog = new Set<MemberId>();
   /** The other datacenters in the asked server's last answer, and in the one before it. */
   private datacenters: { readonly earlier: readonly string[]; readonly last: readonly string[] } =
     NO_DATACENTERS;
@@ -35,7 +35,11 @@ export class Removals {
     for (const id of hasLeaderRun ? this.inCatalog : [])
       if (!failed.has(id) && this.viewBuilder.state(id) !== "alive" && !this.isServer(id))
         this.viewBuilder.setRemoved(id);
-    this.inCatalog = failed;
+    this.inCatalog = new Set(failed);
+  }
+
+  forgetMember(id: MemberId): void {
+    this.inCatalog.delete(id);
   }
 
   /** `hasAgentRun` covers the time since the previous answer, so it is that answer whose gaps count now. */

@@ -97,6 +97,16 @@ export class Reporters {
     this.byAddress.delete(address);
   }
 
+  /** The member's row is given away. The arrays are copied, because views share them. */
+  forgetMember(id: MemberId): void {
+    for (const { address, member } of this.others) if (member === id) this.byAddress.delete(address);
+
+    for (const reporter of this.byAddress.values()) {
+      if (reporter.member === id) reporter.member = undefined;
+      if (reporter.states[id]) reporter.states = reporter.states.slice().fill(0, id, id + 1);
+    }
+  }
+
   /** The reporter gave the same answer as before. */
   repeatAnswer(address: string, atMs: number): void {
     const reporter = this.at(address);

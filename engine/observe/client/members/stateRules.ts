@@ -186,4 +186,8 @@ export class Absences {
     else this.sinceMs.set(id, sinceMs);
     return isForgotten;
   }
+
+  forgetMember(id: MemberId): void {
+    this.sinceMs.delete(id);
+  }
 }

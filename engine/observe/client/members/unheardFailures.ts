@@ -30,6 +30,10 @@ export class UnheardFailures {
     return true;
   }
 
+  forgetMember(id: MemberId): void {
+    this.waiting.delete(id);
+  }
+
   has(id: MemberId): boolean {
     return this.waiting.has(id);
   }

@@ -29,6 +29,7 @@ export class ViewBuilder {
   readonly rtts: number[] = new Array<number>(RTT_BUCKETS).fill(0);
   /** How often the strings and tag sets were renumbered. */
   renumbered = 0;
+  private reaped = 0;
   private revision = 0;
   private atMs = 0;
   private stringsTaken = 0;
@@ -49,6 +50,20 @@ export class ViewBuilder {
   ) {
     const none = { accusations: [], reporters: [], edges: [], findings: [], problems: [] };
     this.lists = { info, traffic: NO_TRAFFIC, ...none };
+  }
+
+  /** How many members the pool has: the rows, without the reaped ones. */
+  get size(): number {
+    return this.table.count - this.reaped;
+  }
+
+  /** Gives a row to a new name. Whoever else keeps something by the member's id must forget that. */
+  reuseRow(id: MemberId, name: string, nowMs: number): void {
+    this.reaped -= Number(this.state(id) === "reaped");
+    this.table.reuse(id, name, nowMs);
+    this.coordinates.delete(id);
+    if (this.lists.lastElected === id) this.set("lastElected", undefined);
+    this.changeRow(id);
   }
 
   state(id: MemberId): MemberState {
@@ -97,6 +112,7 @@ export class ViewBuilder {
       columns.stateSinceMs[id] = earlierMs ?? sinceMs;
     }
     if (state === "alive") columns.wasRemoved[id] = 0;
+    this.reaped += Number(state === "reaped") - Number(this.state(id) === "reaped");
     columns.state[id] = stateCode(state);
     columns.incarnation[id] = incarnation;
     this.touched(id, nowMs);

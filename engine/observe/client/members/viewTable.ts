@@ -1,10 +1,16 @@
-/** The growing columns behind a view. Each string and each tag set is stored once; rows are never reused. */
+/** The growing columns behind a view. Each string and each tag set is stored once. */
 import { hideIn } from "../../../base/hideSecrets.ts";
 import { NOMAD } from "../../../base/products.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { agentFacts } from "../../../protocol/products/agentFacts.ts";
 import type { Tags } from "../../../protocol/serf/tags.ts";
-import { allocateColumns, copyColumns, textColumns, type MemberColumns } from "../../../view/pool/columns.ts";
+import {
+  allocateColumns,
+  copyColumns,
+  putRows,
+  textColumns,
+  type MemberColumns,
+} from "../../../view/pool/columns.ts";
 import { compareSortKeys } from "../../../view/text/nameOrder.ts";
 import {
   tagRecord,
@@ -15,9 +21,12 @@ import {
 } from "../../../view/pool/poolView.ts";
 
 const CAPACITY_FIRST = 64;
+const EMPTY_ROW = allocateColumns(1);
 /** With less text and fewer tag sets than this, it is not worth removing the unused ones. */
-const TEXT_LENGTH_MIN = 4_000_000;
-const TAG_SETS_MIN = 50_000;
+const TEXT_LENGTH_MIN = 400_000;
+const TAG_SETS_MIN = 1_000;
+/** More than the name, address and ID of an ordinary member take. */
+const ROW_LENGTH_MAX = 200;
 
 /** Interned strings; "" has the id 0. */
 class StringTable {
@@ -45,8 +54,8 @@ export class ViewTable {
   count = 0;
   private readonly ids = new Map<string, MemberId>();
   private tagSetIds = new Map<string, number>([["", 0]]);
-  /** What was in use after the last `forgetUnused`. */
-  private used = { textLength: 0, tagSets: 0 };
+  /** The length of the texts that were in use after the last `forgetUnused`. */
+  private usedLength = 0;
 
   find(name: string): MemberId | undefined {
     return this.ids.get(name);
@@ -59,12 +68,15 @@ export class ViewTable {
     const id = this.count;
     if (id === this.columns.name.length) this.grow();
     this.count += 1;
-    this.ids.set(name, id);
-    this.columns.name[id] = this.strings.id(name);
-    this.columns.firstSeenMs[id] = nowMs;
-    this.columns.lastSeenMs[id] = nowMs;
-    this.columns.stateSinceMs[id] = nowMs;
+    this.beginRow(id, name, nowMs);
     return id;
+  }
+
+  /** Empties a row, and gives it to a new name. */
+  reuse(id: MemberId, name: string, nowMs: number): void {
+    this.ids.delete(this.name(id));
+    putRows(EMPTY_ROW, Uint32Array.of(id), this.columns);
+    this.beginRow(id, name, nowMs);
   }
 
   name(id: MemberId): string {
@@ -106,12 +118,11 @@ export class ViewTable {
     });
   }
 
-  /** Whether most texts or tag sets may be left over from addresses and tags that members no longer have. */
+  /** Whether most texts or tag sets may be left over from earlier members, addresses and tags. */
   get isWasteful(): boolean {
-    const { textLength, tagSets } = this.used;
     return (
-      this.strings.length > Math.max(TEXT_LENGTH_MIN, 3 * textLength) ||
-      this.tagSets.length > Math.max(TAG_SETS_MIN, 3 * tagSets)
+      this.strings.length > Math.max(TEXT_LENGTH_MIN, 3 * this.usedLength, ROW_LENGTH_MAX * this.count) ||
+      this.tagSets.length > Math.max(TAG_SETS_MIN, 2 * this.count)
     );
   }
 
@@ -137,7 +148,15 @@ export class ViewTable {
       columns.tags[id] = newSetId;
     }
 
-    this.used = { textLength: this.strings.length, tagSets: this.tagSets.length };
+    this.usedLength = this.strings.length;
+  }
+
+  private beginRow(id: MemberId, name: string, nowMs: number): void {
+    this.ids.set(name, id);
+    this.columns.name[id] = this.strings.id(name);
+    this.columns.firstSeenMs[id] = nowMs;
+    this.columns.lastSeenMs[id] = nowMs;
+    this.columns.stateSinceMs[id] = nowMs;
   }
 
   private grow(): void {

@@ -9,8 +9,6 @@ import type { ViewBuilder } from "../members/viewBuilder.ts";
 interface Reading {
   readonly atMs: number;
   readonly clock: number;
-  /** The number of members known at that time. */
-  readonly count: number;
 }
 
 /** Allowance for joins that are never seen: an agent in a crash loop at systemd's rate, and a few at once. */
@@ -25,6 +23,8 @@ export class ApiOrigins {
   private readings: readonly Reading[] = [];
   /** How many members left or failed during these readings. */
   private moved = 0;
+  /** The members that have appeared during these readings. */
+  private readonly newcomers = new Set<MemberId>();
   private isReturn = false;
   /** When the clock last jumped. */
   private jumpedAtMs = -Infinity;
@@ -45,11 +45,10 @@ export class ApiOrigins {
 
   /**
    * Handles the clock of an answer whose members are already in the view. Returns whether an origin became
-   * known.
+   * known. `arrived` are the members that are new since the last call.
    */
-  read(atMs: number, clock: number): boolean {
-    const { count } = this.viewBuilder.table;
-    const now = { atMs, clock, count };
+  read(atMs: number, clock: number, arrived: readonly MemberId[]): boolean {
+    const now = { atMs, clock };
     const before = this.readings[0];
     const last = this.readings.at(-1);
 
@@ -59,18 +58,19 @@ export class ApiOrigins {
     }
 
     this.readings = [...this.readings, now];
-    const newcomers = Array.from({ length: count - before.count }, (_, at): MemberId => before.count + at);
-    if (newcomers.length === 0) {
+    const { newcomers } = this;
+    for (const id of arrived) newcomers.add(id);
+    if (newcomers.size === 0) {
       if (!this.isReturn && this.isJump(0, before, now)) this.jumpedAtMs = atMs;
       return this.begin(now);
     }
 
-    if (count > last.count && this.readings.length <= READINGS_MAX) {
+    if (arrived.length > 0 && this.readings.length <= READINGS_MAX) {
       for (const id of newcomers) this.viewBuilder.setOrigin(id, "unheard");
       return true;
     }
 
-    const origin = this.originOf(newcomers.length, before, now);
+    const origin = this.originOf(newcomers.size, before, now);
     this.hasMerged ||= origin === "ahead";
     for (const id of newcomers) this.viewBuilder.setOrigin(id, origin);
     this.begin(now);
@@ -97,6 +97,7 @@ export class ApiOrigins {
 
   private begin(reading: Reading): boolean {
     this.readings = [reading];
+    this.newcomers.clear();
     this.moved = 0;
     this.isReturn = false;
     return false;

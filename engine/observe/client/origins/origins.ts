@@ -37,6 +37,7 @@ const RETURN_MS = 60_000;
 /** A member that has missed a broadcast learns of it by push/pull within this time, ms. */
 const LOST_MS = 45_000;
 const READINGS_MAX = 500;
+const REPORTERS_MAX = 1_000;
 
 /** A join spreads within seconds. If the clock hasn't moved for this long, ms, nobody is joining. */
 const CALM_MS = 3_000;
@@ -106,8 +107,9 @@ export class Origins {
   /** One reading for each value of the pool's clock, oldest first. */
   private readings: Reading[] = [];
   private readonly clocks = new Map<string, number>();
-  /** Members with lower ids were there when observing began, or are in `newcomers`. */
+  /** The rows below this id are no news any more, except for the `reused` ones. */
   private seen: MemberId = 0;
+  private readonly reused = new Set<MemberId>();
   private readonly newcomers = new Map<MemberId, Newcomer>();
   /** The latest join time of each original member, and the members that have announced themselves again. */
   private readonly announced = new Map<MemberId, number>();
@@ -139,9 +141,16 @@ export class Origins {
     } else if (state !== "alive") this.apiOrigins.gone();
   }
 
+  /** The member's row is given to a newcomer. */
+  forgetMember(id: MemberId): void {
+    for (const byId of [this.newcomers, this.announced, this.again]) byId.delete(id);
+    if (this.cameBefore.includes(id)) this.cameBefore = this.cameBefore.filter((each) => each !== id);
+    if (id < this.seen) this.reused.add(id);
+  }
+
   /** Handles the clock from an agent's API, if it reported one. Returns whether an origin became known. */
   handleClock(nowMs: number, clock: number | undefined): boolean {
-    return clock !== undefined && this.apiOrigins.read(nowMs, clock);
+    return clock !== undefined && this.apiOrigins.read(nowMs, clock, this.takeArrivals());
   }
 
   /** Gossip has named a new member before any answer listed it. */
@@ -157,19 +166,19 @@ export class Origins {
 
     const { time, known } = serf;
     const before = this.clocks.get(reporter);
+    if (this.clocks.size >= REPORTERS_MAX) this.clocks.clear();
     this.clocks.set(reporter, time);
     const hasClockRestarted =
       before !== undefined && time < before && time < (this.clockAt(nowMs - BURST_MS) ?? 0);
     if (this.readings.length === 0 || hasClockRestarted)
       return this.begin({ atMs: nowMs, clock: time, untilMs: nowMs }, known);
 
-    const { columns, count } = this.viewBuilder.table;
-    for (; this.seen < count; this.seen += 1)
-      this.newcomers.set(this.seen, {
+    for (const id of this.takeArrivals())
+      this.newcomers.set(id, {
         state: "listed",
-        seenMs: columns.firstSeenMs[this.seen] ?? nowMs,
+        seenMs: this.viewBuilder.table.columns.firstSeenMs[id] ?? nowMs,
         unseenMs: this.answeredAtMs,
-        wasGone: isGone(this.viewBuilder.state(this.seen)),
+        wasGone: isGone(this.viewBuilder.state(id)),
       });
     this.answeredAtMs = nowMs;
     this.findAnnouncedAgain(nowMs, known);
@@ -212,6 +221,14 @@ export class Origins {
     else
       this.readings = [...this.readings, { atMs: nowMs, clock: time, untilMs: nowMs }].slice(-READINGS_MAX);
     return this.writeOrigins(nowMs);
+  }
+
+  /** The members that have got their rows since the last call. */
+  private takeArrivals(): MemberId[] {
+    const arrivals = [...this.reused];
+    this.reused.clear();
+    for (; this.seen < this.viewBuilder.table.count; this.seen += 1) arrivals.push(this.seen);
+    return arrivals;
   }
 
   /**
@@ -407,7 +424,7 @@ export class Origins {
     this.announced.clear();
     this.again.clear();
     this.mergedUntilMs = -Infinity;
-    this.seen = this.viewBuilder.table.count;
+    this.takeArrivals();
     const origins = this.recall(reading.atMs);
     this.cameBefore = [...origins.keys()].filter((id) => origins[id] === "elsewhere");
     let isChanged = false;

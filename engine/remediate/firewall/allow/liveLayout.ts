@@ -9,7 +9,7 @@ import { CLI } from "../../../view/text/commandWords.ts";
 import { shownDatacenter } from "../../../view/members/datacenters.ts";
 import { hasMeshGateways } from "../../../view/cluster/linkedPools.ts";
 import { isActive } from "../../../view/members/memberStates.ts";
-import { mayLackMembers } from "../../../view/members/poolFacts.ts";
+import { exceededLimit, mayLackMembers } from "../../../view/members/poolFacts.ts";
 import { suspectedMerge, type Report } from "../../../view/report/report.ts";
 import { memberName, stateOf, type MemberId } from "../../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
@@ -32,7 +32,7 @@ interface Entry extends RosterMember {
   readonly end: FirewallHost["end"];
 }
 
-/** Fails while a merge is suspected, because the rules would then admit the other cluster for good. */
+/** Fails while a merge is suspected, because the rules would then admit the other cluster for good, and if we have cut a list. */
 export function liveLayout(
   whole: WholeCluster,
   report: Report,
@@ -43,6 +43,12 @@ export function liveLayout(
   if (merge !== undefined)
     return fail(
       t`No ports are opened while a merge is suspected, because the rules would admit both sides. ${merge.sentence} ${CLI.checkPool} shows what to do.`,
+    );
+
+  const [limit] = whole.pools.flatMap(({ view }) => exceededLimit(view) ?? []);
+  if (limit !== undefined)
+    return fail(
+      t`No rules are written, because they would shut out members. ${limit.message} ${limit.advice}`,
     );
 
   const entries = entriesOf(whole, ends);

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { PoolHistory } from "../../../../engine/observe/recording/history.ts";
+import { WatchedSource } from "../../../../engine/observe/recording/updateSink.ts";
+import { PoolMirror } from "../../../../engine/view/pool/poolMirror.ts";
 import { applyDelta, ViewFold } from "../../../../engine/view/pool/delta.ts";
 import { stateOf, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { SampleRecording, sampleRecording, START_MS } from "./sampleRecording.ts";
@@ -22,6 +24,28 @@ describe("a history", () => {
     expect(states(history.viewAt(START_MS + 5_000))).toEqual(["alive", "failed", "alive"]);
     expect(states(history.viewAt(START_MS + 9_500))).toEqual(["alive", "alive", "alive", "alive"]);
     expect(states(history.viewAt(START_MS + 99_000))).toEqual(["alive", "left", "alive", "alive"]);
+  });
+
+  it("gets a delta before the snapshot that an earlier sink asks for because of it", () => {
+    const [view, delta] = sampleRecording().entries.filter(({ kind }) => kind !== "events");
+    if (view?.kind !== "view" || delta?.kind !== "delta") throw new Error("the sample has changed");
+
+    const next = applyDelta(view.view, delta.delta);
+    const views = [view.view, { ...next, revision: next.revision + 2 }];
+    const source = new WatchedSource({
+      snapshot: () => views.shift() ?? next,
+      takeDelta: () => ({ ...delta.delta, revision: next.revision + 1 }),
+      takeEvents: () => [],
+      onChange: () => undefined,
+      detach: () => Promise.resolve(),
+    });
+    const history = new PoolHistory(1e6);
+    source.add(new PoolMirror(() => source.snapshot()));
+    source.add(history);
+
+    source.snapshot();
+    source.takeDelta();
+    expect(history.entries().map(({ kind }) => kind)).toEqual(["view", "delta", "view"]);
   });
 
   it("shows the first moment for all that was earlier, and knows its span", () => {

@@ -35,6 +35,7 @@ import {
   type ConsulSelf,
   type NomadMembers,
   type SerfStats,
+  type Unreadable,
 } from "../../../../protocol/products/agentJson.ts";
 import { readAgentMetrics } from "../../../../protocol/products/agentMetrics.ts";
 import { buildOf, isAtLeast } from "../../../../protocol/products/mergeGuards.ts";
@@ -43,6 +44,7 @@ import {
   isFailure,
   notConsul,
   notForwarded,
+  tooManyMembers,
 } from "../../../../observe/client/connection/apiProblems.ts";
 import { readKeyrings } from "../../../../observe/client/connection/keyringJson.ts";
 import {
@@ -483,7 +485,7 @@ export class ConsulHttp {
    */
   private async readAndClose<T>(
     path: string,
-    reader: (text: string) => Result<T, string>,
+    reader: (text: string) => Result<T, Unreadable>,
   ): Promise<T | undefined> {
     const answer = await this.client.get(
       path,
@@ -596,7 +598,7 @@ export class ConsulHttp {
 
   private async read<T>(
     path: string,
-    reader: (text: string) => Result<T, string>,
+    reader: (text: string) => Result<T, Unreadable>,
     timeoutMs?: number,
     login?: Record<string, string>,
   ): Promise<Result<T, PoolProblem>> {
@@ -668,12 +670,17 @@ export class ConsulHttp {
   private parse<T>(
     path: string,
     { body }: HttpAnswer,
-    reader: (text: string) => Result<T, string>,
+    reader: (text: string) => Result<T, Unreadable>,
   ): Result<T, PoolProblem> {
     const kept = this.kept.get(path);
     if (kept?.body.equals(body) === true) return ok(kept.value as T);
     const value = reader(body.toString("utf8"));
-    if (!value.ok) return fail(notConsul(this.url, value.error));
+    if (!value.ok) {
+      const { error } = value;
+      return fail(
+        typeof error === "string" ? notConsul(this.url, error) : tooManyMembers(this.url, error.members),
+      );
+    }
     this.kept.set(path, { body, value: value.value });
     return value;
   }

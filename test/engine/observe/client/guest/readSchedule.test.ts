@@ -188,3 +188,14 @@ it("retries an outdated key only with members that run, however many have left",
   );
   expect(retried.map((text) => pool.listed.get(text))).toEqual(Array(6).fill("alive"));
 });
+
+it("asks the only member that it may ask again within seconds, also in a large pool", () => {
+  const pool = new Pool(guestBudget(5_000), 5_000);
+  for (const n of [2, 3, 4, 5]) pool.listed.delete(endpoint(n).text);
+  pool.run(100_000);
+
+  const before = pool.reads.length;
+  pool.down.add(endpoint(1).text);
+  const [first, ...later] = pool.run(200_000).reads.slice(before);
+  expect(later.slice(0, 4).map(({ at }) => at - (first?.at ?? 0))).toEqual([5_000, 10_000, 15_000, 20_000]);
+});

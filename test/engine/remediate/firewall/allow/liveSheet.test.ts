@@ -164,3 +164,12 @@ it("opens no port between datacenters that have mesh gateways", async () => {
   expect(allowed["On the servers of ams, as root"]?.join()).not.toMatch(/10\.1\.0\.[01]/);
   expect(warnings.join()).toContain("through mesh gateways");
 });
+
+it("writes no rules from a list that we have cut, and names the limit", async () => {
+  const problems = [{ kind: "tooLarge", message: "The limit is 4 members.", advice: "" }] as const;
+  const sheet = await sheetOf(federation().map((view) => ({ ...view, problems })));
+  expect(sheet.groups).toEqual([]);
+  expect(JSON.stringify(sheet)).toContain(
+    "No rules are written, because they would shut out members. The limit is 4",
+  );
+});

@@ -37,3 +37,14 @@ it.each([200, 500])("keeps the token from a datacenter that refuses, while ours 
 it.each([302, 401, 403, 404])("keeps it even if a proxy demands it with %i, and says so", async (status) => {
   expect(await askTwice(status, status)).toContain("demands the token");
 });
+
+it("refuses a list of too many members with their number, and doesn't blame the port", async () => {
+  const url = await serveApi((_, response) => response.end(JSON.stringify(new Array(100_001).fill({}))));
+  const http = new ConsulHttp(new URL(url), undefined, {});
+  const answer = await http.product();
+  http.end();
+  expect(!answer.ok && textOf(answer.error.message)).toMatch(
+    /it lists 100,001 members, and the limit is 100,000/,
+  );
+  expect(!answer.ok && textOf(answer.error.advice)).not.toContain("port");
+});

@@ -1,0 +1,28 @@
+/** A watcher can be left alone. `year.ts` says what is played; the full run plays a year of it, and CI a month. */
+import { beforeAll, expect, it } from "vitest";
+import { resultOf } from "./script.ts";
+import type { Year } from "./year.ts";
+
+const [DAYS, SETTLED_DAY] = process.env["LK_FULL"] === "1" ? [365, 28] : [29, 14];
+
+let year: Year;
+beforeAll(async () => {
+  year = await resultOf<Year>("year", DAYS);
+}, 1_800_000);
+
+it("each outage pages once and ends once, no restart pages, and the last day's merge pages", () => {
+  const outageDays = Array.from({ length: DAYS }, (_, day) => day).filter((day) => day % 7 === 3);
+  expect(year.posted).toEqual([
+    ...outageDays.flatMap((day) => [
+      { day, text: expect.stringContaining("fra has lost its quorum") },
+      { day, text: "prod: Over: Quorum lost in fra" },
+    ]),
+    { day: DAYS, text: expect.stringContaining("5 members of stage are in the LAN pool of fra") },
+  ]);
+});
+
+it.each(["heapBytes", "stateBytes"] as const)("%s grows by less than a fifth", (size) => {
+  const [settled = NaN, ...later] = year.sizes.flatMap((week) => (week.day >= SETTLED_DAY ? week[size] : []));
+  expect(Math.max(...later) / settled).toBeLessThan(1.2);
+  expect(later.length).toBeGreaterThan(1);
+});
