@@ -13,7 +13,7 @@ import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { listedState } from "../../diagnose/input/text/cells.ts";
 import { isObserver } from "../../protocol/products/tags.ts";
 import type { LeaveIntent } from "../../protocol/serf/messages.ts";
-import { decodeTags, type ListedMember, type Tags } from "../../protocol/serf/tags.ts";
+import { decodeTags, type ListedMember } from "../../protocol/serf/tags.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import { isGone } from "../../view/members/memberStates.ts";
@@ -51,8 +51,7 @@ import { isServerTags, namesOfList, namesOfState } from "./members/nameLists.ts"
 import { Removals } from "./members/removals.ts";
 import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
 import { UnheardFailures } from "./members/unheardFailures.ts";
-import { datacenterOf } from "./members/viewTable.ts";
-import { SeenIdentities } from "./members/seenIdentities.ts";
+import { Identities, UNKNOWN_ADDRESS } from "./members/identities.ts";
 import { MemberLimit } from "./members/memberLimit.ts";
 import { ViewBuilder } from "./members/viewBuilder.ts";
 import { LiveFindings } from "./findings/liveFindings.ts";
@@ -68,7 +67,6 @@ interface OwnProbe extends Pick<Probe, "over" | "outcome" | "rttMs"> {
 }
 
 const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
-const UNKNOWN_ADDRESS = formatAddress({ ip: "", port: 0 });
 
 export class Observer {
   readonly viewBuilder: ViewBuilder;
@@ -78,7 +76,7 @@ export class Observer {
   private readonly accusations: Accusations;
   readonly contact: Contact;
   readonly findings: LiveFindings;
-  private readonly identities = new SeenIdentities();
+  private readonly identities: Identities;
   private readonly absences = new Absences();
   private readonly removals: Removals;
   private readonly origins: Origins;
@@ -102,6 +100,9 @@ export class Observer {
     this.origins = new Origins(this.viewBuilder, memory.sides);
     this.limit = new MemberLimit(this.viewBuilder.table, this.handOverRow.bind(this), membersMax);
     this.observers = new JoinedObservers(this.viewBuilder, memory.observers ?? []);
+    this.identities = new Identities(this.viewBuilder, this.findings, this.observers, (nowMs, id, by) =>
+      this.notify(nowMs, id, by, { kind: "memberUpdated", detail: msg`address or tags` }),
+    );
   }
 
   /** Handles the full state that the member at `reporter` (`ip:port`) sent. */
@@ -298,7 +299,7 @@ export class Observer {
     const { reporters, absences, removals, unheard, origins, findings } = this;
     for (const keeper of [reporters, absences, removals, unheard, origins, findings]) keeper.forgetMember(id);
     this.accusations.drop(id);
-    this.identities.forget(id);
+    this.identities.seen.forget(id);
     this.viewBuilder.reuseRow(id, name, nowMs);
   }
 
@@ -381,10 +382,10 @@ export class Observer {
       const incarnation = rows.incarnations[row] ?? 0;
       answer.set(id, state, incarnation);
 
-      const isSameBytes = this.identities.isSame(id, rows, row);
+      const isSameBytes = this.identities.seen.isSame(id, rows, row);
       if (!isSameBytes || !this.findings.claims.isEmpty)
-        this.compareAddress(id, rows, row, state, nowMs, reporter);
-      const isUpdated = !isSameBytes && this.handleIdentity(id, rows, row, incarnation, nowMs, reporter);
+        this.identities.compareAddress(id, rows, row, state, nowMs, reporter);
+      const isUpdated = !isSameBytes && this.identities.takeRow(id, rows, row, incarnation, nowMs, reporter);
 
       // For speed: nearly all rows repeat what is believed.
       if (this.viewBuilder.isBelieved(id, state, incarnation)) continue;
@@ -400,26 +401,6 @@ export class Observer {
     }
 
     return answer;
-  }
-
-  /** Records the address that a reporter lists for a member. A lasting disagreement is a name conflict. */
-  private compareAddress(
-    id: MemberId,
-    rows: PushPullColumns,
-    row: number,
-    state: MemberState,
-    nowMs: number,
-    reporter: string,
-  ): void {
-    const claimed = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
-    const isSame = this.viewBuilder.isAt(id, claimed);
-
-    // A member that is down may have moved. Agreement matters only because it ends an open claim.
-    if (state !== "alive" || (isSame && this.findings.claims.isEmpty)) return;
-
-    const held = this.viewBuilder.address(id);
-    if (held !== UNKNOWN_ADDRESS)
-      this.findings.claims.handle(id, reporter, formatAddress(claimed), held, nowMs);
   }
 
   private handleList(
@@ -439,7 +420,7 @@ export class Observer {
       const id = isKeptOut ? undefined : this.limit.rowFor(nowMs, name);
       if (id === undefined) continue;
 
-      this.setIdentity(nowMs, id, ip, port, tags, reporter);
+      this.identities.set(nowMs, id, ip, port, tags, reporter);
       this.viewBuilder.setVersions(id, versions);
       answer.set(id, state, 0);
       if (this.viewBuilder.state(id) === state) continue;
@@ -477,52 +458,6 @@ export class Observer {
     }
   }
 
-  /** Returns whether the member's address or tags changed, as does `setIdentity`. */
-  private handleIdentity(
-    id: MemberId,
-    rows: PushPullColumns,
-    row: number,
-    incarnation: number,
-    nowMs: number,
-    reporter: string,
-  ): boolean {
-    // This reporter hasn't heard of the member's last update yet.
-    if (incarnation < this.viewBuilder.incarnation(id)) return false;
-
-    this.identities.remember(id, rows, row);
-    const tags = decodeTags(rows.meta(row));
-    this.viewBuilder.setVersions(id, rows.versions(row) ?? [0, 0, 0, 0, 0, 0]);
-    return this.setIdentity(
-      nowMs,
-      id,
-      rows.ip(row),
-      rows.ports[row] ?? 0,
-      tags.ok ? tags.value : [],
-      reporter,
-    );
-  }
-
-  private setIdentity(
-    nowMs: number,
-    id: MemberId,
-    ip: string,
-    port: number,
-    tags: Tags,
-    by: string,
-  ): boolean {
-    if (this.viewBuilder.isAt(id, { ip, port }) && this.viewBuilder.table.hasTags(id, tags)) return false;
-    const name = this.viewBuilder.table.name(id);
-    this.observers.release(name);
-    const isNew = this.viewBuilder.state(id) === "unknown";
-    const tagSet = this.viewBuilder.table.tagSetId(tags);
-    const datacenter = datacenterOf(name, tags, this.viewBuilder.get("info"));
-    const isChanged = this.viewBuilder.setIdentity(id, ip, port, tagSet, datacenter);
-    if (isChanged) this.findings.touch();
-    if (isChanged && !isNew)
-      this.notify(nowMs, id, by, { kind: "memberUpdated", detail: msg`address or tags` });
-    return isChanged;
-  }
-
   private handleSuspectOrDead(nowMs: number, by: string, message: Suspect | Dead): void {
     // These messages have no address, so they can't introduce a member.
     const id = this.viewBuilder.table.find(message.node);
@@ -551,9 +486,9 @@ export class Observer {
     if (!supersedes({ state: "alive", incarnation }, held)) return;
     if (held.state === "unknown") this.origins.handleNewName(id);
 
-    const isSameBytes = this.identities.hasMeta(id, meta);
-    this.identities.forget(id);
-    const isUpdated = this.setIdentity(nowMs, id, ip, port, tags, by);
+    const isSameBytes = this.identities.seen.hasMeta(id, meta);
+    this.identities.seen.forget(id);
+    const isUpdated = this.identities.set(nowMs, id, ip, port, tags, by);
     if (versions !== undefined) this.viewBuilder.setVersions(id, versions);
 
     const identity = { isUpdated, isSameBytes, tagCount: this.viewBuilder.table.tagCount(id) };
