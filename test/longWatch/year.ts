@@ -27,28 +27,24 @@ export interface Year {
 }
 
 const SIZE = 500;
-const SHIFTS = 2;
-const SHIFT_MS = (24 * 3_600_000) / SHIFTS;
+const DAY_MS = 24 * 3_600_000;
 /** Long enough for one member list of a pool of this size. */
-const SHIFT_RUNS_S = 30;
+const LIST_S = 30;
 
 const days = Number(process.argv[2]);
 const pool = new LargePool(SIZE);
 
 async function playDay(day: number, { run }: Stage): Promise<void> {
-  const endMs = Date.now() + SHIFTS * SHIFT_MS;
-  for (let shift = 0; shift < SHIFTS; shift += 1) {
-    if (shift > 0) skipTime(SHIFT_MS);
-    pool.join(SIZE / SHIFTS);
-    pool.leave(SIZE / SHIFTS, SIZE);
-    await run(SHIFT_RUNS_S);
-  }
+  const endMs = Date.now() + DAY_MS;
+  pool.join(SIZE);
+  pool.leave(SIZE, SIZE);
+  await run(LIST_S);
 
   if (day % 7 === 3) await loseQuorum(run);
   if (day % 7 === 5) await restartServers(run);
   if (day === days) {
     pool.join(5, "stage");
-    await run(SHIFT_RUNS_S);
+    await run(LIST_S);
   } else skipTime(endMs - Date.now());
 }
 

@@ -123,9 +123,10 @@ function nextCommand({ member, source: { view }, options }: Listed, { kind }: No
   return [t`To see what is wrong, run \`lanekeeper ${check}\`.`];
 }
 
-function failedText({ isPartial }: Roster, all: readonly Listed[]): string {
+function failedText({ isPartial, exceededLimit }: Roster, all: readonly Listed[]): string {
   const failed = all.map(({ member }) => member).filter(({ state }) => state === "failed");
   const listed =
     failed.length === 0 ? t`No member is listed as failed.` : t`Listed as failed: ${namesText(failed)}.`;
+  if (exceededLimit !== undefined) return t`${listed} ${exceededLimit.message}`;
   return isPartial === true ? t`${listed} ACLs may hide others: see --token-file.` : listed;
 }

@@ -243,8 +243,11 @@ interface Resident {
   origin: MemberOrigin;
 }
 
+/** How many hosts are remembered beyond those that have a row or an entry. */
+const GONE_KEPT = 1_000;
+
 export class RingTracker {
-  /** By host, or for Alertmanager by address. */
+  /** By host, or for Alertmanager by address. The one that was listed last comes last. */
   private readonly residents = new Map<string, Resident>();
   private answeredAtMs = 0;
 
@@ -279,6 +282,9 @@ export class RingTracker {
 
     for (const [id, { origin }] of present) this.viewBuilder.setOrigin(id, origin);
     this.answeredAtMs = nowMs;
+
+    const kept = this.viewBuilder.table.count + strays.length + GONE_KEPT;
+    for (const key of [...this.residents.keys()].slice(0, -kept)) this.residents.delete(key);
   }
 
   /** Whether this answer has members that came in a merge, and none of the pool's own any more. */
@@ -298,6 +304,7 @@ export class RingTracker {
       ranBefore: false,
       origin: "here",
     };
+    this.residents.delete(key);
     this.residents.set(key, resident);
     return resident;
   }

@@ -19,6 +19,7 @@ import { leaderOf } from "../../../diagnose/evidence/raft.ts";
 import { ViewReader } from "../../../diagnose/evidence/fromView.ts";
 import { mayHide, poolsOf, type Pool } from "../../../diagnose/model/pools.ts";
 import { isInPool, takesPart } from "../../../view/members/memberStates.ts";
+import { exceededLimit } from "../../../view/members/poolFacts.ts";
 import { reportedState } from "../../../view/members/beliefs.ts";
 import {
   findMember,
@@ -151,11 +152,13 @@ export function observeView(
   const strangers = rows.filter(({ name, ip }) => caseIdOf(name, ip) === undefined);
 
   const lists = reporters.flatMap((reporter): ListReading[] => {
-    const { member, answeredAtMs, problem, partial } = reporter;
+    const { member, answeredAtMs, problem, states } = reporter;
+    const partial = reporter.partial ?? exceededLimit(view)?.message;
     const agent = member === undefined ? undefined : caseIdByRow.get(member);
     if (agent === undefined || answeredAtMs === 0 || problem !== undefined) return [];
 
-    const stateIn = (row = -1): MemberState | undefined => reportedState(view, reporter, row);
+    const stateIn = (row = -1): MemberState | undefined =>
+      reportedState(view, { states, ...(partial && { partial }) }, row);
     // Members of the other side that this agent lists at a new address: from the id in the case to the row in the view.
     const moved = new Map(
       strangers
