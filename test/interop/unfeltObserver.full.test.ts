@@ -137,6 +137,8 @@ describe.each(["serf", "consul"] as const)("beside an observer, %s", (product) =
     // Members gossip to the dead for half a minute. Until then, the key would wait in the observer's socket.
     await pause(35_000);
     await pool.keyring(first, `-install=${NEW}`);
+    // For a moment, acks still carry the query.
+    await pause(5_000);
     observer.signal("SIGCONT");
 
     await observer.untilPrinted(/The pool has a new gossip key that Lanekeeper lacks/);

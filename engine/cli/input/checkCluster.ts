@@ -97,9 +97,10 @@ export async function checkCluster(
     if (pings === undefined) return fail(failureText(failuresIn(cluster)));
 
     const known = { missingServers: missingIn(reading?.whole), readRaft: () => cluster && raftIn(cluster) };
+    const observers = reading?.whole?.own.observers?.map(({ name }) => name);
     const { onListed, onProgress } = pingProgress(background);
     const { checkPool } = await loadPings();
-    const run = await checkPool({ ...pings, ...known, onProgress }, stopped, onListed);
+    const run = await checkPool({ ...pings, ...known, observers, onProgress }, stopped, onListed);
     if (!run.ok) return fail(problemText(run.error));
 
     const checked = {

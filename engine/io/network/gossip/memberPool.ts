@@ -89,7 +89,7 @@ export class MemberPool extends GuestPool {
     this.queryTime = queryTime;
 
     const config = asObserver(configOf(info));
-    this.link = new MemberLink(config.swim.probeIntervalMs);
+    this.link = new MemberLink(config.swim.probeIntervalMs, wallMs());
 
     const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
     this.member = new LiveMember({

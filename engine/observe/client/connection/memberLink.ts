@@ -17,10 +17,13 @@ const TCP_ONLY_PROBES_MIN = 5;
 const SILENT_PROBES_MIN = 4;
 
 export class MemberLink {
-  private answeredAtMs: number | undefined;
   private tcpOnly: { readonly sinceMs: number; probes: number } | undefined;
 
-  constructor(private readonly probeIntervalMs: number) {}
+  /** `answeredAtMs` begins as the time of the join. */
+  constructor(
+    private readonly probeIntervalMs: number,
+    private answeredAtMs: number,
+  ) {}
 
   handleProbe(nowMs: number, outcome: ProbeOutcome): LinkNews | undefined {
     // Without TCP too, the pool declares our member failed, and stops counting on it.
@@ -33,7 +36,7 @@ export class MemberLink {
       return probes >= TCP_ONLY_PROBES_MIN && nowMs - sinceMs >= TCP_ONLY_MS_MIN ? "noUdp" : undefined;
     }
 
-    const silentMs = nowMs - (this.answeredAtMs ?? nowMs);
+    const silentMs = nowMs - this.answeredAtMs;
     this.answeredAtMs = nowMs;
     this.tcpOnly = undefined;
     return silentMs > SILENT_PROBES_MIN * this.probeIntervalMs ? "isBack" : undefined;

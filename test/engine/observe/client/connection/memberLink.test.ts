@@ -7,7 +7,7 @@ const times = (count: number, outcome: ProbeOutcome): ProbeOutcome[] =>
 
 /** The first news of these probes, and its second. */
 function firstNews(outcomes: readonly ProbeOutcome[], intervalMs = 1_000): string | undefined {
-  const link = new MemberLink(intervalMs);
+  const link = new MemberLink(intervalMs, 0);
   for (const [at, outcome] of outcomes.entries()) {
     const news = link.handleProbe(at * intervalMs, outcome);
     if (news !== undefined) return `${news} at ${(at * intervalMs) / 1_000}`;
@@ -28,5 +28,6 @@ it("doesn't blame UDP for lost packets, or for a link that is down", () => {
 
 it("tells of the end of a silence in which the pool may have given up on us", () => {
   expect(firstNews(["acked", ...times(10, "failed"), "acked"])).toBe("isBack at 11");
+  expect(firstNews([...times(10, "failed"), "acked"])).toBe("isBack at 10");
   expect(firstNews(["acked", "failed", "acked"])).toBeUndefined();
 });
