@@ -40,6 +40,7 @@ export class LocalSession implements MonitoredSession {
   readonly mirror = new PoolMirror(() => this.source?.snapshot());
   private readonly firstTry: Promise<void>;
   private retryTimer: NodeJS.Timeout | undefined;
+  private tries = 0;
 
   constructor(
     readonly pool: PoolAddress,
@@ -54,8 +55,13 @@ export class LocalSession implements MonitoredSession {
     return this.mirror.view;
   }
 
+  /**
+   * Only a first start gives up, since a refusal is then most likely a mistake in the command. Later, nobody is there to
+   * read that, and a server that is starting refuses even a good token.
+   */
   get isRetrying(): boolean {
-    return this.keepsTrying && this.problem !== undefined && isTransient(this.problem);
+    if (!this.keepsTrying || this.problem === undefined) return false;
+    return isTransient(this.problem) || this.tries > 1 || this.request.memory !== undefined;
   }
 
   settled(): Promise<void> {
@@ -87,6 +93,7 @@ export class LocalSession implements MonitoredSession {
     const attached = await this.attach(this.request);
     if (this.hasEnded) return attached.ok ? attached.value.detach() : undefined;
 
+    this.tries += 1;
     this.problem = attached.ok ? undefined : withTypedCommand(attached.error);
     if (attached.ok) this.follow(attached.value);
     // Beside a source that answers, even a wrong key or an expired certificate may be mended while we run.

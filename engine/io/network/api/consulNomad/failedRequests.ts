@@ -60,6 +60,8 @@ export class FailedRequests {
 
   private pauseAfter(what: string, problem: PoolProblem, now: Instant): number {
     if (problem.cause === "disabled") return DISABLED_MS;
+    // The agent is down, so its next refusals are those of a new start.
+    if (problem.kind === "noListener" && this.worked.has(what)) this.worked.set(what, undefined);
     if (!isRefusal(problem)) return 0;
     if (!this.worked.has(what)) return AGAIN_MS;
 
