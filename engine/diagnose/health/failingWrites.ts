@@ -21,7 +21,10 @@ interface Path {
 /** Paths that break within this time have one cause. */
 const TOGETHER_MS = 120_000;
 
-/** An agent answers for itself, but not what it must pass on. If that fails at home, other datacenters add nothing. */
+/**
+ * An agent answers for itself, but not what it must pass on. If that fails at home, other datacenters add nothing. They
+ * do if it is only another server whose requests fail.
+ */
 export function brokenPaths(tally: Tally): NamedDetection[] {
   const paths = allServers(tally.pool).flatMap((servers) => {
     const answer = servers.attempts.find(isBroken) ?? servers.attempts[0];
@@ -30,8 +33,8 @@ export function brokenPaths(tally: Tally): NamedDetection[] {
   const own = paths.filter(({ answer }) => answer.forwardedTo === undefined);
   const [home] = own;
   if (home === undefined) return paths.filter(isToBlame).map((path) => toLeader(tally, path));
-  if (own.some(({ answer }) => isBroken(answer)))
-    return own.filter(isToBlame).map((path) => toLeader(tally, path));
+  const atHome = own.filter(isToBlame).map((path) => toLeader(tally, path));
+  if (own.some(({ answer }) => isBroken(answer) && answer.proof?.through === undefined)) return atHome;
 
   const remote = paths.filter((path) => !own.includes(path));
   const broken = remote.filter(isToBlame);
@@ -39,9 +42,10 @@ export function brokenPaths(tally: Tally): NamedDetection[] {
   const starts = broken.map(({ answer }) => answer.proof?.since ?? -Infinity);
   const brokeTogether = Math.max(...starts) <= Math.min(...starts) + TOGETHER_MS;
   const isCutOff = broken.length > 1 && broken.length === remote.length && brokeTogether;
-  return (isCutOff ? broken.slice(0, 1) : broken).map((path) =>
+  const abroad = (isCutOff ? broken.slice(0, 1) : broken).map((path) =>
     toOthers(tally, home.servers, path, isCutOff ? broken : [path]),
   );
+  return [...atHome, ...abroad];
 }
 
 function isBroken({ proof }: RaftAnswer): boolean {
