@@ -85,7 +85,29 @@ export function secondSetAmong(pool: MemberList, servers: Members): SecondSet | 
   const late = laterArrivals(pool, servers).filter((one) => !isAfterPause(seenAt(one), pool.pauses ?? []));
   const came = fullestWindow(late, seenAt, WAVE_MS);
   const earlier = servers.filter((server) => came.every((each) => seenAt(server) < seenAt(each)));
-  const names = (some: Members): string[] => some.map(({ name }) => name).sort(compareNames);
+  return asSecondSet(pool, earlier, came);
+}
+
+/** The set that is in a watch's first list, but wasn't in the last list of the watch before it. */
+export function secondSetSince(pool: MemberList, servers: Members, before: SecondSet): SecondSet | undefined {
+  const late = laterArrivals(pool, servers);
+  const earlier = servers.filter(({ name }) => before.earlier.includes(name));
+  const came = servers.filter(
+    (server) => !earlier.includes(server) && !late.includes(server) && !hasLeft(server.state),
+  );
+  return asSecondSet(pool, earlier, came);
+}
+
+/** What a watch remembers of a pool that has no second set. */
+export function withoutSecondSet(servers: Members): SecondSet {
+  return { id: "", atMs: 0, earlier: names(servers), came: [] };
+}
+
+function names(members: Members): string[] {
+  return members.map(({ name }) => name).sort(compareNames);
+}
+
+function asSecondSet(pool: MemberList, earlier: Members, came: Members): SecondSet | undefined {
   const atMs = firstSeen(came) ?? 0;
   const isAlong = (member: Member): boolean =>
     !isServer(member) && Math.abs(seenAt(member) - atMs) <= WAVE_MS;

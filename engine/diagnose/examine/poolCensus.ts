@@ -4,6 +4,7 @@ import { groupBy, memoize } from "../../base/collections.ts";
 import { joinMessages, listed, msg } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { CensusQuestion, CensusView, SecondSet } from "../../view/pool/census.ts";
+import { NEWS_MS } from "../../view/report/background.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
@@ -16,7 +17,9 @@ import {
   isInDoubt,
   isUnusualNumber,
   secondSetAmong,
+  secondSetSince,
   sidesOfArrival,
+  withoutSecondSet,
 } from "../census/serverCount.ts";
 import { inFull, inReport } from "../steps/stepParts.ts";
 import { copyRaft, copyUnlessAdded } from "../steps/steps.ts";
@@ -106,25 +109,43 @@ export function censusOf(
 /**
  * The second set for a watch to remember, given the one that it has `known` so far. The count alone would lose it: once
  * one of six servers is pruned, or a restarted agent has forgotten it, the rest look like a cluster of five.
+ *
+ * It is kept for `NEWS_MS` after one set has left. Autopilot marks crashed servers as left, and those come back.
  */
 export function nextSecondSet(
   pool: Pool,
   evidence: Evidence,
   known: SecondSet | undefined,
 ): SecondSet | undefined {
-  const found = secondSetOf(pool, evidence, []);
-  if (known === undefined || found?.came.some((name) => !known.came.includes(name))) return found;
+  const found = secondSetOf(pool, evidence, [], known?.came.length === 0 ? known : undefined);
+  if (found?.came.some((name) => !known?.came.includes(name))) return found;
 
   // An agent that has just restarted lists only itself, which doesn't show that anybody has left.
-  if (!isInDoubt(pool, known) && pool.members.length !== 1) return undefined;
+  if (pool.members.length === 1) return known;
+
+  const { atMs = 0 } = pool;
+  if (!known?.came.length || atMs - (known.partedAtMs ?? atMs) >= NEWS_MS) {
+    const servers = pool.members.filter(isServer);
+    return found ?? (servers.length === 0 ? undefined : withoutSecondSet(servers));
+  }
+
+  const { partedAtMs = atMs, ...set } = known;
+  if (!isInDoubt(pool, set)) return { ...set, partedAtMs };
 
   // Clients may be listed some seconds after their servers.
-  return { ...known, clients: [...new Set([...(known.clients ?? []), ...(found?.clients ?? [])])] };
+  return { ...set, clients: [...new Set([...(set.clients ?? []), ...(found?.clients ?? [])])] };
 }
 
-function secondSetOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): SecondSet | undefined {
+function secondSetOf(
+  pool: Pool,
+  evidence: Evidence,
+  lanes: readonly Lane[],
+  before?: SecondSet,
+): SecondSet | undefined {
   if (isWanPool(pool.product, pool.plane)) return undefined;
-  return enoughForTwo(pool, evidence, lanes).flatMap((servers) => secondSetAmong(pool, servers) ?? [])[0];
+  return enoughForTwo(pool, evidence, lanes).flatMap(
+    (servers) => secondSetAmong(pool, servers) ?? (before && secondSetSince(pool, servers, before)) ?? [],
+  )[0];
 }
 
 /** The servers of each datacenter or region that has enough for two clusters, unless they are known to be one. */

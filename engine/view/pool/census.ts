@@ -25,7 +25,10 @@ export interface CensusView {
   readonly secondSet?: SecondSet | undefined;
 }
 
-/** A second whole set of servers that came all at once and under our eyes, and the servers from before it, by name. */
+/**
+ * A second whole set of servers that came all at once, and the servers from before it, by name. Until one comes, `came` is
+ * empty, and `earlier` tells the next watch which servers aren't new.
+ */
 export interface SecondSet {
   /** The id of the question about them. It stays the same when some of them are no longer listed. */
   readonly id: string;
@@ -35,6 +38,8 @@ export interface SecondSet {
   readonly came: readonly string[];
   /** The clients that came with them. Absent in what release 0.5 has stored. */
   readonly clients?: readonly string[];
+  /** Since when one of the two sets has been gone, ms since 1970. Nobody is asked about them while it is. */
+  readonly partedAtMs?: number | undefined;
 }
 
 export interface CensusGroup {

@@ -80,11 +80,11 @@ it("asks about a second whole set that arrives, with sides, until the first has 
   expect(arrival("3l 3l 3l", "3 3 3")).toBeUndefined();
 });
 
-/** The question after each list of a watch. Its first list has node-1 to node-3, and the second set that joined them. */
+/** The question after each list of a watch, one a minute. Its first list has node-1 to node-3, and the second set that joined them. */
 function questionsAfter(...lists: readonly (readonly Member[])[]) {
   let known: SecondSet | undefined;
-  return [[...FIRST, ...SECOND], ...lists].flatMap((members) => {
-    const { all } = examined(members, { isFromApi: true });
+  return [[...FIRST, ...SECOND], ...lists].flatMap((members, minute) => {
+    const { all } = examined(members, { isFromApi: true, atMs: 60_000 * (minute + 1) });
     return all.pools.map((pool) => {
       known = nextSecondSet(pool, all.evidence, known);
       return censusOf(pool, all.evidence, [], known).question;
@@ -105,9 +105,33 @@ it.each([
   expect(questions.at(-1)).toMatchObject({ id: questions[0]?.id, arrived: ["node-4", "node-5", "node-6"] });
 });
 
-it("a watch forgets the question once either set has wholly left", () => {
-  expect(questionsAfter(FIRST, FIVE).slice(1)).toEqual([undefined, undefined]);
-  expect(questionsAfter([...servers("3l 3l 3l"), ...SECOND]).at(-1)).toBeUndefined();
+it.each([
+  ["3 3 3", "3 3 3 3 3 3", ["node-4", "node-5", "node-6"]],
+  ["3 3 3 3", "3 3 3 3 3 3", undefined],
+  ["3 3 3", "3l 3l 3l 3 3 3", undefined],
+  ["3 3 3", "3 3 3 3 3l 3l", undefined],
+])("a watch that stops at %s and starts at %s asks about %j", (before, after, arrived) => {
+  let known: SecondSet | undefined;
+  const questions = [before, after].flatMap((list) => {
+    const { all } = examined(servers(list), { isFromApi: true });
+    return all.pools.map((pool) => {
+      known = nextSecondSet(pool, all.evidence, known);
+      return censusOf(pool, all.evidence, [], known).question;
+    });
+  });
+  expect(questions[1]?.arrived).toEqual(arrived);
+});
+
+it.each([
+  ["first", [...servers("3l 3l 3l"), ...SECOND]],
+  ["second", FIRST],
+])("the question ends when the %s set has left, and returns if it does within ten minutes", (_, parted) => {
+  const areAsked = (awayMinutes: number): boolean[] =>
+    questionsAfter(...Array.from({ length: awayMinutes }, () => parted), FIVE).map(
+      (each) => each !== undefined,
+    );
+  expect(areAsked(1)).toEqual([true, false, true]);
+  expect(areAsked(10).slice(1)).not.toContain(true);
 });
 
 it.each([
