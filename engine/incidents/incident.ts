@@ -11,7 +11,7 @@
  */
 import type { Message } from "../base/message.ts";
 import type { Problem } from "../view/report/report.ts";
-import type { Headcount } from "./missing.ts";
+import type { Headcount, SeenRemovals } from "./missing.ts";
 import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import type { FactReading } from "./recovery.ts";
 import type { Symptom, Topic } from "./symptom.ts";
@@ -55,7 +55,7 @@ export interface AwaitedServer {
  * A symptom of an open incident, with what is needed to tell when it is over. `Headcount` is the number of servers or
  * clients that its datacenter should have.
  */
-export interface Tracked extends Symptom, Headcount {
+export interface Tracked extends Symptom, Headcount, SeenRemovals {
   /**
    * The data that Lanekeeper must be able to read before the symptom can count as over. For example, `["leader",
    * "ams"]` means that a server of ams must say who leads.
@@ -68,8 +68,6 @@ export interface Tracked extends Symptom, Headcount {
    * complete, healthy cluster, such as three of formerly five. After ten minutes of that, the symptom ends.
    */
   readonly fullSinceMs?: number | undefined;
-  /** Its members were seen to be removed on purpose. */
-  readonly wasRemoved?: boolean | undefined;
   /** The symptom was restored from an earlier run of Lanekeeper, and no report of this run has shown it yet. */
   readonly isInherited?: boolean;
 }

@@ -15,7 +15,7 @@ import { memoize } from "../base/collections.ts";
 import { hasForceLeave } from "../base/products.ts";
 import { isWave } from "../view/report/background.ts";
 import { isServer, shownDatacenter } from "../view/members/datacenters.ts";
-import { countsServers } from "../view/kinds/findingKinds.ts";
+import { countsServers, hasTwoSides, isMerge } from "../view/kinds/findingKinds.ts";
 import { isPeering } from "../view/kinds/problemKinds.ts";
 import { isActive, takesPart } from "../view/members/memberStates.ts";
 import type { Report } from "../view/report/report.ts";
@@ -41,6 +41,16 @@ export interface Headcount {
 interface Needs {
   readonly needs: readonly (readonly [fact: string, datacenter: string])[];
 }
+
+export interface SeenRemovals {
+  /**
+   * The symptom's members and datacenters that were seen to be removed on purpose. Only a watcher that reads the lists
+   * just before and after can tell, so a restarted one needs this.
+   */
+  readonly removed?: readonly string[] | undefined;
+}
+
+type Followed = Symptom & Headcount & Needs & SeenRemovals;
 
 /**
  * What has become of a symptom's members:
@@ -70,16 +80,7 @@ export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headco
   return size > 0 && (rows.length > 0 || symptom.kind === "serversDown") ? { servers: size } : {};
 }
 
-/** `wasRemoved`: an earlier report has shown the removal. The lists of a restarted watcher no longer do. */
-export function fateOf(
-  symptom: Symptom & Headcount & Needs & { readonly wasRemoved?: boolean | undefined },
-  report: Report,
-): Fate {
-  const fate = fateInLists(symptom, report);
-  return fate === "forgotten" && symptom.wasRemoved === true ? "removed" : fate;
-}
-
-function fateInLists(symptom: Symptom & Headcount & Needs, report: Report): Fate {
+export function fateOf(symptom: Followed, report: Report): Fate {
   const { survey, whole } = report;
   const isOfMembers = symptom.topic === "servers" || symptom.topic === "members";
   // Products without force-leave, such as Loki, drop every failed member within a minute, so don't wait for a member that
@@ -91,11 +92,12 @@ function fateInLists(symptom: Symptom & Headcount & Needs, report: Report): Fate
     condition.kind === "name" ? condition.name : [],
   );
   const datacenters = unlistedDatacenters(symptom, report);
+  const removed = new Set(removedOf(symptom, report));
   // A whole datacenter has vanished from the lists.
   if (datacenters.length > 0) {
     const unaccepted = datacenters.filter((name) => !accepted.includes(name));
     if (unaccepted.length === 0) return "accepted";
-    return unaccepted.every((name) => isRetired(name, whole)) ? "removed" : "forgotten";
+    return unaccepted.every((name) => removed.has(name)) ? "removed" : "forgotten";
   }
 
   const [place = ""] = whereIs(symptom.subject);
@@ -108,16 +110,70 @@ function fateInLists(symptom: Symptom & Headcount & Needs, report: Report): Fate
   // No servers were counted when the symptom appeared. If it is about servers anyway, there is nothing to compare with, so
   // only the report decides when it is over. Otherwise it is about clients.
   if (symptom.servers === undefined)
-    return countsServers(symptom) ? "accounted" : ofClients(unaccepted, symptom, place, whole);
+    return countsServers(symptom) ? "accounted" : ofClients(unaccepted, removed, symptom, whole);
 
   const { running = 0, size = 0 } = leadershipOf(place, survey);
   if (running >= symptom.servers || (symptom.names.length > 0 && absent.length === 0)) return "accounted";
+  if (haveGoneAsSet(absent, running, symptom, whole)) return "accounted";
 
   // Fewer servers run than before. That is intended only if the absent ones were pruned, and all that are still
   // expected run.
-  const arePruned = unaccepted.length > 0 && unaccepted.every((name) => isPruned(name, place, whole));
+  const arePruned = unaccepted.length > 0 && unaccepted.every((name) => removed.has(name));
   // If exactly two are left, keep waiting for the third: two servers are less safe than one, so nobody plans that.
   return arePruned && running >= size && running !== 2 ? "removed" : "forgotten";
+}
+
+/** The next value of `removed`: what earlier reports have shown and this one shows, without what is back. */
+export function removedOf(symptom: Followed, report: Report): string[] {
+  const { whole } = report;
+  if (whole === undefined) return [...(symptom.removed ?? [])];
+
+  const earlier = new Set(symptom.removed);
+  const [place = ""] = whereIs(symptom.subject);
+  const isRemoved = (name: string): boolean => {
+    const row = rowOf(name, symptom, whole);
+    if (isActive(stateIn(whole, row))) return false;
+    if (earlier.has(name)) return true;
+    return symptom.servers === undefined ? wasRemoved(row, whole) : isPruned(name, place, whole);
+  };
+  return [
+    ...unlistedDatacenters(symptom, report).filter((name) => earlier.has(name) || isRetired(name, whole)),
+    ...symptom.names.filter(isRemoved),
+  ];
+}
+
+/**
+ * Whether the `absent` servers are of one of two sets that were in the pool together, and have left it to the other. The
+ * headcount had both, as six for two clusters of three.
+ */
+function haveGoneAsSet(
+  absent: readonly string[],
+  running: number,
+  symptom: Symptom,
+  whole: WholeCluster,
+): boolean {
+  const set = whole.own.census?.secondSet;
+  if (set?.partedAtMs === undefined) return false;
+
+  const hasStayed = set.earlier.some((name) => isActive(stateIn(whole, rowOf(name, symptom, whole))));
+  const [gone, rest] = hasStayed ? [set.came, set.earlier] : [set.earlier, set.came];
+  return running >= rest.length && absent.every((name) => gone.includes(name));
+}
+
+/**
+ * The members of a merge without two sides, such as a stray agent, if none of them runs but some are listed as failed.
+ * The pool keeps trying to reach those, so the merge is back as soon as one answers.
+ */
+export function failedStrangers(symptom: Symptom, report: Report): string[] {
+  const { survey, whole } = report;
+  if (whole === undefined || !isMerge(symptom) || hasTwoSides(symptom) || !hasForceLeave(survey.kind))
+    return [];
+
+  // A stray agent is of no datacenter.
+  const stateOfName = (name: string) =>
+    stateIn(whole, rowOf(name, symptom, whole) ?? rowsByName(whole).get(name));
+  if (symptom.names.some((name) => isActive(stateOfName(name)))) return [];
+  return symptom.names.filter((name) => stateOfName(name) === "failed");
 }
 
 /**
@@ -137,7 +193,8 @@ export function hasFullSet(symptom: Symptom & Headcount, report: Report): boolea
   const { running = 0, size = 0, leader, unready = [] } = leadershipOf(place, report.survey);
   const isFull = running >= Math.max(3, size) && running % 2 === 1;
   const hasError = report.problems.some(
-    (problem) => problem.status === "error" && isOneTrouble(symptom, symptomOf(problem)),
+    (problem) =>
+      problem.status === "error" && problem.check !== "wan" && isOneTrouble(symptom, symptomOf(problem)),
   );
   return symptom.servers !== undefined && isFull && leader !== "" && unready.length === 0 && !hasError;
 }
@@ -145,6 +202,11 @@ export function hasFullSet(symptom: Symptom & Headcount, report: Report): boolea
 /** Whether the lists have this member of the symptom's datacenter as alive. */
 export function isAlive(name: string, symptom: Pick<Symptom, "subject">, { whole }: Report): boolean {
   return whole !== undefined && stateIn(whole, rowOf(name, symptom, whole)) === "alive";
+}
+
+export function areAllFailed(symptom: Symptom, { whole }: Report): boolean {
+  if (whole === undefined || symptom.names.length === 0) return false;
+  return symptom.names.every((name) => stateIn(whole, rowOf(name, symptom, whole)) === "failed");
 }
 
 /** Whether the lists have all of the symptom's members, and none of them as a server. */
@@ -155,7 +217,7 @@ export function areClients(symptom: Symptom, { whole }: Report): boolean {
 }
 
 /** What the user could accept to end the wait for forgotten members: their datacenters, or their full names. */
-export function forgottenIn(symptoms: readonly (Symptom & Headcount & Needs)[], report: Report): string[] {
+export function forgottenIn(symptoms: readonly Followed[], report: Report): string[] {
   const names = symptoms
     .filter((symptom) => fateOf(symptom, report) === "forgotten")
     .flatMap((symptom) => {
@@ -204,14 +266,15 @@ function isRetired(name: string, { pools }: WholeCluster): boolean {
  */
 function ofClients(
   absent: readonly string[],
+  removed: ReadonlySet<string>,
   symptom: Symptom & Headcount,
-  place: string,
   whole: WholeCluster,
 ): Fate {
-  const rows = absent.map((name) => rowOf(name, symptom, whole));
-  const unlisted = rows.filter((row) => ["reaped", "unknown"].includes(stateIn(whole, row)));
-  const forgotten = unlisted.filter((row) => row === undefined || !wasRemoved(row, whole));
-  const failed = rows.filter((row) => stateIn(whole, row) === "failed");
+  const [place = ""] = whereIs(symptom.subject);
+  const stateOfName = (name: string) => stateIn(whole, rowOf(name, symptom, whole));
+  const unlisted = absent.filter((name) => ["reaped", "unknown"].includes(stateOfName(name)));
+  const forgotten = unlisted.filter((name) => !removed.has(name));
+  const failed = absent.filter((name) => stateOfName(name) === "failed");
 
   // Compare counts and not names, because autoscaling replaces clients with new ones.
   const running = runningClients(place, whole);
@@ -255,8 +318,8 @@ function stateIn({ view }: WholeCluster, row: MemberId | undefined) {
   return stateOf(view.columns.state[row ?? -1]);
 }
 
-function wasRemoved(row: MemberId, whole: WholeCluster): boolean {
-  return whole.placesOf(row).some(({ view, id }) => view.columns.wasRemoved[id] === 1);
+function wasRemoved(row: MemberId | undefined, whole: WholeCluster): boolean {
+  return row !== undefined && whole.placesOf(row).some(({ view, id }) => view.columns.wasRemoved[id] === 1);
 }
 
 function runningClients(datacenter: string, { view }: WholeCluster): number {

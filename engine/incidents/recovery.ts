@@ -17,7 +17,14 @@ import { hasProblem, isOrWasMerge, type Problem, type Report } from "../view/rep
 import { leadershipOf, type Survey } from "../view/cluster/survey.ts";
 import { areFollowersKnown, isLeaderRead, type Leadership } from "../view/pool/raft.ts";
 import { stateOf } from "../view/pool/poolView.ts";
-import { fateOf, unlistedDatacenters, type Headcount } from "./missing.ts";
+import {
+  areAllFailed,
+  failedStrangers,
+  fateOf,
+  unlistedDatacenters,
+  type Headcount,
+  type SeenRemovals,
+} from "./missing.ts";
 import {
   arePlacedAlike,
   isOneTrouble,
@@ -96,7 +103,7 @@ export function readingsBehind(
  * - `unread`: it can't tell, because a needed fact wasn't read, or the symptom's members have vanished from the lists.
  */
 export function recoveryOf(
-  symptom: Symptom & Headcount & { readonly needs: readonly FactReading[] },
+  symptom: Symptom & Headcount & SeenRemovals & { readonly needs: readonly FactReading[] },
   report: Report,
 ): "bad" | "unread" | "good" {
   // No member answers, or none has answered yet.
@@ -107,8 +114,8 @@ export function recoveryOf(
   if (report.explained.some((problem) => isSame(symptom, symptomOf(problem)))) return "bad";
   if (doRequestsFail(symptom, report)) return "bad";
 
-  // An agent that is cut off lists every member as failed, the stranger too.
-  if (symptom.topic === "merge" && report.problems.some(mayBeOwnCut)) return "unread";
+  if (report.problems.some((problem) => mayHide(problem, symptom, report))) return "unread";
+  if (failedStrangers(symptom, report).length > 0) return "unread";
 
   const fate = fateOf(symptom, report);
   if (fate === "forgotten") return "unread";
@@ -122,8 +129,18 @@ export function recoveryOf(
   return areRead(needs, report) ? "good" : "unread";
 }
 
-function mayBeOwnCut(problem: Problem): boolean {
-  return problem.check !== "wan" && isKind(problem, "quorumLost", "cutOff");
+/**
+ * An agent that is cut off lists every member of its pool as failed, and that looks like a lost quorum too. Such a list
+ * shows no stranger, no other cut, and not even that the agent's own cut is over.
+ */
+function mayHide(problem: Problem, symptom: Symptom, report: Report): boolean {
+  if (!isKind(problem, "quorumLost", "cutOff")) return false;
+  const isOfWan = problem.kind === "cutOff" && problem.live?.view.info.plane === "wan";
+  if (isOfWan && symptom.harms.includes("cut")) return areAllFailed(symptom, report);
+  if (problem.check === "wan") return false;
+
+  const isRivalReading = problem.kind === "quorumLost" && symptom.kind === "cutOff";
+  return symptom.topic === "merge" || (isRivalReading && arePlacedAlike(symptom, symptomOf(problem)));
 }
 
 export function areRead(needs: readonly FactReading[], report: Report): boolean {
@@ -165,7 +182,7 @@ export function steadySinceMs(problem: Problem | undefined): number | undefined 
  * Whether the problem shows that the symptom goes on. It may be the symptom itself, or another sign of the same
  * trouble: a likely merge is now only possible, or the slow member has now failed.
  */
-function keepsOpen(problem: Problem, symptom: Symptom): boolean {
+function keepsOpen(problem: Problem, symptom: Symptom & SeenRemovals): boolean {
   // "Leftovers" are clients that failed long ago and are still listed. A few of them are no sign of anything.
   if (isLeftovers(problem) && problem.status !== "error") return false;
 
@@ -177,9 +194,12 @@ function keepsOpen(problem: Problem, symptom: Symptom): boolean {
   // A different error doesn't prolong this symptom. Nor does any other problem prolong that a source is lost (`blind`).
   if (problem.status === "error" || symptom.topic === "blind") return false;
 
-  // An outage isn't over while requests to the leader of that datacenter still fail.
-  if (problem.status === "unchecked")
-    return problem.subject.kind === "datacenter" && isOutage(symptom) && arePlacedAlike(symptom, other);
+  // An outage isn't over while requests to the leader of that datacenter still fail. Raft keeps a removed one on record.
+  if (problem.status === "unchecked") {
+    const isExpected =
+      problem.subject.kind === "datacenter" && !symptom.removed?.includes(problem.subject.name);
+    return isExpected && isOutage(symptom) && arePlacedAlike(symptom, other);
+  }
   // While the user is still being asked whether the members are one pool or two, a merge of two pools isn't over.
   if (problem.kind === "question") return symptom.topic === "merge";
   // That members have just come back, or were just suspected, doesn't keep a symptom open.

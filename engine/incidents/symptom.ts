@@ -197,6 +197,8 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   // "Leftovers" (clients that failed long ago and are still listed) never share an incident with fresh trouble.
   if ((known.kind === "leftovers") !== (next.kind === "leftovers")) return false;
   if (isPeering(known) || isPeering(next)) return isSame(known, next);
+  // A watcher that has had no answer since its start doesn't know whose address it asks.
+  if (known.kind === "silent" && next.kind === "silent" && whereIs(next.subject).length === 0) return true;
   if (known.topic === "blind") return isSame(known, next) || isOneSource(known.subject, next.subject);
   if (known.topic === "merge") return isOneMerge(known, next);
 

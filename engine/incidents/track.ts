@@ -25,7 +25,7 @@ import { fullName, whereIs } from "../view/kinds/subject.ts";
 import { LISTED_MS } from "../view/members/timings.ts";
 import { withProgress, withoutLapsed, type Acceptance } from "./acceptances.ts";
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
-import { fateOf, hasFullSet, headcountOf } from "./missing.ts";
+import { fateOf, hasFullSet, headcountOf, removedOf } from "./missing.ts";
 import { areRead, readingsBehind, recoveryOf } from "./recovery.ts";
 import { withReturns } from "./returns.ts";
 import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Symptom } from "./symptom.ts";
@@ -108,7 +108,7 @@ export function track(
   const events: IncidentEvent[] = [];
 
   // Each new problem opens an incident, joins an open one (`joined`), or stays pending until it has lasted.
-  for (const problem of report.problems.filter((each) => opens(each, before.rowsRead))) {
+  for (const problem of outagesFirst(report.problems.filter((each) => opens(each, before.rowsRead)))) {
     const symptom = symptomOf(problem);
     const incidents = [...open.values()];
     if (incidents.some(({ symptoms }) => symptoms.some((known) => isSame(known, symptom)))) continue;
@@ -155,8 +155,18 @@ export function track(
       accepted: withoutLapsed(before.accepted ?? [], report, nowMs),
       merges: mergesAfter(before.merges ?? [], report, nowMs),
     },
-    events: [...events, ...ends],
+    // An event's incident has all that this report has added to it.
+    events: [
+      ...events.map((event) => ({ ...event, incident: open.get(event.incident.id) ?? event.incident })),
+      ...ends,
+    ],
   };
+}
+
+/** Of the problems that join one incident at once, only the first is announced. That must not be a lesser one. */
+function outagesFirst(problems: readonly Problem[]): Problem[] {
+  const outages = problems.filter((problem) => isOutage(symptomOf(problem)));
+  return [...new Set([...outages, ...problems])];
 }
 
 /** Ends the incidents without any symptom left, unless a pending symptom may be about to continue them. */
@@ -426,9 +436,10 @@ function readAgain(incident: Incident, report: Report, nowMs: number): Incident 
   // Stop waiting for vanished members after 72 hours: by then Consul would have dropped them from its list anyway.
   const isExpired = (symptom: Tracked): boolean =>
     nowMs - incident.startedAtMs >= LISTED_MS && fateOf(symptom, report) === "forgotten";
-  const symptoms = incident.symptoms.flatMap(({ fullSinceMs = nowMs, ...symptom }, at): Tracked | [] => {
-    if (states[at] === "bad")
-      return { ...symptom, goodSinceMs: undefined, isInherited: false, wasRemoved: undefined };
+  const symptoms = incident.symptoms.flatMap(({ fullSinceMs = nowMs, ...known }, at): Tracked | [] => {
+    const removed = removedOf(known, report);
+    const symptom = { ...known, removed: removed.length > 0 ? removed : undefined };
+    if (states[at] === "bad") return { ...symptom, goodSinceMs: undefined, isInherited: false };
     if (states[at] === "unread") {
       // Its servers may have been retired: end the symptom once the rest has been a complete, healthy set for long
       // enough.
@@ -441,7 +452,7 @@ function readAgain(incident: Incident, report: Report, nowMs: number): Incident 
     const usualMs = topic === "merge" ? GOOD_MS.merge : GOOD_MS.trouble;
     return nowMs - goodSinceMs >= (isInherited ? GOOD_MS.inherited : usualMs)
       ? []
-      : { ...symptom, goodSinceMs, wasRemoved: fateOf(symptom, report) === "removed" || undefined };
+      : { ...symptom, goodSinceMs };
   });
 
   const isUnread = states.includes("unread") && !states.includes("bad");

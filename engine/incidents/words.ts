@@ -16,7 +16,7 @@ import type { Problem, Report } from "../view/report/report.ts";
 import { datacentersIn, whereIs } from "../view/kinds/subject.ts";
 import { CLI, withValues } from "../view/text/commandWords.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
-import { forgottenIn, unlistedDatacenters } from "./missing.ts";
+import { failedStrangers, forgottenIn, unlistedDatacenters } from "./missing.ts";
 import { RETIRED_MS } from "./waits.ts";
 
 /** More names than this make a command too long for an alert. */
@@ -79,8 +79,12 @@ export function unreadSentence({ label, startedAtMs, unreadSinceMs = startedAtMs
   return msg`Not read since ${utcText(unreadSinceMs)}, so it may still last: ${label}`;
 }
 
-/** Says what would end an incident whose failed members have vanished from the member lists. Undefined if none has. */
+/** Says what would end an incident whose failed members have vanished from the member lists, or must. Else undefined. */
 export function whatEnds({ symptoms }: Incident, report: Report): Message | undefined {
+  const strangers = [...new Set(symptoms.flatMap((symptom) => failedStrangers(symptom, report)))];
+  if (strangers.length > 0)
+    return msg`Agents still list ${listed(strangers)} as failed, and keep trying to reconnect. This ends when you force-leave ${strangers.length}{it|them}.`;
+
   const names = forgottenIn(symptoms, report);
   if (names.length === 0) return undefined;
   if (symptoms.every(({ fullSinceMs }) => fullSinceMs !== undefined))

@@ -187,3 +187,22 @@ it("a ring's page that goes away ends nothing", () => {
     "unread",
   ]);
 });
+
+describe("a stray agent", () => {
+  const withStray = (state: string): PoolView => fra(`${SERVERS} cache-1:${state}`);
+  const subject = { kind: "sides", datacenters: ["fra"] } as const;
+  const merge = reportOn(withFinding(withStray("alive"), "bridge", /cache/, { subject }));
+
+  it("keeps its incident open while it is listed as failed, and says what ends that", () => {
+    const playback = new Playback();
+    const failed = reportOn(withStray("failed"));
+    expect(after(merge, failed, playback)).toEqual(["unread"]);
+    expect(playback.tracking.open.map((each) => textOf(whatEnds(each, failed) ?? ""))).toEqual([
+      "Agents still list cache-1 as failed, and keep trying to reconnect. This ends when you force-leave it.",
+    ]);
+  });
+
+  it("is over once it has left", () => {
+    expect(after(merge, reportOn(withStray("left")))).toEqual(["Over"]);
+  });
+});
