@@ -15,7 +15,6 @@ import { groupBy } from "../base/collections.ts";
 import { msg, type Message } from "../base/message.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
 import { durationText } from "../view/text/formatting.ts";
-import type { Check } from "../view/kinds/reportParts.ts";
 import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { withoutDatacenter } from "../view/kinds/subject.ts";
@@ -25,6 +24,7 @@ import { TRACES_MS, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
 import { isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
+  belongsTo,
   inherit,
   isAccepted,
   isUnlisted,
@@ -38,6 +38,13 @@ import { distinctMerges } from "./merges.ts";
 
 export interface Story {
   readonly tracking: Tracking;
+  /**
+   * Follows the cuts that are only possible. If only pings show one, it stays a warning however long it lasts. It gets an
+   * entry, but must neither page nor prolong an incident, so it is tracked apart.
+   */
+  readonly doubts?: Tracking | undefined;
+  /** The symptoms that an earlier process had only just seen. They must last anew, but their entries begin with them. */
+  readonly earlierSigns?: Tracking["pending"];
   /** Oldest first. */
   readonly entries: readonly StoryEntry[];
   /** The last known leader of each datacenter, to notice a change. */
@@ -109,6 +116,11 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
       },
       earlier.flatMap(({ tracking }) => tracking.open),
     ),
+    doubts: inherit(
+      startTracking(`${watch} doubt`),
+      earlier.flatMap(({ doubts }) => doubts?.open ?? []),
+    ),
+    earlierSigns: earlier.flatMap(({ tracking }) => tracking.pending),
     entries: earlier.flatMap(({ entries }) => entries),
     leaders: [],
     readAtMs: readAt.length === 0 ? undefined : Math.max(...readAt),
@@ -119,23 +131,27 @@ export function continueStory(
   story: Story,
   report: Report,
   nowMs: number,
-  opens = isWorthTelling,
 ): { story: Story; events: IncidentEvent[] } {
-  const { tracking, events } = track(story.tracking, report, nowMs, opens);
+  const { tracking, events } = track(story.tracking, report, nowMs);
+  const { doubts, open, entries: earlier } = withDoubts(story, tracking, report, nowMs);
   // False if no member answers, or none has answered yet.
   const isRead = !hasProblem(report, "silent", "waiting");
   const { readAtMs = nowMs } = story;
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
 
-  const entries = story.entries
-    .filter((entry) => !wasFirstSign(entry, tracking, report, nowMs))
+  const entries = earlier
+    .filter((entry) => !wasFirstSign(entry, open, report, nowMs))
     .map((entry) =>
       entry.kind === "incident" && entry.state !== "over"
-        ? followed(entry, tracking, report, events, wasAway, nowMs)
+        ? followed(entry, open, report, events, wasAway, nowMs)
         : entry,
     );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
-  if (isRead) for (const incident of tracking.open) entries.push(...begun(incident, entries, report, nowMs));
+  const signs = (story.earlierSigns ?? []).filter(({ sinceMs }) => nowMs - sinceMs <= FIRST_SIGN_MS);
+  for (const incident of isRead ? open : []) {
+    const starts = signs.flatMap((sign) => (belongsTo(incident, sign) ? sign.sinceMs : []));
+    entries.push(...begun(startedBy(incident, starts), entries, report, nowMs));
+  }
 
   const leaders = new Map(wasAway ? [] : story.leaders);
   for (const [place, leader] of isRead ? leadersIn(report) : []) {
@@ -148,12 +164,52 @@ export function continueStory(
     story: {
       ended: justEnded(story, tracking, report, nowMs),
       tracking,
+      doubts,
+      earlierSigns: signs.filter((sign) => !open.some((incident) => belongsTo(incident, sign))),
       entries: latest(entries),
       leaders: [...leaders],
       readAtMs: isRead ? nowMs : story.readAtMs,
     },
     events,
   };
+}
+
+/**
+ * Advances `Story.doubts`. An incident about the same trouble takes over a doubt, with its entry and its start. `open` is all
+ * that the entries follow.
+ */
+function withDoubts(
+  story: Story,
+  { watch, open: incidents }: Tracking,
+  report: Report,
+  nowMs: number,
+): { doubts: Tracking; open: Incident[]; entries: StoryEntry[] } {
+  const heirOf = (symptoms: readonly Symptom[]): Incident | undefined =>
+    incidents.find((incident) => symptoms.some((symptom) => belongsTo(incident, symptom)));
+  const isDoubt = (problem: Problem): boolean => isPossibleCut(problem) && !heirOf([symptomOf(problem)]);
+
+  const before = story.doubts ?? startTracking(`${watch} doubt`);
+  const heirs = new Map(before.open.map((doubt) => [doubt.id, heirOf(doubt.symptoms)?.id]));
+  const lasting = before.open.filter(({ id }) => heirs.get(id) === undefined);
+  const doubts = { ...track({ ...before, open: lasting }, report, nowMs, isDoubt).tracking, merges: [] };
+
+  const withEarliestStart = (incident: Incident): Incident => {
+    const starts = before.open.flatMap(({ id, startedAtMs }) =>
+      heirs.get(id) === incident.id ? startedAtMs : [],
+    );
+    return startedBy(incident, starts);
+  };
+  return {
+    doubts,
+    open: [...incidents.map(withEarliestStart), ...doubts.open],
+    entries: story.entries.map((entry) =>
+      entry.kind === "incident" ? { ...entry, incident: heirs.get(entry.incident) ?? entry.incident } : entry,
+    ),
+  };
+}
+
+function startedBy(incident: Incident, startsMs: readonly number[]): Incident {
+  return { ...incident, startedAtMs: Math.min(incident.startedAtMs, ...startsMs) };
 }
 
 /** The next value of `Story.ended`. An incident whose outage is repaired is included, even if its other symptoms go on. */
@@ -210,19 +266,15 @@ function withFirstFailure(sinceMs: number, { live }: Problem): number {
     .reduce((first, atMs) => (sinceMs - atMs <= FIRST_SIGN_MS ? Math.min(first, atMs) : first), sinceMs);
 }
 
-/**
- * Which problems get into the story: all that would alert a person, and also that datacenters may not reach each other. If
- * only pings show that, it stays a warning however long it lasts, so it would otherwise never appear.
- */
-function isWorthTelling(problem: Problem, rowsRead?: readonly Check[]): boolean {
-  return opensIncident(problem, rowsRead) || isPossibleCut(problem);
+function isWorthTelling(problem: Problem): boolean {
+  return opensIncident(problem) || isPossibleCut(problem);
 }
 
 /**
  * Whether the entry has turned out to be the first sign of an outage. It is then removed, and the outage's entry takes
  * over its start time.
  */
-function wasFirstSign(entry: StoryEntry, { open }: Tracking, report: Report, nowMs: number): boolean {
+function wasFirstSign(entry: StoryEntry, open: readonly Incident[], report: Report, nowMs: number): boolean {
   if (entry.kind !== "incident" || !entry.isFirstSign || nowMs - entry.fromMs > FIRST_SIGN_MS) return false;
   return open.some(
     (each) => each.id === entry.incident && each.symptoms.some(isOutage) && problemOf(each, report),
@@ -265,7 +317,7 @@ function begun(
 /** Updates an entry that isn't over from the current state of its incident. */
 function followed(
   entry: IncidentEntry,
-  { open }: Tracking,
+  open: readonly Incident[],
   report: Report,
   events: readonly IncidentEvent[],
   wasAway: boolean,

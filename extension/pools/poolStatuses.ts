@@ -177,7 +177,8 @@ export class PoolStatuses implements vscode.Disposable {
       this.storeName(cluster);
     }
     const events = this.monitor.follow(this.clusters);
-    if (!this.sessions.isClosing) this.monitor.save();
+    if (this.sessions.isClosing) this.monitor.memory.stories.flush();
+    else this.monitor.save();
     this.statuses = this.clusters
       .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
       .sort(byToneAndName);

@@ -6,7 +6,7 @@ import type { Answer, MeantPool, Statement, Store, StoredParts } from "../../eng
 import { renameFields } from "../../engine/view/kinds/publicNames.ts";
 import type { KnownMerge } from "../../engine/view/separation/knownMerge.ts";
 
-/** The editor answers its questions by itself, so those have no entry. */
+/** The editor answers its questions by itself, so those and their names have no entry. */
 const ENTRIES: Readonly<Partial<Record<keyof StoredParts, string>>> = {
   stories: "lanekeeper.stories",
   pools: "lanekeeper.poolMemories",

@@ -12,10 +12,12 @@ import { parseGoDurationMs, utcText } from "../../base/time.ts";
 import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { attachRequest } from "../../io/network/access/clusterAccess.ts";
+import { closestName } from "../../lint/config/ruleNames.ts";
 import { ANSWER_WORDS, topicOf, wordOf, type Answer, type Statement } from "../../observe/monitor/answer.ts";
 import { Answers } from "../../observe/monitor/answers.ts";
+import { withShortNames } from "../../observe/monitor/knownNames.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
-import { parseCondition } from "../../view/report/background.ts";
+import { parseCondition, type Condition } from "../../view/report/background.ts";
 import { clustersFolder, keptCluster, keptNames, placeOf, type KeptCluster } from "../input/keptClusters.ts";
 import { stateDirOption } from "../options.ts";
 import { exitWith, streams, warn } from "../terminal.ts";
@@ -170,7 +172,28 @@ function statementsOf(word: string, store: Folder): Result<Statement[], string> 
   }
 
   const condition = parseCondition(word);
-  return condition.ok ? ok([{ kind: "condition", condition: condition.value }]) : condition;
+  if (!condition.ok) return condition;
+  const mistake = mistakeIn(condition.value, store.read("names")?.all ?? []);
+  return mistake === undefined ? ok([{ kind: "condition", condition: condition.value }]) : fail(mistake);
+}
+
+/** A watcher that has never read its cluster knows no names, so any may be right. */
+function mistakeIn(condition: Condition, names: readonly string[]): string | undefined {
+  if (condition.kind === "leftovers" || names.length === 0) return undefined;
+
+  const known = withShortNames(names);
+  const unknown = (condition.kind === "link" ? condition.between : [condition.name]).find(
+    (name) => !known.has(name),
+  );
+  if (unknown === undefined) return undefined;
+
+  // The first wins a tie, and `fra3` is rather fra-3 than fra.
+  const guess = closestName(
+    unknown,
+    [...known, ...Object.values(ANSWER_WORDS)].sort((a, b) => b.length - a.length),
+  );
+  const hint = guess === undefined ? t`Write the name as its report does.` : t`Did you mean ${guess}?`;
+  return t`nothing was accepted: the watcher knows no member or datacenter named ${unknown}. ${hint}`;
 }
 
 /** One line for each condition, such as `web-2, by kim, until …: disk swap`. */

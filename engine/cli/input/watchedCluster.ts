@@ -20,9 +20,7 @@ import type { ClusterFolder } from "./clusterFolder.ts";
 import { addressOfRequest, LocalSession, type Attacher } from "./localSession.ts";
 
 export interface WatchOptions
-  extends
-    Pick<MonitorHost<LocalSession>, "requiresWan" | "isOnePool" | "opensIncident">,
-    Pick<AttachRequest, "otherClients"> {
+  extends Pick<MonitorHost<LocalSession>, "requiresWan" | "isOnePool">, Pick<AttachRequest, "otherClients"> {
   /** Whether to read the WAN pool, and by gossip the other datacenters, along with this pool. */
   readonly wantsFederation?: (request: AttachRequest) => boolean;
   /** Metrics and alarms have to outlast an outage, so their pools are asked until they answer. */
@@ -122,6 +120,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   async end(): Promise<void> {
     this.phase = "ended";
     clearTimeout(this.timer);
+    this.monitor.memory.stories.flush();
     this.state?.end();
     await Promise.all(this.started.map((session) => session.end()));
   }
@@ -140,10 +139,6 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
 
   isKept(): boolean {
     return true;
-  }
-
-  get opensIncident(): WatchOptions["opensIncident"] {
-    return this.options.opensIncident;
   }
 
   failedReadersOf(named: LocalSession): Pick<LocalSession, "pool" | "problem">[] {
@@ -201,11 +196,16 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     const memory = this.memoryOf(poolId, api !== undefined);
     if (this.state?.isWatcher !== true) return memory && { ...memory, failedAtMs: [] };
 
-    const known = this.monitor.memory.clusters.knownAt([poolId, ...this.waysOf(poolId)]);
-    if (memory === undefined || known === undefined) return memory;
+    if (memory === undefined) return undefined;
+
+    const ways = [poolId, ...this.waysOf(poolId)];
+    const known = this.monitor.memory.clusters.knownAt(ways);
     return {
       ...memory,
-      cluster: { product: known.place.startsWith("nomad/") ? "nomad" : "consul", id: known.id },
+      failedAtMs: [...this.monitor.memory.failuresSince(ways, Date.now()), ...(memory.failedAtMs ?? [])],
+      ...(known && {
+        cluster: { product: known.place.startsWith("nomad/") ? "nomad" : "consul", id: known.id },
+      }),
     };
   }
 

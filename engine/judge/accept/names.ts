@@ -58,7 +58,7 @@ export function listedMembers(
 }
 
 /** For Loki and the like: the address that the user gave for this list, and the host name and IP of each running peer. */
-function otherNamesIn(view: PoolView): string[] {
+export function otherNamesIn(view: PoolView): string[] {
   if (!isRingView(view)) return [];
   const typed = view.named === undefined ? [] : [view.named.host, withPort(view.named.host, view.named.port)];
   return [...typed, ...runningPeers(view).flatMap(({ name, ip }) => [hostOf(name), ip])];

@@ -129,7 +129,7 @@ export class KnownClusters {
       !own.pools.includes(poolId) ||
       id.some((key) => !own.id.includes(key)) ||
       keysIndex !== own.keysIndex ||
-      membersOf(seen).some((nodeId) => !has(own, nodeId));
+      strangersTo(own, seen).length > 0;
     if (isNews && (this.surpriseOf(seen) === undefined || this.isRotated(own, seen, id)))
       this.put(withMembers({ ...own, id: latest(own.id, id, KEYS_MAX), keysIndex }, seen), seen, own);
   }
@@ -160,9 +160,7 @@ export class KnownClusters {
     if (own === undefined) return undefined;
 
     const all = this.inPlace(seen);
-    const homes = groupBy(membersOf(seen), (nodeId) =>
-      has(own, nodeId) ? own : all.find((each) => has(each, nodeId)),
-    );
+    const homes = groupBy(strangersTo(own, seen), (nodeId) => all.find((each) => has(each, nodeId)));
     // With the same ID, the other is a copy from a snapshot. Only its servers are a second cluster: clients may be moving over.
     const others = all.filter(
       (each) =>
@@ -177,7 +175,7 @@ export class KnownClusters {
     const here = (each: KnownCluster) => ({ name: each.name, id: each.id, nodeIds: homes.get(each) ?? [] });
     return {
       cluster: seen.cluster,
-      own: here(own),
+      own: { ...here(own), nodeIds: membersOf(seen).filter((nodeId) => has(own, nodeId)) },
       others: others.map(here),
       ...(isChanged && { changed: { to, owner: all.find(({ id }) => isSameId(id, to))?.name } }),
     };
@@ -244,8 +242,7 @@ function seenIn({ poolId, view, nameFor }: SeenPool): CurrentCluster[] {
     place: `${kind}/${cluster}`,
     id: reading?.cluster === cluster ? reading.own : undefined,
     keysIndex: reading?.cluster === cluster ? reading.keysIndex : undefined,
-    servers: members.flatMap(({ nodeId, isServer }) => (isServer ? nodeId : [])),
-    clients: members.flatMap(({ nodeId, isServer }) => (isServer ? [] : nodeId)),
+    ...members,
   }));
 }
 
@@ -255,16 +252,21 @@ const byColumns = memoize((_states: object) =>
 );
 
 /** The running members that have a node ID, by datacenter or region. */
-function runningIn(view: PoolView) {
+function runningIn(view: PoolView): ReadonlyMap<string, Members> {
   const { count, columns, strings, tagSets } = view;
-  const members = [];
+  const all = new Map<string, { servers: string[]; clients: string[] }>();
   for (let id = 0; id < count; id += 1) {
     const tags = takesPart(stateOf(columns.state[id])) ? (tagSets[columns.tags[id] ?? 0] ?? []) : [];
     const at = tags.findIndex((text, index) => index % 2 === 0 && strings[text] === "id");
     const nodeId = at < 0 ? "" : (strings[tags[at + 1] ?? 0] ?? "");
-    if (nodeId !== "") members.push({ id, nodeId, isServer: roleOf(view, id) === "server" });
+    if (nodeId === "") continue;
+
+    const datacenter = memberDatacenter(view, id);
+    const members = all.get(datacenter) ?? { servers: [], clients: [] };
+    all.set(datacenter, members);
+    (roleOf(view, id) === "server" ? members.servers : members.clients).push(nodeId);
   }
-  return groupBy(members, ({ id }) => memberDatacenter(view, id));
+  return all;
 }
 
 function keyOf({ poolId, place }: CurrentCluster): string {
@@ -282,6 +284,15 @@ const memberSet = memoize((members: Members) => new Set(membersOf(members)));
 function has(members: Members, nodeId: string): boolean {
   return memberSet(members).has(nodeId);
 }
+
+/** The running members that the cluster hasn't had. Both stay the same for many readings. */
+function strangersTo(known: KnownCluster, { servers, clients }: Members): string[] {
+  return [...absentFrom(known)(servers), ...absentFrom(known)(clients)];
+}
+
+const absentFrom = memoize((known: KnownCluster) =>
+  memoize((nodeIds: readonly string[]) => nodeIds.filter((nodeId) => !has(known, nodeId))),
+);
 
 function sharesMembers(known: KnownCluster, seen: CurrentCluster): boolean {
   return membersOf(seen).some((nodeId) => has(known, nodeId));

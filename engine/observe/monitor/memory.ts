@@ -1,8 +1,10 @@
 /** All that a monitor remembers. Each part writes itself to the store when it has changed. */
+import { NEWS_MS } from "../../view/report/background.ts";
 import { KnownClusters } from "../cluster/knownClusters.ts";
 import { namedId } from "../cluster/session.ts";
 import type { Answer } from "./answer.ts";
 import { Answers } from "./answers.ts";
+import { KnownNames } from "./knownNames.ts";
 import { PoolMemories } from "./poolMemories.ts";
 import type { Store } from "./store.ts";
 import { Stories } from "./stories.ts";
@@ -15,6 +17,8 @@ export class Memory {
   /** Incidents and merges. */
   readonly stories: Stories;
   readonly answers: Answers;
+  /** What the user could accept by name, and who ran. */
+  readonly names: KnownNames;
 
   /** `options` are answers that hold for this process only. */
   constructor(
@@ -25,6 +29,16 @@ export class Memory {
     this.pools = new PoolMemories(store);
     this.stories = new Stories(store);
     this.answers = new Answers(store, options);
+    this.names = new KnownNames(store);
+  }
+
+  /**
+   * Dates for the failures that the last watcher didn't see. If it has only just stopped, whoever ran then and is
+   * listed as failed now is no leftover.
+   */
+  failuresSince(ways: readonly string[], nowMs: number): (readonly [name: string, atMs: number])[] {
+    const isRecent = nowMs - this.stories.readAtMs(ways) <= NEWS_MS;
+    return isRecent ? this.names.running().map((name) => [name, nowMs]) : [];
   }
 
   forget(poolId: string): void {

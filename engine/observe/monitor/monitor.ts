@@ -11,7 +11,7 @@ import { withProgress } from "../../incidents/acceptances.ts";
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import { endedByUser, withRunbooks, type RunbookMerge } from "../../incidents/merges.ts";
 import { shownReport } from "../../incidents/shownReport.ts";
-import { backgroundOf, inherit, type opensIncident, type Tracking } from "../../incidents/track.ts";
+import { backgroundOf, inherit, type Tracking } from "../../incidents/track.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { changeOf, isSameId, type Surprise } from "../../view/pool/clusterIds.ts";
 import type { Background, Condition } from "../../view/report/background.ts";
@@ -40,8 +40,6 @@ export interface MonitorHost<Own extends Session> extends SessionHost<Own> {
   isKept(poolId: string): boolean;
   /** The merges that runbooks separate in the cluster with these ways, the newest first. */
   runbooksOf?(ways: readonly string[]): readonly RunbookMerge[];
-  /** Which problems open an incident. By default, also those that only a timeline shows. */
-  readonly opensIncident?: typeof opensIncident | undefined;
 }
 
 export interface MonitoredCluster<Own extends Session> extends ObservedCluster<Own> {
@@ -95,6 +93,10 @@ export class Monitor<Own extends MonitoredSession> {
     for (const session of this.host.list()) this.memory.pools.update(session, this.clock());
     if (clusters.some(({ whole }) => whole))
       this.questions = clusters.flatMap(({ report }) => statementsFor(report));
+    this.memory.names.update(
+      clusters.map((each) => ({ report: each.report, incidents: this.incidentsOf(each) })),
+      this.clock(),
+    );
     for (const answer of this.answers) if (this.isSpent(answer, clusters)) this.lapse(answer);
     this.heedAnswers();
     return events;
@@ -152,11 +154,9 @@ export class Monitor<Own extends MonitoredSession> {
       !stories.isWatched(way) && !this.host.list().some(({ pool, view }) => pool.id === way && view);
     const others = [...new Set(ways)].filter((way) => way !== id && (partIds.includes(way) || isFree(way)));
 
-    return stories.follow(id, others, cluster.report, this.timeOf(cluster), {
-      prepare: (tracking) =>
-        this.withAnswers(earlier.length > 0 ? inherit(tracking, earlier) : tracking, ways),
-      opens: this.host.opensIncident,
-    });
+    return stories.follow(id, others, cluster.report, this.timeOf(cluster), (tracking) =>
+      this.withAnswers(earlier.length > 0 ? inherit(tracking, earlier) : tracking, ways),
+    );
   }
 
   private withAnswers(tracking: Tracking, ways: readonly string[]): Tracking {

@@ -29,6 +29,9 @@ export class PoolMemories {
     const { pool, view, role } = session;
     if (view === undefined || role === "followed" || pool.testCluster !== undefined) return;
 
+    // An agent without a leader may give no member list. That must not erase what the last one has shown.
+    if (view.count === 0 && this.all.has(pool.id)) return;
+
     const last = this.looks.get(session);
     if (last && (last.view === view || nowMs - last.atMs < view.count * PAUSE_MS_PER_MEMBER)) return;
     this.looks.set(session, { view, atMs: nowMs });

@@ -4,6 +4,12 @@ import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { KnownCluster } from "../cluster/knownClusters.ts";
 import type { Answer, Statement } from "./answer.ts";
 
+export interface StoredNames {
+  readonly all: readonly string[];
+  /** If one cluster is watched: its own datacenter, and the names in `all` that were gone or in trouble. */
+  readonly home?: { readonly datacenter: string; readonly absent: readonly string[] } | undefined;
+}
+
 export interface StoredParts {
   /** Incidents and merges, by the id of each cluster's main pool. */
   readonly stories: Readonly<Record<string, Story>>;
@@ -16,6 +22,8 @@ export interface StoredParts {
   readonly lapsed: readonly string[];
   /** What the user could answer to the latest reports. */
   readonly questions: readonly Statement[];
+  /** What the user could accept by name. */
+  readonly names: StoredNames;
 }
 
 export interface Store<Parts = StoredParts> {

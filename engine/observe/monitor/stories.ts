@@ -7,9 +7,9 @@ import {
   type Story,
   type StoryEntry,
 } from "../../incidents/story.ts";
-import type { opensIncident, Tracking } from "../../incidents/track.ts";
+import type { Tracking } from "../../incidents/track.ts";
 import type { Report } from "../../view/report/report.ts";
-import type { Store } from "./store.ts";
+import type { Store, StoredParts } from "./store.ts";
 
 /** Without news, the time up to which a cluster was watched is stored this often. */
 const STORE_MS = 15_000;
@@ -19,6 +19,7 @@ export class Stories {
   /** The stories that this process has continued. */
   private readonly watched = new Set<string>();
   private stored = { atMs: -Infinity, news: "" };
+  private unstored: StoredParts["stories"] | undefined;
 
   constructor(private readonly store: Store) {
     this.stories = new Map(Object.entries(store.read("stories") ?? {}));
@@ -32,6 +33,11 @@ export class Stories {
   incidentsOf(mainId: string): readonly Incident[] {
     const story = this.stories.get(mainId);
     return story === undefined ? [] : incidentsIn(story);
+  }
+
+  /** When the cluster with these ways was last read. */
+  readAtMs(ways: readonly string[]): number {
+    return Math.max(...ways.map((id) => this.stories.get(id)?.readAtMs ?? -Infinity));
   }
 
   isWatched(mainId: string): boolean {
@@ -53,10 +59,7 @@ export class Stories {
     partIds: readonly string[],
     report: Report,
     nowMs: number,
-    {
-      prepare = (tracking) => tracking,
-      opens,
-    }: { prepare?: (tracking: Tracking) => Tracking; opens?: typeof opensIncident | undefined } = {},
+    prepare = (tracking: Tracking): Tracking => tracking,
   ): IncidentEvent[] {
     const own = this.stories.get(mainId);
     const ofParts = partIds.flatMap((id) => this.stories.get(id) ?? []);
@@ -65,7 +68,7 @@ export class Stories {
     const goesOn = own !== undefined && this.watched.has(mainId) && ofParts.length === 0;
     const before = goesOn ? own : startStory(mainId, [own ?? [], ofParts].flat());
     const prepared = { ...before, tracking: prepare(before.tracking) };
-    const { story, events } = continueStory(prepared, report, nowMs, opens);
+    const { story, events } = continueStory(prepared, report, nowMs);
     this.stories.set(mainId, story);
     this.watched.add(mainId);
     return events;
@@ -84,8 +87,15 @@ export class Stories {
     const news = JSON.stringify(
       kept.map(([id, { entries, tracking }]) => [id, entries, tracking.open, tracking.merges]),
     );
+    this.unstored = Object.fromEntries(kept);
     if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
     this.stored = { atMs: nowMs, news };
-    this.store.write("stories", Object.fromEntries(kept));
+    this.flush();
+  }
+
+  /** Stores what the last `keep` has put off. The next process then knows to the second how long it has missed. */
+  flush(): void {
+    if (this.unstored !== undefined) this.store.write("stories", this.unstored);
+    this.unstored = undefined;
   }
 }

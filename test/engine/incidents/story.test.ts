@@ -4,7 +4,7 @@ import { clusterSummary } from "../../../engine/observe/recording/clusterSummary
 import { Redactor } from "../../../engine/observe/recording/redact.ts";
 import { NO_EVENTS } from "../../../engine/view/pool/event.ts";
 import { eventSentence } from "../../../engine/view/text/eventWords.ts";
-import { entryText } from "../../../engine/incidents/story.ts";
+import { continueStory, startStory, entryText } from "../../../engine/incidents/story.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { Stories } from "../../../engine/observe/monitor/stories.ts";
 import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
@@ -43,6 +43,7 @@ class Window {
   }
 
   reloadAfter(seconds: number): void {
+    this.stories.flush();
     this.nowMs += seconds * 1_000;
     this.stories = this.open();
   }
@@ -66,11 +67,33 @@ it("tells an outage with its own duration, the dead server before it, and the ne
   ]);
 });
 
+it("a quick reload leaves no gap, and doesn't move the start of a trouble that had only just begun", () => {
+  const window = new Window();
+  const down = withFinding(ledBy("fra-s1"), "udpBlocked", /mail/);
+  window.see(ledBy("fra-s1"), 10);
+  window.see(down, 5);
+  window.reloadAfter(5);
+  window.see(down, 60);
+  expect(window.stories.entriesOf("fra")).toMatchObject([{ kind: "incident", fromMs: 10_000 }]);
+});
+
 it("tells a cut that is only possible", () => {
   const window = new Window();
   const subject = { kind: "link", between: ["ams", "nyc"] } as const;
   window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }), 180);
   expect(window.see(WAN, 60)).toEqual(["Link from ams to nyc broken? (recovered after 3 min)"]);
+});
+
+it("a cut that is only possible is no incident, and its entry goes on after a reload", () => {
+  const subject = { kind: "link", between: ["ams", "nyc"] } as const;
+  const report = reportOn(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }));
+  let story = startStory("fra");
+  for (let second = 0; second < 120; second += 1) {
+    const next = continueStory(second === 60 ? startStory("fra", [story]) : story, report, 1_000 * second);
+    story = next.story;
+    expect([next.events, story.tracking.open]).toEqual([[], []]);
+  }
+  expect(story.entries).toMatchObject([{ fromMs: 0, state: "lasting" }]);
 });
 
 it("tells a dead datacenter once: from its first sign, and by its cause", () => {

@@ -4,7 +4,6 @@
  */
 import { ok } from "../../../base/result.ts";
 import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/access/apiAccess.ts";
-import { opensIncident } from "../../../incidents/track.ts";
 import { parseClusterAccess, requestsOf } from "../../../io/network/access/clusterAccess.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { ClusterFolder } from "../../input/clusterFolder.ts";
@@ -79,7 +78,6 @@ async function observe(
     WatchedCluster.open(access.value, {
       wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
       accepted: options.accept,
-      opensIncident,
       state: ClusterFolder.open(
         requestsOf(access.value),
         options.once === true ? "check" : "watcher",

@@ -97,9 +97,10 @@ it("a check of another server knows the ID too, and `accept` takes that server's
 });
 
 it("checks heed an answer until it is taken back, and nothing is accepted that wasn't asked", async () => {
-  const { fra, variables, run, watch } = await watchedCluster();
+  const { fra, variables, run, watch, kept } = await watchedCluster();
   await watch();
   fra.agents.push({ name: "web-1", ip: `${LOOPBACK}.1.9`, datacenter: "fra", status: "failed" });
+  await expect.poll(kept, PATIENCE).toContain('"web-1.fra"');
 
   await run(`accept ${variables.CONSUL_HTTP_ADDR} web-1`);
   expect((await run("accept prod")).out).toMatch(/^web-1, by /);
@@ -116,6 +117,25 @@ it("checks heed an answer until it is taken back, and nothing is accepted that w
   ])
     expect((await run(`accept ${words}`)).code, words).toBe(2);
   expect((await run("accept staging")).err).toContain("It has prod.");
+});
+
+it("a mistyped name is refused with the one that was meant, and so is all that came with it", async () => {
+  const { run, watch, kept } = await watchedCluster();
+  await watch();
+  await expect.poll(kept, PATIENCE).toContain('"fra-3.fra"');
+
+  for (const [words, hint] of [
+    ["fra-2,fra3", "named fra3. Did you mean fra-3?"],
+    ["FRA-3", "Did you mean fra-3?"],
+    ["onepool", "Did you mean one-pool?"],
+    ["fra:amsterdam", "named amsterdam. Write the name as its report does."],
+  ] as const)
+    expect(await run(`accept prod ${words}`)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining(hint) as string,
+    });
+  expect((await run("accept prod")).out).toContain("Nothing is accepted");
+  expect((await run("accept prod fra-2,fra-3.fra")).code).toBe(0);
 });
 
 it("a tunnel on loopback isn't remembered, and a folder that can't be written doesn't stop the pages", async () => {
