@@ -9,7 +9,7 @@ import { openStage } from "../support/vscode/stage/stage.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 import type { InPage, PageTimes } from "./dashboard/inPage.ts";
 import { observerRows } from "./dashboard/observer.ts";
-import { taskRows } from "./dashboard/tasks.ts";
+import { firstOverviewRow, taskRows } from "./dashboard/tasks.ts";
 import { transportRows } from "./dashboard/transport.ts";
 import type { WaitTimes } from "./dashboard/waits.ts";
 import { report } from "./rows.ts";
@@ -20,6 +20,7 @@ observerRows();
 transportRows();
 if (canBoot()) {
   await taskRows();
+  await firstOverviewRow();
   await inVsCode();
 }
 

@@ -22,6 +22,7 @@ const PROGRAMS = [
   "lag",
   "suspicions",
   "dashboard",
+  "memory",
   "text",
   "health",
   "links",

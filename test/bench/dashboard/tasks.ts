@@ -3,6 +3,7 @@
  * grows from 10,000 to 50,000 members. Times are those of the page's thread on the processor, so a busy machine adds little.
  */
 import { readFileSync } from "node:fs";
+import path from "node:path";
 import { build } from "esbuild";
 import { chromium, type Browser, type Page } from "playwright-core";
 import { CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../../support/vscode/workbench.ts";
@@ -46,9 +47,7 @@ const ACTS = {
 type Tasks = Record<keyof typeof ACTS | "first", number[]>;
 
 export async function taskRows(): Promise<void> {
-  const options = { bundle: true, format: "iife", write: false, logLevel: "error" } as const;
-  const host =
-    (await build({ ...options, entryPoints: ["test/bench/dashboard/host.ts"] })).outputFiles[0]?.text ?? "";
+  const host = await hostIn(".");
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
   const [small, large]: [Tasks[], Tasks[]] = [[], []];
   try {
@@ -83,15 +82,68 @@ export async function taskRows(): Promise<void> {
   }
 }
 
+/** With BENCH_BEFORE, the `dist` folder in the checkout of an earlier release. The sample pool is a merged one. */
+export async function firstOverviewRow(): Promise<void> {
+  const earlier = process.env["BENCH_BEFORE"];
+  if (earlier === undefined) return;
+
+  const builds = await Promise.all(
+    ["dist", earlier].map(async (dist) => ({
+      dist,
+      host: await hostIn(path.dirname(dist)),
+      times: [] as number[],
+    })),
+  );
+  const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
+  try {
+    for (let round = 0; round < ROUNDS; round += 1)
+      for (const { dist, host, times } of round % 2 === 0 ? builds : [...builds].reverse()) {
+        const { page, first } = await load(browser, host, 10_000, dist);
+        times.push(first.reduce((all, ms) => all + ms, 0));
+        await page.close();
+      }
+  } finally {
+    await browser.close();
+  }
+
+  const [now = NaN, before = NaN] = builds.map(({ times }) => median(times));
+  report({
+    what: "first overview of a merged pool of 10,000",
+    measured: `${now.toFixed(0)} ms`,
+    beside: `${(now / before).toFixed(2)} × the release before, ${before.toFixed(0)} ms`,
+  });
+}
+
+async function hostIn(checkout: string): Promise<string> {
+  const entryPoints = [path.join(checkout, "test/bench/dashboard/host.ts")];
+  const built = await build({ entryPoints, bundle: true, format: "iife", write: false, logLevel: "error" });
+  return built.outputFiles[0]?.text ?? "";
+}
+
 async function visit(browser: Browser, host: string, members: number): Promise<Tasks> {
+  const { page, first, traced } = await load(browser, host, members, "dist");
+  const tasks = {
+    first,
+    table: await traced(ACTS.table),
+    filter: await traced(ACTS.filter),
+    overview: await traced(ACTS.overview),
+    changes: await traced(ACTS.changes),
+  };
+  await page.close();
+  return tasks;
+}
+
+/** Opens the page. `traced` gives the tasks of an act, and `first` has those up to the first picture. */
+async function load(browser: Browser, host: string, members: number, dist: string) {
   const page = await browser.newPage({ viewport: { width: 1050, height: 800 } });
   page.setDefaultTimeout(PATIENCE_MS);
   await page.setContent(
     '<!DOCTYPE html><html lang="en"><body class="vscode-dark"><div id="app"></div></body></html>',
   );
-  for (const name of ["browser", "dashboard"]) await page.addStyleTag({ path: `dist/webview/${name}.css` });
+  for (const name of ["browser", "dashboard"])
+    await page.addStyleTag({ path: `${dist}/webview/${name}.css` });
   // Svelte makes one Error while it loads. That takes 0.1 ms, but 55 ms with a debugger attached, as here.
-  const body = readFileSync("dist/webview/dashboard.js", "utf8").replace(
+  const body = readFileSync(`${dist}/webview/dashboard.js`, "utf8").replace(
     "new class extends Error",
     "new class",
   );
@@ -118,15 +170,7 @@ async function visit(browser: Browser, host: string, members: number): Promise<T
     await page.addScriptTag({ url: SCRIPT });
     await shown(page, ".crowd svg");
   });
-  const tasks = {
-    first,
-    table: await traced(ACTS.table),
-    filter: await traced(ACTS.filter),
-    overview: await traced(ACTS.overview),
-    changes: await traced(ACTS.changes),
-  };
-  await page.close();
-  return tasks;
+  return { page, first, traced };
 }
 
 async function turnTo(page: Page, name: "members" | "overview", selector: string): Promise<void> {
