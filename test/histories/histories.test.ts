@@ -51,6 +51,11 @@ itInLongRun("a failure is cut down to the acts that it needs", async () => {
   expect(printed).toMatch(/\+ sourceLost.*- sourceLost.*page 1: .*\^\^\^ needlessPage blind/s);
 });
 
+itInLongRun("a restart breaks the rules if the watcher forgets", async () => {
+  const found = kindsByName(await histories("k115-116", "--forget"));
+  expect([...found.values()]).toEqual([["lateEnd servers"], ["wrongAllClear twinMerged"]]);
+});
+
 /** The timelines of the failures that aren't known; "" if there is none. */
 async function explained(name: string, kinds: readonly string[], known: readonly string[]): Promise<string> {
   const news = kinds.filter((kind) => !known.includes(kind)).map((kind) => `--kind=${kind}`);

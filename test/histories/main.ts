@@ -1,7 +1,7 @@
 /** `npm run histories`: prints a line for each history, and counts the failures by kind. It exits with 1 if there are any. */
 import { play } from "./play/play.ts";
 
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { drawHistory, type History } from "./draw.ts";
 import { explain, shrink, timeline } from "./explain.ts";
 import { keep, readKept } from "./kept.ts";
@@ -13,14 +13,23 @@ const command = new Command("histories")
   .option("--kind <words...>", "explain only the failures that have these words, such as earlyEnd")
   .option("--keep", "add what is explained to the histories that CI plays")
   .option("--timeline", "print each whole history")
+  .addOption(
+    new Option("--forget", "empty the state folder at each restart").conflicts(["explain", "kind", "keep"]),
+  )
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
-const flags = command.opts<{ explain?: true; kind?: string[]; keep?: true; timeline?: true }>();
+const flags = command.opts<{
+  explain?: true;
+  kind?: string[];
+  keep?: true;
+  timeline?: true;
+  forget?: true;
+}>();
 const histories = command.args.flatMap(historiesOf);
 
 const seedsByKind = new Map<string, string[]>();
 for (const [seed, history] of histories) {
-  const course = await play(history);
+  const course = await play(history, flags.forget);
   const failures = findFailures(history.source, course);
   const kinds = [...new Set(failures.map(kindOf))].sort();
   console.log(`${seed}: ${kinds.join(", ") || "ok"}`);

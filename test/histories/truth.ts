@@ -168,6 +168,11 @@ export class Truth {
     );
     const isHidden = twins.filter((host) => !isClient(host) && core.has(host)).length < 2;
     if (twins.length > 0) troubles.push({ kind: "twinMerged", datacenter: HOME, isHidden, isInDoubt: true });
+    // An agent that was cut off when they went still tries to reach them.
+    else if (
+      [...home.lan.listOf(asked)].some(([{ name }, { status }]) => TWIN.includes(name) && status === "failed")
+    )
+      troubles.push({ kind: "twinMerged", datacenter: HOME, mayBeOver: true });
 
     const clients = home.lan.members.filter((host) => isClient(host) && host.state !== "left");
     const down = clients.filter((host) => !core.has(host) || !isListedAlive(home.lan, host, asked));

@@ -44,14 +44,15 @@ const TEMPORARY = tmpdir();
 export const LONG_AGO_S = 300;
 const REACH = { url: [], federation: ["--federation"], cidr: ["--cidr=127.77.0.0/16"] };
 
-export function play(history: History): Promise<Course> {
+/** With `forgets`, the state folder is emptied at each restart. */
+export function play(history: History, forgets = false): Promise<Course> {
   // Virtual timers fire in this context, so it takes all that the watcher prints.
   return redirectedStreams.run(streamsTo(new PassThrough().resume()), () =>
-    inVirtualTime(() => run(history)),
+    inVirtualTime(() => run(history, forgets)),
   );
 }
 
-async function run(history: History): Promise<Course> {
+async function run(history: History, forgets: boolean): Promise<Course> {
   const { source } = history;
   const model = new Federation(history.agents, history.seed, history.expected);
   model.perform({ kind: "crash", agents: history.longDead });
@@ -91,11 +92,12 @@ async function run(history: History): Promise<Course> {
   for (const { atS, downS } of [...restarts, { atS: history.lengthS, downS: 0 }]) {
     const code = await watch(source, downS === 0 ? acts : sleep(1_000 * (atS - secondsSoFar())));
     if (moments.length < atS) throw new Error(`observe ended with ${code} in seed ${history.seed}`);
+    if (forgets && downS > 0) rmSync(state, { recursive: true, force: true });
     await sleep(1_000 * downS);
   }
 
   const course = { moments, restarts, pages: receiver.pages, checks: await Promise.all(checks) };
-  rmSync(state, { recursive: true });
+  rmSync(state, { recursive: true, force: true });
   return course;
 }
 
