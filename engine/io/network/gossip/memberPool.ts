@@ -155,8 +155,8 @@ export class MemberPool extends GuestPool {
   }
 
   /**
-   * Whether the last list had our member as left, or no longer at all. Also true if another member has taken over our name: that one will
-   * stay listed, so there is nothing to wait for.
+   * Whether the last list had our member as left, or no longer at all. Also true if another member has taken over our
+   * name: that one will stay listed, so there is nothing to wait for.
    */
   private get isOutOfPool(): boolean {
     const own = this.observer.viewBuilder.get("observers")?.find(({ name }) => name === this.identity.name);
