@@ -71,6 +71,8 @@ export interface States {
   readonly outages?: readonly Outage[];
   /** Members without tags that were already gone while a watch saw all voters run. */
   readonly nonVoters?: ReadonlySet<string>;
+  /** The servers of a second set that has wholly gone again. They may be another cluster's, so nobody must start them. */
+  readonly goneAgain?: readonly string[];
   /** The servers that have run since a watch found one that doesn't follow its leader. Empty once all follow. */
   readonly ranDuringLag?: readonly string[];
 }

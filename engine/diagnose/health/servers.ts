@@ -207,7 +207,11 @@ function countServers(
   const gone = servers.filter(({ state }) => isGone(state));
   const voters = raft?.peers.filter(({ voter }) => voter) ?? [];
   const needed = stillNeeded(servers, raft, states);
-  const retired = gone.filter((server) => !needed.includes(server) && isRetired(server, servers, raft));
+  const hasGoneAgain = (server: HealthMember): boolean =>
+    states.goneAgain?.includes(server.name) === true && !isStillVoter(server, raft);
+  const retired = gone.filter(
+    (server) => hasGoneAgain(server) || (!needed.includes(server) && isRetired(server, servers, raft)),
+  );
   const missed = gone.filter((server) => !retired.includes(server));
   const untagged = allUntagged.filter((member) => !retired.includes(member));
   const goneVoters = missed.filter((server) => isStillVoter(server, raft));

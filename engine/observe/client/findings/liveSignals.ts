@@ -222,7 +222,9 @@ export class LiveSignals {
     const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, isWide ? WAN_SETTLED_MS : SETTLED_MS)];
     const { last, outages, ranDuringLag } = this;
     const restarting = this.departures.recent(nowMs);
+    const goneAgain = this.goneAgain(listed);
     const input = JSON.stringify([
+      goneAgain,
       info,
       signals,
       raft,
@@ -243,7 +245,16 @@ export class LiveSignals {
     const all: Signal[] = [
       ...recorded,
       ...signals,
-      { kind: "states", members, isComplete, raft, outages, ranDuringLag, nonVoters: this.nonVoters },
+      {
+        kind: "states",
+        members,
+        isComplete,
+        raft,
+        outages,
+        ranDuringLag,
+        goneAgain,
+        nonVoters: this.nonVoters,
+      },
     ];
     this.last = {
       listed,
@@ -251,6 +262,12 @@ export class LiveSignals {
       input,
       pools: [{ kind, plane: info.plane, members, signals: all }],
     };
+  }
+
+  private goneAgain(listed: readonly Member[]): readonly string[] {
+    const { came = [], partedAtMs } = this.viewBuilder.get("census")?.secondSet ?? {};
+    if (partedAtMs === undefined) return [];
+    return listed.some((member) => isPresent(member) && came.includes(member.name)) ? [] : came;
   }
 
   private expectedPeers(nowMs: number, listed: readonly Member[], kind: PoolKind): Signal[] {
