@@ -47,7 +47,7 @@ export function parseDirective(text: string, { span }: Comment): Directive | und
   const match = FORM.exec(text.slice(span.start, span.end));
   if (match === null) return undefined;
   const [, head = "", kind = "", rest = ""] = match;
-  const [list = "", ...reasons] = rest.replace(/\s*\*\/\s*$/, "").split(/(?:^|\s)--(?:\s|$)/);
+  const [list = "", ...reasons] = rest.replace(/\s*(?:\*\/|-?#\})\s*$/, "").split(/(?:^|\s)--(?:\s|$)/);
   const reason = reasons.join(" -- ").trim();
   return {
     kind: kind as DirectiveKind,

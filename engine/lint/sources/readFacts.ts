@@ -162,9 +162,7 @@ export function readFacts(source: SourceText, isNamed = false, context: FileCont
     ...withInnerProblems(found.facts, context),
     unread: [...found.facts.unread, ...joinsInSecrets(source), ...unreadCommands(found.facts)],
   };
-  const hasComments =
-    found.comments.length > 0 || !source.text.includes("lanekeeper-") || /readme|\.json$/i.test(source.path);
-  const read = { ...found, facts, comments: hasComments ? found.comments : hashComments(source.text) };
+  const read = { ...found, facts, comments: withDirectives(found.comments, source) };
   const kind = kindOf(source);
   if (kind === "readme" || kind === "program" || kind === undefined) return read;
   if (!/[-_/ .]join|join_members|additionalPeers|cluster\.peer/.test(source.text)) return read;
@@ -526,6 +524,19 @@ function firstYamlProblem(source: SourceText, { problems }: Parsed): SyntaxProbl
   return problems
     .slice(0, 1)
     .filter(({ span }) => source.slice(span).startsWith("```") || !hasPlaceholder(source.slice(span)));
+}
+
+/** Adds the comments that may hold Lanekeeper's directives, and that no parser has found. */
+function withDirectives(parsed: readonly Comment[], { path, text }: SourceText): readonly Comment[] {
+  if (!text.includes("lanekeeper-") || /readme|\.json$/i.test(path)) return parsed;
+
+  // A template for JSON can have no other comment than Jinja's.
+  const ofJinja = Array.from(text.matchAll(/\{#-?[ \t]*(lanekeeper-[^\n#]*)#\}/g), (match) => ({
+    text: (match[1] ?? "").trim(),
+    span: { start: match.index, end: match.index + match[0].length },
+  }));
+  const all = [...(parsed.length > 0 ? parsed : hashComments(text)), ...ofJinja];
+  return all.sort((a, b) => a.span.start - b.span.start);
 }
 
 /**

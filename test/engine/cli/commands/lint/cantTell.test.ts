@@ -93,6 +93,18 @@ it.each<[string, Files]>([
   expect(JSON.parse(out)).toMatchObject({ verdict: { outcome: "unknown" }, notChecked: [{ line: 3 }] });
 });
 
+it.each(["{# % #}", "{#- % -#}", "{# % -- the inventory has it #}"])(
+  "in a template for JSON, %s accepts the join",
+  async (form) => {
+    const comment = form.replace("%", "lanekeeper-disable-next-line join-not-checked");
+    const template = `{"datacenter": "dc1",\n${comment}\n"retry_join": ["{{ seed }}"]}\n`;
+    const folder = write({ "consul.json.j2": template, "prod.tfvars": "", "staging.tfvars": "" });
+    const { exit, out } = await run(folder, "lint . --format json");
+    expect(JSON.parse(out)).toMatchObject({ findings: [], notChecked: [{ line: 3 }] });
+    expect(exit).toBe(0);
+  },
+);
+
 it("a baseline accepts the joins that it has, and no new one", async () => {
   const folder = write(TWO);
   expect((await run(folder, "lint . --write-baseline baseline.json")).exit).toBe(0);
