@@ -22,7 +22,7 @@ export function withTypedCommand(problem: PoolProblem): PoolProblem {
     ...problem,
     advice: isHomeUnread
       ? msg`If both are of one cluster, run \`${command}\`.`
-      : msg`Give it its own: \`${command}\``,
+      : msg`To give it its own, run \`${command}\`.`,
   };
 }
 

@@ -144,7 +144,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   "a token whose own address has TLS, and the same cluster in clear": {
     line: `CONSUL_HTTP_ADDR=https://$DOWN CONSUL_HTTP_TOKEN=${OF_FRA} lanekeeper check-pool $FRA`,
-    says: "never sent without TLS",
+    says: /never sent without TLS.* use its HTTPS address/,
     code: 2,
   },
   "a token whose own address is down": {

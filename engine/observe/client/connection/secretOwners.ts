@@ -135,7 +135,7 @@ export function unprovedProblem(url: string, home: HomeApi, login: HttpLogin, wh
   const reasons = {
     otherCluster: msg`That is another cluster.`,
     noProof: msg`Nothing shows that both are of one cluster.`,
-    noTls: msg`It is never sent without TLS.`,
+    noTls: msg`It is never sent without TLS. For an agent of that cluster, use its HTTPS address.`,
   };
   const reason = typeof why === "string" ? reasons[why] : why.message;
   const secret = url.startsWith("rpc:") ? msg`auth key` : msg`token`;
