@@ -5,8 +5,17 @@
 import type { Readable } from "node:stream";
 import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 
+export const NOT_TEXT = "not a text file in UTF-8, or in UTF-16 with a byte order mark";
+
 export function decodeText(bytes: Uint8Array): string {
   return decoderFor(bytes).decode(bytes);
+}
+
+/** Like `decodeText`, but throws for binary data, and for UTF-16 without a mark. Both have zeros. */
+export function requireText(bytes: Uint8Array): string {
+  const text = decodeText(bytes);
+  if (text.includes("\0")) throw new Error(NOT_TEXT);
+  return text;
 }
 
 /** The decoder for a text that begins like this. With `ignoreBOM`, the mark stays in the text. */

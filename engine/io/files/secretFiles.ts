@@ -7,7 +7,7 @@ import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
 import { keysIn, parseKeyFile } from "../../protocol/wire/encryption.ts";
-import { decodeText, readStream } from "./decodeText.ts";
+import { readStream, requireText } from "./decodeText.ts";
 import { reasonOf } from "./fileReason.ts";
 
 /** Passes each secret to the output guard, which can't read the file itself if it was a pipe. */
@@ -51,13 +51,14 @@ function standardInput(): Promise<Buffer> {
   return input;
 }
 
+/** No colon follows the path, because the output guard would hide the word after `prod.token:`. */
 async function readText(file: string, what: string, bytes: Promise<Buffer>): Promise<Result<string, string>> {
   try {
-    return ok(decodeText(await bytes));
+    return ok(requireText(await bytes));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "ENOENT" && !path.isAbsolute(file)
       ? fail(t`cannot read the ${what} file: there is no such file. Give its path, not the secret itself`)
-      : fail(t`cannot read the ${what} file ${file}: ${reasonOf(error)}`);
+      : fail(t`cannot read the ${what} file ${file} (${reasonOf(error)})`);
   }
 }
 
@@ -65,7 +66,7 @@ async function readText(file: string, what: string, bytes: Promise<Buffer>): Pro
 export async function readAgain(file: string | undefined): Promise<string | undefined> {
   if (file === undefined) return undefined;
   try {
-    return ((await stat(file)).isFile() && decodeText(await readFile(file))) || undefined;
+    return ((await stat(file)).isFile() && requireText(await readFile(file))) || undefined;
   } catch {
     return undefined;
   }

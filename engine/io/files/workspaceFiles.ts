@@ -15,13 +15,12 @@ import { reasonOf } from "./fileReason.ts";
 import { SNAPSHOT_PATH } from "../../lint/model/snapshot.ts";
 import { FOLDERS_IGNORED } from "../../lint/fileNames.ts";
 import { isRecognizedByContent, dependsOnContent, mayMatter } from "../../lint/session.ts";
-import { decoderFor, decodeText } from "./decodeText.ts";
+import { decoderFor, decodeText, NOT_TEXT } from "./decodeText.ts";
 
 /** Larger than any agent's config, and small enough to read a thousand of them. */
 export const FILE_BYTES_MAX = 2 * 1_048_576;
 const FILES_MAX = 50_000;
 const DEPTH_MAX = 40;
-export const NOT_TEXT = "not a text file in UTF-8, or in UTF-16 with a byte order mark";
 /** How much of a larger file is searched for signs of an agent's config. */
 const SEARCHED_BYTES_MAX = 64 * 1_048_576;
 const AGENT_SETTINGS = [

@@ -110,6 +110,24 @@ it.each(["lanekeeper.yaml", "agent.hcl"])(
   },
 );
 
+it.each([
+  ["gossip_key", "127.0.0.1:1", "--key-file"],
+  ["prod.token", "http://127.0.0.1:1", "--token-file"],
+  ["ca.pem", "https://127.0.0.1:1", "--ca-file"],
+])("%s in UTF-16 without a mark is refused with that cause", async (name, address, option) => {
+  const at = saved({ [name]: Buffer.from(`${Buffer.alloc(32, 7).toString("base64")}\r\n`, "utf16le") });
+  const { status, stderr } = await runInProcess("observe", address, "--once", option, at(name));
+  expect(stderr).toContain("not a text file in UTF-8, or in UTF-16 with a byte order mark");
+  expect(status).toBe(2);
+});
+
+it("a token file with the whole output of the command that made it is named, and not quoted", async () => {
+  const at = saved({ token: WITH_MARK["UTF-16"]("AccessorID: an-id\nSecretID:   a-secret\n") });
+  const { stderr } = await runInProcess("observe", "http://127.0.0.1:1", "--token-file", at("token"));
+  expect(stderr).toContain(`${at("token")} has characters that no token has`);
+  expect(stderr).not.toContain("a-secret");
+});
+
 describe("bytes that aren't UTF-8", () => {
   const SAID = "This line has bytes that aren't UTF-8";
   const json = JSON.stringify(

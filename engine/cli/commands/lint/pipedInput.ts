@@ -2,9 +2,9 @@
 import { createReadStream } from "node:fs";
 import path from "node:path";
 import type { Readable } from "node:stream";
-import { readStream } from "../../../io/files/decodeText.ts";
+import { NOT_TEXT, readStream } from "../../../io/files/decodeText.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
-import { decodeConfig, NOT_TEXT, statOf, type Workspace } from "../../../io/files/workspaceFiles.ts";
+import { decodeConfig, statOf, type Workspace } from "../../../io/files/workspaceFiles.ts";
 import { mayMatter } from "../../../lint/session.ts";
 import { endingByContent } from "../../../lint/sources/readFacts.ts";
 

@@ -12,7 +12,7 @@
  */
 import { withoutPort } from "../../../base/hostPort.ts";
 import { reasonOf } from "../../files/fileReason.ts";
-import { decodeText } from "../../files/decodeText.ts";
+import { decodeText, requireText } from "../../files/decodeText.ts";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
@@ -428,7 +428,7 @@ async function serfTarget(
 /** The error names the file, but never its content. */
 async function readPem(file: string): Promise<Result<string, string>> {
   try {
-    return ok(decodeText(await readFile(file)));
+    return ok(requireText(await readFile(file)));
   } catch (error) {
     return fail(`cannot read the PEM file ${file}: ${reasonOf(error)}`);
   }

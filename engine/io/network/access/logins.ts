@@ -124,7 +124,12 @@ export async function loginInFile(
  */
 export function login(token: string, basicAuth = "", tokenFile = ""): Result<HttpLogin, string> {
   const text = token.trim();
-  if (/[^\x21-\x7e]/.test(text)) return fail(t`the token has characters that no token has`);
+  if (/[^\x21-\x7e]/.test(text))
+    return fail(
+      tokenFile === ""
+        ? t`the token has characters that no token has`
+        : t`${tokenFile} has characters that no token has. Save only the token's secret ID in it`,
+    );
   return ok({
     ...(text === "" ? {} : { token: bytesOf(text) }),
     ...(text === "" || tokenFile === "" ? {} : { tokenFile }),
