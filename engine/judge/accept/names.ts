@@ -6,12 +6,10 @@
  * `pools` are the gossip pools that we read, and `view` is their combined member table. "Home" is the datacenter whose
  * address the user gave.
  */
-import { withPort } from "../../base/hostPort.ts";
 import { shownDatacenter } from "../../view/members/datacenters.ts";
-import { runningPeers } from "../../view/members/namedPeers.ts";
-import { hostOf, isRingView } from "../../view/members/ringRoles.ts";
+import { otherNamesIn } from "../../view/members/namedPeers.ts";
 import { fullName, whereIs, withoutDatacenter } from "../../view/kinds/subject.ts";
-import { shownName, stateOf, type PoolView } from "../../view/pool/poolView.ts";
+import { shownName, stateOf } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { homeOf, type Gathered } from "../reason.ts";
 import { isSignOfCut } from "./acceptable.ts";
@@ -55,13 +53,6 @@ export function listedMembers(
     key: fullName(each.name, each.datacenter),
   }));
   return [...new Map(all.map((each) => [each.key, each])).values()];
-}
-
-/** For Loki and the like: the address that the user gave for this list, and the host name and IP of each running peer. */
-export function otherNamesIn(view: PoolView): string[] {
-  if (!isRingView(view)) return [];
-  const typed = view.named === undefined ? [] : [view.named.host, withPort(view.named.host, view.named.port)];
-  return [...typed, ...runningPeers(view).flatMap(({ name, ip }) => [hostOf(name), ip])];
 }
 
 /**

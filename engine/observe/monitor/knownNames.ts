@@ -3,10 +3,10 @@
  * watcher needs them to tell who has failed meanwhile.
  */
 import type { Incident } from "../../incidents/incident.ts";
-import { otherNamesIn } from "../../judge/accept/names.ts";
 import { fullName, whereIs, withoutDatacenter } from "../../view/kinds/subject.ts";
 import { ownDatacenter, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isActive } from "../../view/members/memberStates.ts";
+import { otherNamesIn } from "../../view/members/namedPeers.ts";
 import { allIds, memberName, shownName, stateOf } from "../../view/pool/poolView.ts";
 import { placesOf } from "../../view/report/places.ts";
 import type { Report } from "../../view/report/report.ts";

@@ -4,9 +4,11 @@
  * and am-2 is in no member list, `engine/judge` reports it as missing.
  */
 import { memoize } from "../../base/collections.ts";
+import { withPort } from "../../base/hostPort.ts";
 import { msg, type Message } from "../../base/message.ts";
 import type { Refused } from "../kinds/kindRow.ts";
 import { takesPart } from "./memberStates.ts";
+import { hostOf, isRingView } from "./ringRoles.ts";
 import { memberRow, type MemberRow, type PoolProblem, type PoolView } from "../pool/poolView.ts";
 
 /** How long a peer may be away before that is an error, ms. `announced`: it was seen to leave gracefully. */
@@ -50,4 +52,11 @@ export function unnamedPeers(views: readonly PoolView[]): string[] {
   const named = new Set(views.flatMap(namedPeers).map(({ address }) => address));
   const running = new Set(views.flatMap((view) => runningPeers(view)).map(({ address }) => address));
   return [...running].filter((address) => !named.has(address));
+}
+
+/** For Loki and the like: the address that the user gave for this list, and the host name and IP of each running peer. */
+export function otherNamesIn(view: PoolView): string[] {
+  if (!isRingView(view)) return [];
+  const typed = view.named === undefined ? [] : [view.named.host, withPort(view.named.host, view.named.port)];
+  return [...typed, ...runningPeers(view).flatMap(({ name, ip }) => [hostOf(name), ip])];
 }
