@@ -189,7 +189,8 @@ function notesOn({ named, notes, state }: WatchedCluster, whole: WholeCluster | 
   const problems = views.flatMap((view) => {
     if (isRaftOnly(view) && whole?.own.info.attach !== "api") return [];
     return view.problems.filter(
-      ({ kind }) => kind !== "raftOnly" && (kind !== "partial" || mayLackMembers(view)),
+      ({ kind }) =>
+        kind !== "raftOnly" && kind !== "tooLarge" && (kind !== "partial" || mayLackMembers(view)),
     );
   });
   return [
