@@ -51,7 +51,7 @@ import { isServerTags, namesOfList, namesOfState } from "./members/nameLists.ts"
 import { Removals } from "./members/removals.ts";
 import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
 import { UnheardFailures } from "./members/unheardFailures.ts";
-import { Identities, UNKNOWN_ADDRESS } from "./members/identities.ts";
+import { MemberIdentities, UNKNOWN_ADDRESS } from "./members/identities.ts";
 import { MemberLimit } from "./members/memberLimit.ts";
 import { ViewBuilder } from "./members/viewBuilder.ts";
 import { LiveFindings } from "./findings/liveFindings.ts";
@@ -76,7 +76,7 @@ export class Observer {
   private readonly accusations: Accusations;
   readonly contact: Contact;
   readonly findings: LiveFindings;
-  private readonly identities: Identities;
+  private readonly identities: MemberIdentities;
   private readonly absences = new Absences();
   private readonly removals: Removals;
   private readonly origins: Origins;
@@ -100,7 +100,7 @@ export class Observer {
     this.origins = new Origins(this.viewBuilder, memory.sides);
     this.limit = new MemberLimit(this.viewBuilder.table, this.handOverRow.bind(this), membersMax);
     this.observers = new JoinedObservers(this.viewBuilder, memory.observers ?? []);
-    this.identities = new Identities(this.viewBuilder, this.findings, this.observers, (nowMs, id, by) =>
+    this.identities = new MemberIdentities(this.viewBuilder, this.findings, this.observers, (nowMs, id, by) =>
       this.notify(nowMs, id, by, { kind: "memberUpdated", detail: msg`address or tags` }),
     );
   }

@@ -11,7 +11,7 @@ import { datacenterOf } from "./viewTable.ts";
 
 export const UNKNOWN_ADDRESS = formatAddress({ ip: "", port: 0 });
 
-export class Identities {
+export class MemberIdentities {
   readonly seen = new SeenIdentities();
 
   /** `onUpdate` is called when a known member's address or tags have changed. */
