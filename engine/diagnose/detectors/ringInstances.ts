@@ -318,7 +318,7 @@ function tooFewReplicas(ring: JudgedRing, { evidence }: Pools): Detection[] {
       : msg`With replication factor ${replicas}, a write needs ${majority(replicas)}{one ingester|# ingesters}.`;
   const sentence =
     members.length > 0
-      ? msg`Writes fail for lack of replicas: of ${instances.length}{one ingester|# ingesters}, ${listed(members.map(({ name }) => name))} ${members.length}{takes|take} none.`
+      ? msg`Writes fail for lack of replicas: of ${instances.length}{one ingester|# ingesters}, ${listed(members.map(({ name }) => name).sort(compareNames))} ${members.length}{takes|take} none.`
       : msg`Writes fail for lack of replicas: the ring has ${instances.length}{one ingester|# ingesters}.`;
   const apart = aboutOtherCopies([ring], members);
   return [

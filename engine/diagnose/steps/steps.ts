@@ -338,7 +338,7 @@ export const FIRST = {
           msg`Start ${namesOf(members)} again. If ${members.length}{it runs, it is|they run, they are} cut off or still starting.`,
           ...(page === undefined ? [] : [kubectl(page, "describe", "pod", members[0]?.name ?? "")]),
         ),
-    caution(msg`Forgetting an instance doesn't help, because its partition stays.`),
+    say(msg`Forgetting an instance doesn't help, because its partition stays.`),
     detail(
       msg`To scale down, make the partition inactive first, and keep its owner running until queries no longer ask it.`,
     ),
