@@ -15,6 +15,7 @@ import { groupBy } from "../base/collections.ts";
 import { msg, type Message } from "../base/message.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
 import { durationText } from "../view/text/formatting.ts";
+import { isProblemKind } from "../view/kinds/problemKinds.ts";
 import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { withoutDatacenter } from "../view/kinds/subject.ts";
@@ -120,7 +121,10 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
       startTracking(`${watch} doubt`),
       earlier.flatMap(({ doubts }) => doubts?.open ?? []),
     ),
-    earlierSigns: earlier.flatMap(({ tracking }) => tracking.pending),
+    // Another release may have stored other kinds.
+    earlierSigns: earlier
+      .flatMap(({ tracking }) => tracking.pending)
+      .filter(({ kind }) => isProblemKind(kind)),
     entries: earlier.flatMap(({ entries }) => entries),
     leaders: [],
     readAtMs: readAt.length === 0 ? undefined : Math.max(...readAt),
