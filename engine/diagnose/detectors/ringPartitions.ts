@@ -7,6 +7,7 @@ import { ringOfRole } from "../../view/members/ringRoles.ts";
 import type { KafkaPartition } from "../../view/pool/ringCopy.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { memberByName, type Member } from "../evidence/member.ts";
+import { isOutOfRing } from "../evidence/pods.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Detection } from "../model/finding.ts";
 import { namesOf } from "../model/words.ts";
@@ -26,7 +27,11 @@ function ownerless(
   state: KafkaPartition["state"],
 ): KafkaPartition[] {
   const running = new Set(instances.map(({ name }) => name));
-  for (const { name } of idle) running.delete(name);
+  // An active member serves queries before its pod is ready.
+  const isOnlyUnready = (each: (typeof idle)[number]): boolean =>
+    each.isReady === false && !each.isDown && !isOutOfRing(each);
+  for (const each of idle) if (!isOnlyUnready(each)) running.delete(each.name);
+
   return partitions
     .filter((each) => each.state === state && !each.owners.some((name) => running.has(name)))
     .sort((a, b) => a.number - b.number);
