@@ -107,7 +107,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 /** Exit codes by the command's words; they must agree with the comment in the command's file. */
 export const EXIT_CODES: Readonly<Record<string, string>> = {
   observe:
-    "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged; with --alarm-on trouble too, 4 trouble, 5 can't tell or only failed clients",
+    "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged, 4 other trouble; if you also type --alarm-on trouble, 5 can't tell or only failed clients",
   "check-pool": "0 healthy, 1 a problem, 2 can't tell or wrong use",
   "check-join": "0 already one cluster or an intended join, 1 can't tell, 2 wrong use, 3 two clusters",
   diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",

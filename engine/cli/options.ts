@@ -46,16 +46,13 @@ export function viaOption(): Option {
 }
 
 export function askServersOption(): Option {
-  return new Option(
-    "--no-ask-servers",
-    "don't ask the servers of Consul or Nomad who leads, on their RPC port",
-  );
+  return new Option("--no-ask-servers", "don't ask the servers or peers that the agent lists");
 }
 
 /** For commands that read one list, and Raft from every server. */
 export function serverOptions(command: Command): Command {
   return command
-    .addOption(cidrOption("with a gossip address: IP ranges of servers that may be asked about Raft"))
+    .addOption(cidrOption("with a gossip address: further IP ranges of servers that may be asked about Raft"))
     .addOption(askServersOption());
 }
 
@@ -82,7 +79,9 @@ export function poolOptions(command: Command): Command {
     .addOption(ringOption())
     .addOption(askServersOption())
     .addOption(
-      cidrOption("IP ranges of members that may be contacted too; without it, only the given member is"),
+      cidrOption(
+        "IP ranges of members that may be pinged and asked; without it, only the given member and the listed servers are",
+      ),
     )
     .addOption(
       new Option("--environment <environment>", "environment of the pool; a production pool is never joined")
@@ -250,6 +249,6 @@ function readCondition(text: string): Condition {
 export function federationOption(): Option {
   return new Option(
     "--federation",
-    "show all of a Consul federation as one cluster: through the URL of any agent, or by gossip as far as it is in --cidr",
+    "also show the clients of Consul's other datacenters: through the URL of any agent, or by gossip as far as they are in --cidr",
   );
 }

@@ -29,6 +29,10 @@ export function showProgress(text: string): void {
   line?.update(escapeControlChars(text));
 }
 
+export function hasProgressLine(): boolean {
+  return line !== undefined;
+}
+
 /** Brings the line back after a message. */
 export function resumeProgress(): void {
   line ??= newLine?.();

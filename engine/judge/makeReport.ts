@@ -18,14 +18,12 @@
  * problem too.
  */
 import { asHeading, msg, type Message } from "../base/message.ts";
-import { hasRaft } from "../base/products.ts";
 import { NO_BACKGROUND } from "../view/report/background.ts";
 import { hasWanNames, isWanOff } from "../view/cluster/linkedPools.ts";
 import type { EarlierPings, Examined, Hints, LiveReadings } from "../view/report/inputs.ts";
 import type { Check, Step } from "../view/kinds/reportParts.ts";
 import type { Problem, Report } from "../view/report/report.ts";
-import { EMPTY_SURVEY, ownServers } from "../view/cluster/survey.ts";
-import { isLeaderRead } from "../view/pool/raft.ts";
+import { EMPTY_SURVEY } from "../view/cluster/survey.ts";
 import { isReadFromMemory, type PoolView } from "../view/pool/poolView.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 import { conditionsFor } from "./accept/acceptable.ts";
@@ -53,6 +51,7 @@ import { withSplitAsCause } from "./gather/peersApart.ts";
 import { NO_ANSWER } from "./gather/poolGaps.ts";
 import type { Gathered, Reason } from "./reason.ts";
 import { retiredIn, withoutRetired, type Retired } from "./explain/retired.ts";
+import { unprovedRows } from "./rate/proof.ts";
 import { hidesMembers, rowsOf } from "./rate/rows.ts";
 import { surveyPool } from "./gather/surveyPools.ts";
 import { withServers } from "./gather/servers.ts";
@@ -93,8 +92,7 @@ function reportOn(readings: Readings, given: Hints): Report {
   const hints =
     cluster !== undefined && isWanOff(cluster.own) ? { ...given, wan: whyNoWan(cluster.own) } : given;
   // The built-in members of a test cluster or a simulation have no Raft, so their report leaves out these rows.
-  const without =
-    cluster !== undefined && isReadFromMemory(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
+  const without = isBuiltIn(readings) ? (["servers", "leader", "wan"] as const) : [];
 
   const all = gather(readings);
   // Drop what only looks like trouble because a rebuilt server's old ("retired") name is still listed.
@@ -118,21 +116,27 @@ function reportOn(readings: Readings, given: Hints): Report {
     .map(withSplitAsCause)
     .map((reason) => ({ ...reason, toAccept: conditionsFor(reason, survey) }));
 
+  const whole = compose({ reasons: open, survey }, { aside, retired, cluster }, hints, without);
+
   // JSON and metrics answer for each pool, so each pool also gets a report of only the reasons that concern it.
   const shares = new Map<string, Report>();
-  if (cluster !== undefined && cluster.pools.length > 1)
+  if (cluster !== undefined && cluster.pools.length > 1) {
+    const context = { aside, retired: [], cluster, unproved: whole.unproved };
     for (const pool of cluster.pools)
-      shares.set(
-        pool.view.info.id,
-        compose(shareFor(pool, open, cluster), { aside, retired: [], cluster }, hints, without),
-      );
+      shares.set(pool.view.info.id, compose(shareFor(pool, open, cluster), context, hints, without));
+  }
 
-  const report = {
-    ...compose({ reasons: open, survey }, { aside, retired, cluster }, hints, without),
-    shares,
-  };
+  const report = { ...whole, shares };
   if (examined?.pasted !== undefined) return withPastedHeadline(report, examined.pasted);
   return cluster === undefined ? report : { ...withUntriedAddresses(report, cluster.view), whole: cluster };
+}
+
+function isBuiltIn({ cluster, examined }: Readings): boolean {
+  const testCluster = cluster?.own.info.testCluster ?? examined?.testCluster;
+  return (
+    (cluster !== undefined && isReadFromMemory(cluster.own)) ||
+    (testCluster !== undefined && !testCluster.real)
+  );
 }
 
 /** Lists the reasons from everything that was read. One trouble may still be listed several times. */
@@ -173,12 +177,14 @@ interface Context {
   readonly aside: readonly SetAside[];
   readonly retired: readonly Retired[];
   readonly cluster: WholeCluster | undefined;
+  /** For one pool's share: what the whole cluster lacks. No pool has all the proof by itself. */
+  readonly unproved?: readonly Check[];
 }
 
 /** Rates the reasons and writes the report. `without` are the checks that get a row only if they have a problem. */
 function compose(
   gathered: Gathered,
-  { aside, retired, cluster }: Context,
+  { aside, retired, cluster, ...given }: Context,
   hints: Hints,
   without: readonly Check[],
 ): Report {
@@ -196,11 +202,13 @@ function compose(
 
   const rows = rowsOf(problems, survey, hints, without);
   const isListRead = survey.alive > 0 && !problems.some(hidesMembers);
+  const unproved =
+    given.unproved ?? unprovedRows(rows, survey, isListRead, cluster !== undefined && isWanOff(cluster.own));
   const stepFor = (first: readonly Problem[]): Step =>
     nextStep([...first, ...problems], { survey, isListRead, cluster }, hints);
 
   return {
-    ...headlineOf(problems, rows, survey, hints),
+    ...headlineOf({ problems, rows, survey, unproved }, hints),
     detail: "",
     further: [],
     rows,
@@ -221,10 +229,7 @@ function compose(
       ...problems.map((first) => [first, stepFor([first])] as const),
       ...notes.map((note) => [note, toOpenPorts(note, cluster, hints)] as const),
     ]),
-    isRead:
-      isListRead &&
-      (!hasRaft(survey.kind) || ownServers(survey).every(isLeaderRead)) &&
-      survey.servers.every(({ failure }) => failure === undefined),
+    unproved,
     survey,
     shares: new Map(),
   };

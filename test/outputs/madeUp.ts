@@ -17,7 +17,7 @@ export function allClear(clusters: readonly string[]): Report {
     backgroundLines: { retired: "", federated: "", thisMachine: "", leftovers: "", accepted: "" },
     step: [],
     steps: new Map(),
-    isRead: true,
+    unproved: [],
     survey: { ...EMPTY_SURVEY, clusters },
     shares: new Map(),
   };

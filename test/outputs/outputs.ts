@@ -58,7 +58,10 @@ export async function outputsOf(readings: Readings): Promise<Outputs> {
 
   return {
     check: second === undefined ? await checkPool(whole, live) : undefined,
-    observe: { code: toObserveCode(report), alarmOnTroubleCode: toObserveCode(report, "trouble") },
+    observe: {
+      code: toObserveCode(report),
+      alarmOnTroubleCode: toObserveCode(report, { alarmOn: "trouble" }),
+    },
     json: observeJson(whole, report),
     metrics: metrics(pools),
     alarms: await alarms(report),

@@ -11,9 +11,12 @@ import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { formatAddress } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
-import { rangesToType } from "../../observe/client/connection/ranges.ts";
+import { missingRanges, rangesToType } from "../../observe/client/connection/ranges.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
 import { isAlertmanager, isRingView } from "../../view/members/ringRoles.ts";
+import { ipOf, looksLikeIp } from "../../base/hostPort.ts";
+import { serversOf } from "../../view/cluster/linkedPools.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 
 interface Access extends Omit<ApiFlags, "commandApis"> {
@@ -23,18 +26,21 @@ interface Access extends Omit<ApiFlags, "commandApis"> {
 }
 
 const GOSSIP = { via: "--via", keyFile: "--key-file", label: "--label" } as const;
-const API = {
-  http: "--http",
-  rpc: "--rpc",
-  kube: "--kube",
-  kubeContext: "--kube-context",
-  ring: "--ring",
+const API_FILES = {
   tokenFile: "--token-file",
   authFile: "--auth-file",
   caFile: "--ca-file",
   clientCertFile: "--client-cert-file",
   clientKeyFile: "--client-key-file",
   tlsServerName: "--tls-server-name",
+} as const;
+const API = {
+  http: "--http",
+  rpc: "--rpc",
+  kube: "--kube",
+  kubeContext: "--kube-context",
+  ring: "--ring",
+  ...API_FILES,
   via: "--via",
 } as const;
 
@@ -69,17 +75,14 @@ export class PoolWords {
     return joined(this.reading(view), wereAsked ? `--cidr ${cidr.join(",")}` : "");
   }
 
-  /** For `check-pool`, which takes the address as an argument. */
-  checking(view: PoolView): string {
+  /** For `check-pool`, which takes the address as an argument. `moreIps` are to be in its ranges too. */
+  checking(view: PoolView, moreIps: readonly string[] = []): string {
     const { place, access } = this;
     const { members } = rosterOfView(view);
     const running = members.find(({ state, ip }) => state === "alive" && ip !== "");
     const ranges = [
       ...access.cidr,
-      ...rangesToType(
-        members.map(({ ip }) => ip),
-        access.cidr,
-      ),
+      ...rangesToType([...members.map(({ ip }) => ip), ...moreIps], access.cidr),
     ];
     const address =
       place === undefined ? running && formatAddress(running) : bestInformedAddress(view, place);
@@ -108,11 +111,8 @@ export class PoolWords {
     );
   }
 
-  /**
-   * What a report needs to print commands with the user's own arguments. `view` is absent after pings. `isCheck`: the
-   * command is `check-pool`, so that arguments are enough.
-   */
-  hints(view?: PoolView, isCheck = false): Hints {
+  /** What a report needs to print commands with the user's own arguments. */
+  hints(whole?: WholeCluster): Hints {
     const { place, access } = this;
     const isInKubernetes = access.kube !== undefined;
     const ranges = access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "";
@@ -121,14 +121,16 @@ export class PoolWords {
         ? wordsOf(API, access)
         : joined(quoteIfNeeded(place), wordsOf(GOSSIP, access), access.ring === true ? "--ring" : "", ranges);
 
-    const mendable = view?.problems.find(({ kind, advice }) => kind === "partial" && advice !== "");
+    const mendable = whole?.own.problems.find(({ kind, advice }) => kind === "partial" && advice !== "");
+    const hasAllServers = whole === undefined || missingRanges(serverIpsIn(whole), access.cidr).length === 0;
     return {
+      ...(!hasAllServers && !isInKubernetes && { links: this.howToPing(whole) }),
       ...(mendable && { toSettle: [{ text: mendable.advice }] }),
       leader: place === undefined ? undefined : t`add the URL of an agent`,
       wan: t`add the URL of a server`,
       network: isInKubernetes
         ? t`in a pod, run \`lanekeeper check-pool POD-IP:PORT --cidr POD-RANGE\``
-        : view && this.howToPing(view, isCheck),
+        : whole && this.howToPing(whole),
       source,
       leaveAll: isInKubernetes ? undefined : `lanekeeper force-leave --failed ${this.wholeCluster()}`,
       openPorts: isInKubernetes ? undefined : `lanekeeper firewall --allow ${this.wholeCluster()}`,
@@ -156,18 +158,34 @@ export class PoolWords {
     );
   }
 
-  private howToPing(view: PoolView, isCheck: boolean): string {
-    const { place, access } = this;
+  /** The whole command that leaves nothing unchecked: it keeps the URLs, and pings the other datacenters' servers too. */
+  private howToPing(whole: WholeCluster): string {
+    const { place, others, access } = this;
+    const { own: view } = whole;
     const hasKey = (access.keyFile ?? view.info.testCluster?.real?.keyFile) !== undefined;
-    const needsKey = place === undefined && !hasKey && view.info.encrypted !== false && !isRingView(view);
+    const needsKey =
+      view.info.attach === "api" && !hasKey && view.info.encrypted !== false && !isRingView(view);
     // A tunnel carries no UDP.
+    const direct = { ...access, via: undefined };
+
+    const gossip = place ?? others.find((each) => apiOf(each) === undefined);
+    // A bare `--http` would look like a lost argument.
+    const url =
+      access.http === true
+        ? whole.pools.find((pool) => pool.view.info.attach === "api")?.view.info.name
+        : access.http;
+    const more = [url ?? [], others.filter((each) => each !== gossip)].flat();
+    const keepsApis = !isRingView(view) && access.rpc === undefined;
     const words = joined(
-      new PoolWords(place, { ...access, via: undefined }).checking(view),
+      ...(keepsApis ? more.map((each) => quoteIfNeeded(apiOf(each) ? withoutLogin(each) : each)) : []),
+      new PoolWords(gossip, direct).checking(view, serverIpsIn(whole)),
       needsKey ? "--key-file FILE" : "",
+      keepsApis ? wordsOf(API_FILES, access) : "",
     );
     const command = `\`lanekeeper check-pool ${words}\``;
-    if (access.via !== undefined) return t`on a host that reaches the members, run ${command}`;
-    return isCheck && place === undefined ? t`add \`${words}\`` : t`run ${command}`;
+    return access.via === undefined
+      ? t`run ${command}`
+      : t`on a host that reaches the members, run ${command}`;
   }
 
   /** For commands that need a gossip address. */
@@ -195,6 +213,16 @@ function bestInformedAddress({ reporters }: PoolView, place: string): string {
   const most = Math.max(...known.map(({ count }) => count));
   const best = known.find(({ count }) => count === most);
   return best === known[0] ? place : (best?.address ?? place);
+}
+
+/** The servers of all datacenters, as the lists and Raft have them. */
+function serverIpsIn({ pools }: WholeCluster): string[] {
+  return pools
+    .flatMap(({ view }) => [
+      ...serversOf(view).map(({ ip }) => ip),
+      ...(view.raftAnswers ?? []).flatMap(({ peers }) => peers.map(({ address }) => ipOf(address))),
+    ])
+    .filter(looksLikeIp);
 }
 
 function joined(...parts: readonly string[]): string {

@@ -23,8 +23,8 @@ import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
 import { ClusterFolder, type StateOptions } from "./clusterFolder.ts";
-import { expiredCertificates } from "./expiredCertificates.ts";
 import type { LocalSession } from "./localSession.ts";
+import { otherDatacenters } from "./otherDatacenters.ts";
 import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
@@ -80,23 +80,21 @@ export async function checkCluster(
     return { run: links ? withLinkRun(run, links) : run, readings: { ...readings, links: links?.examined } };
   };
 
-  const cluster = await whileReading(access.value, () => openWithApis(access.value, options));
+  const cluster = await whileReading(access.value, () => openCluster(access.value, options));
   try {
-    const readBeside = () => cluster && readSessions(cluster);
-    const reading = readBeside();
+    const reading = readSessions(cluster);
     const background = reading?.readings.background ?? { ...NO_BACKGROUND, accepted: options.accept ?? [] };
-    for (const note of cluster === undefined ? [] : notesOn(cluster, reading?.whole)) warn(note);
-    for (const note of await expiredCertificates(cluster?.named ?? [])) warn(note);
+    for (const note of notesOn(cluster, reading?.whole)) warn(note);
 
     // There is no gossip address, or none answers.
     if (reading?.whole?.own.info.attach === "api") {
       const { whole, readings } = reading;
       const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
-      return ok({ ...checked, answering: addresses.filter((_, at) => isReadIn(whole, cluster?.named[at])) });
+      return ok({ ...checked, answering: addresses.filter((_, at) => isReadIn(whole, cluster.named[at])) });
     }
     if (pings === undefined) return fail(failureText(failuresIn(cluster)));
 
-    const known = { missingServers: missingIn(reading?.whole), readRaft: () => cluster && raftIn(cluster) };
+    const known = { missingServers: missingIn(reading?.whole), readRaft: () => raftIn(cluster) };
     const observers = reading?.whole?.own.observers?.map(({ name }) => name);
     const { onListed, onProgress } = pingProgress(background);
     const { checkPool } = await loadPings();
@@ -105,11 +103,11 @@ export async function checkCluster(
 
     const checked = {
       run: run.value,
-      readings: { ...readBeside()?.readings, background, examined: run.value.examined },
+      readings: { ...readSessions(cluster)?.readings, background, examined: run.value.examined },
     };
     return ok(pings.plane === "wan" ? checked : await withLinks(checked, run.value.wanAddresses));
   } finally {
-    await cluster?.end();
+    await cluster.end();
   }
 }
 
@@ -117,21 +115,16 @@ function isReadIn({ pools }: WholeCluster, session: LocalSession | undefined): b
   return pools.some(({ view }) => view.info.id === session?.view?.info.id);
 }
 
-/** Undefined if there is no API, and nothing is remembered: the pings read the members' lists by themselves. */
-function openWithApis(access: ClusterAccess, options: CheckPoolOptions): Promise<WatchedCluster> | undefined {
+function openCluster(access: ClusterAccess, options: CheckPoolOptions): Promise<WatchedCluster> {
   const { onePool, accept, federation } = options;
-  const state = ClusterFolder.open(requestsOf(access), "check", options);
-  const hasApi = access.spareApis.length > 0 || access.ways.some(({ api }) => api !== undefined);
-  if (!hasApi && state === undefined) return undefined;
-
   return WatchedCluster.open(access, {
-    state,
+    state: ClusterFolder.open(requestsOf(access), "check", options),
     isOnePool: onePool === true,
     arePeers: true,
     accepted: accept,
-    otherClients: federation === true ? "counted" : "named",
-    wantsFederation: ({ api }) => api?.kind === "consulHttp",
-    // A guest only shows which APIs are of its cluster, so it leaves the other members to the pings.
+    ...otherDatacenters(access, federation),
+    isOneLook: true,
+    // A guest reads only the list at its address, and leaves the other members to the pings.
     attach: (request) => attachPool(request.api === undefined ? { ...request, confirmedCidrs: [] } : request),
   });
 }
@@ -173,8 +166,8 @@ function raftIn(cluster: WatchedCluster): readonly RaftAnswer[] | undefined {
 }
 
 /** Why the addresses that the user gave didn't answer. */
-function failuresIn(cluster: WatchedCluster | undefined): PoolProblem[] {
-  return cluster?.named.flatMap(({ problem }) => problem ?? []) ?? [];
+function failuresIn(cluster: WatchedCluster): PoolProblem[] {
+  return cluster.named.flatMap(({ problem }) => problem ?? []);
 }
 
 /** The command for one API that got no token serves the others too. */
@@ -184,7 +177,7 @@ function failureText(problems: readonly PoolProblem[]): string {
 }
 
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
-function notesOn({ named, notes, state }: WatchedCluster, whole: WholeCluster | undefined): string[] {
+function notesOn({ named, notes, state, watch }: WatchedCluster, whole: WholeCluster | undefined): string[] {
   const views = named.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
   const problems = views.flatMap((view) => {
     if (isRaftOnly(view) && whole?.own.info.attach !== "api") return [];
@@ -196,6 +189,9 @@ function notesOn({ named, notes, state }: WatchedCluster, whole: WholeCluster | 
   return [
     ...(state?.taken === undefined ? [] : [textOf(state.taken)]),
     ...notes,
+    ...named
+      .flatMap((session) => (session.pool.api ? [] : watch.unreadOf(session)))
+      .map(({ sentence }) => sentence),
     ...problems.map(problemText),
   ];
 }

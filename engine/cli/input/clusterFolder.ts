@@ -14,6 +14,7 @@ import { acceptWords } from "../../view/text/commandWords.ts";
 import { durationText } from "../../view/text/formatting.ts";
 import { setCommandWords } from "../terminal.ts";
 import {
+  areKeptApart,
   clustersFolder,
   isDevAgent,
   isLasting,
@@ -97,6 +98,15 @@ export class ClusterFolder {
     const isMoved =
       this.options.clusterName !== undefined && !this.requests.some((each) => clusters.some(isAt(each)));
     return (isMoved ? clusters : clusters.filter(isAt(request))).flat().map((way) => way.poolId);
+  }
+
+  wereApart(...poolIds: [string, string]): boolean {
+    const [a, b] = poolIds.map((id) => this.requests.find(({ poolId }) => poolId === id));
+    return (
+      a !== undefined &&
+      b !== undefined &&
+      areKeptApart(clustersFolder(this.options.stateDir), placeOf(a), placeOf(b))
+    );
   }
 
   /** Notes through which addresses each cluster is read, and writes what is still unsaved. */

@@ -45,6 +45,20 @@ export function clustersFolder(stateDir: string | undefined): string {
   return path.join(path.resolve(stateDir ?? usualStateFolder()), "clusters");
 }
 
+/** Whether watchers have known these places as two clusters, neither of which had a member at the other's. */
+export function areKeptApart(root: string, a: string, b: string): boolean {
+  const clusters = allIn(root)
+    .filter(({ index }) => !isExpired(index))
+    .flatMap(({ index }) =>
+      index.ways.map((ways) =>
+        ways.flatMap(({ poolId, place }) => [place, ...(index.memberPlaces?.[poolId] ?? [])]),
+      ),
+    );
+  const hasOnly = (own: string, other: string): boolean =>
+    clusters.some((places) => places.includes(own) && !places.includes(other));
+  return hasOnly(a, b) && hasOnly(b, a);
+}
+
 /**
  * The folder of the cluster with this name. Without a name, that of the latest watcher of one of these places, or else,
  * with `anyMember`, of a pool that has a member there.

@@ -1,5 +1,6 @@
 /** One pool that a command reads, in the command's own thread. */
 import type { Result } from "../../base/result.ts";
+import type { Way } from "../../io/network/rememberedServers.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import type { PoolAddress } from "../../observe/cluster/session.ts";
@@ -12,7 +13,11 @@ import type { MonitoredSession } from "../../observe/monitor/monitor.ts";
 import type { MeantPool } from "../../view/separation/declaredPools.ts";
 import { withTypedCommand } from "../typedCommand.ts";
 
-export type Attacher = (request: AttachRequest) => Promise<Result<PoolSource, PoolProblem>>;
+/** `onMove` is told if another server is read in place of the requested one. */
+export type Attacher = (
+  request: AttachRequest,
+  onMove: (way: Way) => void,
+) => Promise<Result<PoolSource, PoolProblem>>;
 
 /** Between two attempts to reach a pool that is down, ms. */
 export const RETRY_MS = 30_000;
@@ -35,6 +40,8 @@ export class LocalSession implements MonitoredSession {
   /** Called after each change of the view. */
   onChange = (): void => undefined;
 
+  /** Set once another server is read in place of the one in `request`. */
+  movedTo: Way | undefined;
   /** For questions. Only this session may take its snapshots and deltas. */
   reader: PoolSource | undefined;
   readonly mirror = new PoolMirror(() => this.source?.snapshot());
@@ -82,6 +89,15 @@ export class LocalSession implements MonitoredSession {
     this.reader?.setRaft?.(raft);
   }
 
+  /** Goes on with another server's reader. The subscribers get its view, and then its changes. */
+  async moveTo(way: Way, reader: PoolSource): Promise<void> {
+    if (this.hasEnded) return reader.detach();
+    await this.reader?.detach();
+    this.movedTo = way;
+    this.follow(reader);
+    this.onChange();
+  }
+
   async end(): Promise<void> {
     if (this.hasEnded) return;
     this.hasEnded = true;
@@ -90,7 +106,7 @@ export class LocalSession implements MonitoredSession {
   }
 
   private async tryToAttach(): Promise<void> {
-    const attached = await this.attach(this.request);
+    const attached = await this.attach(this.request, (way) => (this.movedTo = way));
     if (this.hasEnded) return attached.ok ? attached.value.detach() : undefined;
 
     this.tries += 1;
@@ -103,12 +119,13 @@ export class LocalSession implements MonitoredSession {
   }
 
   private follow(reader: PoolSource): void {
-    const source = new WatchedSource(reader);
+    reader.takeEvents();
+    const source = this.source ?? new WatchedSource(reader);
+    source.source = reader;
     this.reader = reader;
     this.source = source;
 
     source.add(this.mirror);
-    source.takeEvents();
     source.snapshot();
     source.onChange(() => {
       if (this.hasEnded) return;

@@ -1,12 +1,18 @@
-/** Says on a terminal what the first reading of a cluster is waiting for. With a cut link, that takes half a minute. */
+/** Says on a terminal what the first reading of a cluster is waiting for, and what its member list shows meanwhile. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { ClientRequest } from "node:http";
 import { listed, t } from "../../base/message.ts";
 import { requestsOf, type ClusterAccess } from "../../io/network/access/clusterAccess.ts";
-import { resumeProgress, showProgress } from "../progress.ts";
+import { attachPool } from "../../io/network/attach.ts";
+import { makeReport } from "../../judge/makeReport.ts";
+import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import { hasProgressLine, resumeProgress, showProgress } from "../progress.ts";
 
 /** Node announces each HTTP request here. */
 const REQUESTS = "http.client.request.start";
+/** A healthy cluster has been read by this time, ms. */
+const FIRST_LOOK_MS = 1_000;
 
 export async function whileReading<Read>(
   access: ClusterAccess,
@@ -20,10 +26,17 @@ export async function whileReading<Read>(
     : first;
 
   const open = new Set<ClientRequest>();
+  let soFar = "";
+  let isReading = true;
   const show = (): void => {
     const [oldest] = open;
-    showProgress(oldest === undefined ? between : waitingFor(oldest));
+    if (isReading) showProgress(`${soFar}${oldest === undefined ? between : waitingFor(oldest)}`);
   };
+  const look = async (): Promise<void> => {
+    soFar = ways[0] && hasProgressLine() ? await firstLook(ways[0]) : "";
+    show();
+  };
+  const timer = setTimeout(() => void look(), FIRST_LOOK_MS);
   const onRequest = (message: unknown): void => {
     const { request } = message as { request: ClientRequest };
     open.add(request.once("close", () => open.delete(request) && show()));
@@ -36,9 +49,23 @@ export async function whileReading<Read>(
   try {
     return await read();
   } finally {
+    isReading = false;
+    clearTimeout(timer);
     unsubscribe(REQUESTS, onRequest);
-    open.clear();
   }
+}
+
+/** Reads only the member list, which no outage holds up. It is never an all-clear. */
+async function firstLook(request: AttachRequest): Promise<string> {
+  if (request.api?.kind !== "consulHttp") return "";
+  const attached = await attachPool({ ...request, watch: "listOnly" });
+  if (!attached.ok) return "";
+
+  const view = attached.value.snapshot();
+  await attached.value.detach();
+  const { problems, survey } = makeReport({ cluster: new WholeCluster({ view }) }, { isOneLook: true });
+  const trouble = problems.find(({ status }) => status !== "unchecked");
+  return `${t`So far: ${trouble?.label ?? t`${survey.alive} alive`}.`} `;
 }
 
 /** An agent forwards a request with `?dc=ams` to that datacenter, which is then the one that is slow. */

@@ -1,4 +1,5 @@
 /** Runs the engine's `Monitor` for a command or an MCP tool: one session for each way into the cluster. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { t } from "../../base/message.ts";
 import { attachAtAnyServer } from "../../io/network/rememberedServers.ts";
 import {
@@ -18,9 +19,12 @@ import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { warn } from "../terminal.ts";
 import type { ClusterFolder } from "./clusterFolder.ts";
 import { addressOfRequest, LocalSession, type Attacher } from "./localSession.ts";
+import { movedSentence, ServerMover, sparesNotes } from "./spares.ts";
 
 export interface WatchOptions
-  extends Pick<MonitorHost<LocalSession>, "requiresWan" | "isOnePool">, Pick<AttachRequest, "otherClients"> {
+  extends
+    Pick<MonitorHost<LocalSession>, "requiresWan" | "readsOnlyWanList" | "isOnePool">,
+    Pick<AttachRequest, "otherClients" | "isOneLook"> {
   /** Whether to read the WAN pool, and by gossip the other datacenters, along with this pool. */
   readonly wantsFederation?: (request: AttachRequest) => boolean;
   /** Metrics and alarms have to outlast an outage, so their pools are asked until they answer. */
@@ -37,15 +41,18 @@ export interface WatchOptions
 
 /** Changes are gathered for this long before the watch acts on them, ms. */
 const RENEW_MS = 250;
+const WAN_LIST_MS_MAX = 5_000;
 
-const attachRemembered: Attacher = (request) =>
-  attachAtAnyServer(request, (url) =>
-    warn(t`${request.poolName} doesn't answer, so this watch reads ${url}`),
-  );
+const attachRemembered: Attacher = (request, onMove) =>
+  attachAtAnyServer(request, (way) => {
+    warn(movedSentence(request.poolName, way));
+    onMove(way);
+  });
 
 export class WatchedCluster implements MonitorHost<LocalSession> {
   readonly areStoredAsOne = (...ids: string[]): boolean =>
     this.options.isOneCluster === true && ids.every((id) => this.named.some(({ pool }) => pool.id === id));
+  readonly wereApart = (a: string, b: string): boolean => this.state?.wereApart(a, b) === true;
   readonly monitor: Monitor<LocalSession>;
   /** One for each address of the `ClusterAccess`, in its order. */
   readonly named: readonly LocalSession[];
@@ -58,6 +65,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   private readonly spares: LocalSession[] = [];
   /** The spare APIs that have failed, although they are at a server of the pool that `guest` reads. */
   private readonly failedSpares: { guest: LocalSession; pool: PoolAddress; problem: PoolProblem }[] = [];
+  private readonly mover = new ServerMover((session) => this.memoryToStart(session.request, session.pool.id));
   private started: readonly LocalSession[] = [];
   private phase: "opening" | "open" | "ended" = "opening";
   private timer: NodeJS.Timeout | undefined;
@@ -67,7 +75,8 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     const cluster = new WatchedCluster(access, options);
     await Promise.all(cluster.named.map((session) => session.settled()));
     await cluster.addSpareApi();
-    while (await cluster.monitor.read());
+    await cluster.readFurtherPools();
+    cluster.notes.push(...sparesNotes(cluster.watch.clusters()));
 
     cluster.phase = "open";
     return cluster;
@@ -88,7 +97,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     this.named = requestsOf(access).map((request) =>
       this.start(
         addressOfRequest(request),
-        { ...request, watch, otherClients: options.otherClients },
+        { ...request, watch, otherClients: options.otherClients, isOneLook: options.isOneLook },
         options,
       ),
     );
@@ -149,6 +158,14 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     return this.options.requiresWan === true;
   }
 
+  get readsOnlyWanList(): boolean {
+    return this.options.readsOnlyWanList === true;
+  }
+
+  get asksServers(): boolean | undefined {
+    return this.access.asksServers;
+  }
+
   get readsOtherDatacenters(): boolean {
     return this.options.otherClients !== undefined;
   }
@@ -172,7 +189,9 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
 
     const { host, port, kind, plane } = pool;
     const poolName = plane === "wan" ? "WAN" : pool.name;
-    const own = { poolId: poolName, poolName, kind, plane, seed: { host, port } };
+    // Each of several clusters has a WAN pool.
+    const poolId = named === this.named[0] || plane === "lan" ? poolName : `${namedId} ${poolName}`;
+    const own = { poolId, poolName, kind, plane, seed: { host, port }, ...named.movedTo };
     return Promise.resolve(
       this.start(pool, { ...named.request, ...own, seedMember: undefined, watch: "listOnly" }),
     );
@@ -222,8 +241,18 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
       void this.monitor.read();
+      if (this.options.isOneLook !== true) this.mover.renew(this.list(), Date.now());
       this.onChange();
     }, RENEW_MS);
+  }
+
+  /** A WAN port that is filtered never answers, and must not hold up the answer about everything else. */
+  private async readFurtherPools(): Promise<void> {
+    const readAll = async (): Promise<void> => {
+      while (this.phase !== "ended" && (await this.monitor.read()));
+    };
+    const patience = this.readsOnlyWanList ? [sleep(WAN_LIST_MS_MAX, undefined, { ref: false })] : [];
+    await Promise.race([readAll(), ...patience]);
   }
 
   /** Servers that need TLS tell a guest nothing. An API that the user has named elsewhere may. */

@@ -1,6 +1,6 @@
 /** Explains each log line or error of a text. For an unknown one, names the most similar known ones. */
 import type { Message } from "../../base/message.ts";
-import { outcomeOf } from "../../view/report/verdicts.ts";
+import { isNothingFound } from "../../view/report/verdicts.ts";
 import { CATALOG } from "../catalog/catalog.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { LogMessage, LogMessageGroup, MessageSummary } from "../input/logs/messageGroups.ts";
@@ -56,7 +56,7 @@ export function explainMessages(
     messages: count,
     unknown,
     isCutOff,
-    isWell: diagnosis !== undefined && outcomeOf(diagnosis.report) === "well",
+    isWell: diagnosis !== undefined && isNothingFound(diagnosis.report),
   };
 }
 

@@ -45,23 +45,31 @@ function* startsAtOneAddress(tally: Tally): Generator<NamedDetection> {
   }
 }
 
-/** We saw it stopped three times. Fewer are enough if the pool has noticed more. */
+/** We saw it stopped three times. Fewer are enough if the pool has noticed more, and it has run again after one. */
 function keepsStopping(tally: Tally, member: string): boolean {
-  const stops = stopsOf(tally, member);
-  if (keepsReturning(tally, member)) return stops >= 1;
+  const refusals = refusalsOf(tally, member);
+  const stops = refusals.filter((isRefused, at) => isRefused && refusals[at - 1] !== true).length;
+  // A member that kept pausing, and then died, has never restarted.
+  if (keepsReturning(tally, member)) return stops > 1 || (stops === 1 && hasReturnedSinceStop(tally, member));
   return tally.count("rise", member) >= REFUTATIONS_MIN ? stops >= 2 : stops >= RETURNS_MIN;
+}
+
+function hasReturnedSinceStop(tally: Tally, member: string): boolean {
+  const probes = tally.ownProbes(member).filter(({ outcome }) => outcome !== "silent");
+  const stoppedAtMs = probes.find(({ outcome }) => outcome === "refused")?.atMs ?? -Infinity;
+  const returns = tally.all("returned").filter((each) => each.member === member);
+  return probes.at(-1)?.outcome !== "refused" || returns.some(({ atMs = Infinity }) => atMs > stoppedAtMs);
 }
 
 function keepsReturning(tally: Tally, member: string): boolean {
   return tally.count("returned", member) >= RETURNS_MIN;
 }
 
-/** How often its host began to refuse connections. */
-function stopsOf(tally: Tally, member: string): number {
-  const refusals = tally
+/** For each of our probes that got an answer, whether its host refused the connection. */
+function refusalsOf(tally: Tally, member: string): boolean[] {
+  return tally
     .ownProbes(member)
     .flatMap(({ outcome }) => (outcome === "silent" ? [] : [outcome === "refused"]));
-  return refusals.filter((isRefused, at) => isRefused && refusals[at - 1] !== true).length;
 }
 
 function keepsRefuting(tally: Tally, member: string): boolean {

@@ -33,7 +33,11 @@ import type { MemberPool } from "./gossip/memberPool.ts";
 import { NomadAgent } from "./api/consulNomad/nomadAgent.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 import { OtherServers } from "./api/consulNomad/otherServers.ts";
-import { proxyFor } from "./http/proxy.ts";
+import { ServerPermit } from "./api/consulNomad/serverPermit.ts";
+import { isResolvedHere, namedRoute } from "./namedRoute.ts";
+import type { NameAccess } from "./nameWatch.ts";
+import { isRingView } from "../../view/members/ringRoles.ts";
+import { askableServers } from "../../observe/client/connection/listedServers.ts";
 import type { Tunnel } from "./transport/tunnel.ts";
 import {
   consequencesOfJoining,
@@ -47,7 +51,7 @@ import { isRefusal, tokenWithheld } from "../../observe/client/connection/apiPro
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/connection/problems.ts";
 import { isRemembered } from "../../observe/client/connection/poolMemory.ts";
-import { contactable, coveringRanges, validCidrs } from "../../observe/client/connection/ranges.ts";
+import { coveringRanges, missingRanges, validCidrs } from "../../observe/client/connection/ranges.ts";
 import { needsUdp, notThatMember } from "../../observe/client/connection/tunnels.ts";
 import type {
   ApiAccess,
@@ -82,16 +86,21 @@ export async function attachPool(
       ...seed,
       resolve: async () => (isResolvedHere(request) ? resolveHost(seed.host) : ok([])),
       readAt: (ip) => readOnceAt(ip, request),
+      askPeers: peerAsker(request, attached.value.snapshot()),
     });
   return attached;
 }
 
-/**
- * Whether this machine can know the seed's IP addresses. Behind a tunnel or a proxy, the far end resolves a host name.
- */
-function isResolvedHere({ seed, via, api }: AttachRequest): boolean {
-  const proxy = api !== undefined && "url" in api ? proxyFor(new URL(api.url)) : ok(undefined);
-  return parseIp(seed.host).ok || (via === undefined && proxy.ok && proxy.value === undefined);
+/** Undefined unless a ring or an Alertmanager is judged, and its peers may be asked. */
+function peerAsker(request: AttachRequest, view: PoolView): NameAccess["askPeers"] {
+  const { asksServers, watch } = request;
+  if (asksServers === false || watch === undefined || watch === "listOnly" || !isRingView(view))
+    return undefined;
+
+  return async (running) => {
+    const { askListedPeers } = await import("./listedPeers.ts");
+    return askListedPeers(running, request, view, attachGuest);
+  };
 }
 
 /**
@@ -134,10 +143,12 @@ async function attachAtAnyMember(
   const atSeed = await attachGuest(request, trace);
   if (atSeed.ok || memory === undefined || !isTransient(atSeed.error)) return atSeed;
 
+  // Outside the confirmed ranges, only servers that were asked by default are remembered.
+  const listedIp = request.asksServers !== false && memory.listedIp === seed.host ? seed.host : undefined;
   let keyProblem: PoolProblem | undefined;
-  for (const { ip, port } of memory.members.filter(contactable(seed.host, confirmedCidrs))) {
+  for (const { ip, port } of memory.members.filter(askableServers(seed.host, confirmedCidrs, listedIp))) {
     if (ip === seed.host && port === seed.port) continue;
-    const attached = await attachGuest({ ...request, seed: { host: ip, port } }, trace);
+    const attached = await attachGuest({ ...request, seed: { host: ip, port }, isSeedFound: true }, trace);
     if (!attached.ok && isAboutKey(attached.error)) keyProblem ??= attached.error;
     if (!attached.ok) continue;
     if (isRemembered(memory, attached.value.snapshot())) return attached;
@@ -236,10 +247,7 @@ async function attachHttp(
   tunnel: Tunnel | undefined,
 ): Promise<Result<ApiPool, PoolProblem>> {
   const { host, port } = request.seed;
-  const ips = async (): Promise<readonly string[]> => {
-    const resolved = isResolvedHere(request) ? await resolveHost(host) : undefined;
-    return resolved?.ok ? resolved.value : [];
-  };
+  const ips = async (): Promise<readonly string[]> => (await namedRoute(request)).ips;
   const choice = await chooseSecret(api, { seed: request.seed, ips, tunnel });
   const agent = choice.ok
     ? withReasonOf(choice.value, await attachAgent(request, api, choice.value.login, tunnel))
@@ -278,13 +286,15 @@ async function attachAgent(
     const more = { basicAuth: secretOf(basicAuth), tokenOf: product, tokenFile, tlsFiles, partition, tunnel };
     return new ConsulHttp(new URL(api.url), secretOf(token), api.tls, { ...more, region });
   };
-  const serversBeside = (named: ConsulHttp) => request.watch && new OtherServers(named, request);
-
   const http = open(login);
   if (request.watch === "listOnly")
     return startPolling(request, new ConsulAgent(http, request.plane, "listOnly"));
 
-  const agent = new ConsulAgent(http, request.plane, serversBeside(http), request.otherClients);
+  const permit = request.watch && new ServerPermit(request, await namedRoute(request));
+  const serversBeside = (named: ConsulHttp) =>
+    permit && request.watch !== "ownRaft" ? new OtherServers(named, permit) : undefined;
+
+  const agent = new ConsulAgent(http, request.plane, serversBeside(http) ?? permit, request.otherClients);
   const consul = await startPolling(request, agent);
   // If the member list was refused, its format can't identify Nomad. Try /v1/regions, which only Nomad has.
   const isNomad =
@@ -297,7 +307,7 @@ async function attachAgent(
   const nomad = open(login.product === "consul" ? withoutToken : login, request.watch && api.region);
   return startPolling(
     { ...request, kind: "nomad", plane: "wan" },
-    new NomadAgent(nomad, serversBeside(nomad)),
+    new NomadAgent(nomad, serversBeside(nomad), permit),
   );
 }
 
@@ -308,7 +318,7 @@ async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Re
     intervalMs,
     membersMax,
     memory,
-    isJudged: watch !== undefined,
+    isJudged: watch !== undefined && watch !== "ownRaft",
   });
   const problem = await pool.start();
   if (problem === undefined) return ok(pool);
@@ -362,6 +372,7 @@ async function createGuestPool(
   trace?: (line: string) => void,
 ): Promise<GuestPool> {
   const { GuestPool } = await import("./gossip/guestPool.ts");
+  const isFound = request.isSeedFound === true || request.watch === "listOnly";
   return new GuestPool({
     keyFile: request.keyFile,
     info: poolInfo(request, request.keys.length > 0),
@@ -369,6 +380,8 @@ async function createGuestPool(
     seedName: request.seed.host,
     security: guestSecurity(request),
     confirmed: validCidrs(request.confirmedCidrs),
+    asksServers: request.asksServers,
+    readsOnly: isFound && missingRanges([ip], request.confirmedCidrs).length > 0,
     intervalMs: request.intervalMs,
     membersMax: request.membersMax,
     tunnel,

@@ -7,13 +7,20 @@
  * - `asPeer`: it lists itself, so it is a peer that runs apart from this pool.
  * - `forOthers`: it lists only other addresses, as a load balancer would.
  * - `none`: it gives no list.
+ *
+ * It also asks the peers that the pool does list, less often.
  */
 import { parseIp } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
+import type { Member } from "../../diagnose/evidence/member.ts";
 import { runningPeers } from "../../view/members/namedPeers.ts";
+import type { AskedPeer } from "../../view/pool/askedPeers.ts";
 import type { NamedAddress, NamedHost, PoolProblem, PoolView } from "../../view/pool/poolView.ts";
+import { wallMs } from "../clock.ts";
 
 const LOOK_EVERY_MS = 15_000;
+/** The listed peers are asked this often, and at the next look if others are listed. */
+const PEERS_EVERY_MS = 60_000;
 /** The most addresses that are asked in one round. */
 const ASKED_MAX = 16;
 
@@ -21,23 +28,25 @@ export interface NameAccess extends Pick<NamedHost, "host" | "port"> {
   resolve(): Promise<Result<readonly string[], PoolProblem>>;
   /** Reads the member list at one of the addresses, once. */
   readAt(ip: string): Promise<Result<PoolView, PoolProblem>>;
+  /** Asks those of the running peers that may be asked. Absent if none may be. */
+  readonly askPeers?: ((running: readonly Member[]) => Promise<AskedPeer[]>) | undefined;
 }
 
 export class NameWatch {
   private ips: readonly string[] = [];
+  private asked = { among: "", dueAtMs: 0, peers: [] as readonly AskedPeer[] };
   private timer: NodeJS.Timeout | undefined;
   private hasEnded = false;
 
   constructor(
     private readonly access: NameAccess,
-    /** The addresses that the pool's running members advertise. */
-    private readonly listIps: () => readonly string[],
+    private readonly listRunning: () => readonly Member[],
     private readonly onLook: (named: NamedHost) => void,
   ) {}
 
   /**
-   * Resolves the name, asks the addresses that the pool doesn't list, and calls `onLook`. Unless the host is an IP
-   * address, it then schedules the next round. If DNS fails, the previous addresses are used.
+   * Resolves the name, asks the addresses that the pool doesn't list, and calls `onLook`. Unless nothing
+   * can change, it then schedules the next round. If DNS fails, the previous addresses are used.
    */
   async look(): Promise<void> {
     clearTimeout(this.timer);
@@ -46,19 +55,33 @@ export class NameWatch {
     if (resolved.ok) this.ips = resolved.value;
 
     // A peer with both IPv4 and IPv6 advertises only one of them, so ignore an address family that no member uses.
-    const listed = this.listIps();
+    const running = this.listRunning();
+    const listed = running.map(({ ip }) => ip);
     const ips = this.ips.filter((ip) => listed.some((each) => each.includes(":") === ip.includes(":")));
     const asked = ips.length > 1 ? ips.filter((ip) => !listed.includes(ip)).slice(0, ASKED_MAX) : [];
-    const addresses = await Promise.all(ips.map(async (ip) => (asked.includes(ip) ? this.ask(ip) : { ip })));
+    const [addresses, peers] = await Promise.all([
+      Promise.all(ips.map(async (ip) => (asked.includes(ip) ? this.ask(ip) : { ip }))),
+      this.askPeers(running),
+    ]);
     if (this.hasEnded) return;
 
-    this.onLook({ host, port, addresses });
-    if (!parseIp(host).ok) this.timer = setTimeout(() => void this.look(), LOOK_EVERY_MS).unref();
+    this.onLook({ host, port, addresses, ...(peers.length > 0 && { peers }) });
+    if (!parseIp(host).ok || this.access.askPeers !== undefined)
+      this.timer = setTimeout(() => void this.look(), LOOK_EVERY_MS).unref();
   }
 
   end(): void {
     this.hasEnded = true;
     clearTimeout(this.timer);
+  }
+
+  private async askPeers(running: readonly Member[]): Promise<readonly AskedPeer[]> {
+    const among = String(running.map(({ name }) => name).sort());
+    if (among !== this.asked.among || wallMs() >= this.asked.dueAtMs) {
+      const peers = (await this.access.askPeers?.(running)) ?? [];
+      this.asked = { among, dueAtMs: wallMs() + PEERS_EVERY_MS, peers };
+    }
+    return this.asked.peers;
   }
 
   private async ask(ip: string): Promise<NamedAddress> {

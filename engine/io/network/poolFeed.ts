@@ -48,12 +48,8 @@ export abstract class FedPool {
     )
       return;
 
-    const listIps = (): string[] =>
-      findings
-        .members()
-        .filter(isPresent)
-        .map(({ ip }) => ip);
-    this.nameWatch = new NameWatch(access, listIps, (named) => {
+    const listRunning = () => findings.members().filter(isPresent);
+    this.nameWatch = new NameWatch(access, listRunning, (named) => {
       findings.handleName(this.clock.wallMs(), named);
       this.notify();
     });

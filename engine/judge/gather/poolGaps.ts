@@ -56,8 +56,8 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
     return;
   }
 
-  if (pool.isStale && hasOtherUrl(view, cluster)) {
-    yield spareUrl(pool);
+  if (pool.isStale && hasSpare(view, cluster)) {
+    yield silentSpare(pool);
     return;
   }
 
@@ -144,10 +144,12 @@ function unheard(pool: ClusterPool): Reason {
   return { kind: "unheard", sentence, label: msg`no answer from ${view.info.name}`, cause: causeOf(view) };
 }
 
-/** Whether this is a Consul or Nomad API, and another API of the same datacenter and type of pool still answers. */
-function hasOtherUrl(view: PoolView, { pools }: WholeCluster): boolean {
-  const isAlike = ({ info }: PoolView): boolean =>
-    info.attach === "api" && hasRaft(info.kind) && info.plane === view.info.plane;
+/** Whether this is a source of Consul or Nomad, and one of the same kind, datacenter and type of pool still answers. */
+function hasSpare(view: PoolView, { pools }: WholeCluster): boolean {
+  const isAlike = (other: PoolView): boolean =>
+    other.info.attach === view.info.attach &&
+    hasRaft(surveyPool(other).kind) &&
+    other.info.plane === view.info.plane;
   return (
     isAlike(view) &&
     pools.some(
@@ -157,10 +159,10 @@ function hasOtherUrl(view: PoolView, { pools }: WholeCluster): boolean {
 }
 
 /**
- * A URL that doesn't answer is only a warning if another one reads the same members and the same Raft. This happens at
+ * An address that doesn't answer is only a warning if another one reads the same members and the same Raft. This happens at
  * every restart of a server.
  */
-function spareUrl(pool: ClusterPool): Reason {
+function silentSpare(pool: ClusterPool): Reason {
   return { ...unheard(pool), effect: { check: "members", status: "warning" } };
 }
 

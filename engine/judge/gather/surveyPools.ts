@@ -14,7 +14,7 @@ import { memoize } from "../../base/collections.ts";
 import { hasWanPool, productOfRole } from "../../base/products.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isInPool } from "../../view/members/memberStates.ts";
-import { namedPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
+import { namedPeers, runningPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
 import {
   isByGossip,
   isOnePartition,
@@ -27,6 +27,7 @@ import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../
 import { rpcAddressOf } from "../../view/members/role.ts";
 import { peerCount, placesOf, type DownMember, type Survey } from "../../view/cluster/survey.ts";
 import { arePartitionsRead } from "../../view/pool/ringCopy.ts";
+import { areOneWholeCluster } from "../../view/pool/askedPeers.ts";
 import type { Leadership } from "../../view/pool/raft.ts";
 import {
   countStates,
@@ -210,6 +211,12 @@ function withCurrentSources(joined: Survey, pools: readonly ClusterPool[]): Surv
     ...joined,
     ...ofRings,
     peers: peerCount(joined.kind, named, unnamedPeers(views).length),
+    arePeersRead: views.some((view) =>
+      areOneWholeCluster(
+        view.named?.peers ?? [],
+        runningPeers(view).map(({ name }) => name),
+      ),
+    ),
   };
 }
 

@@ -20,8 +20,10 @@ import { shownName, stateOf, type MemberId, type PoolView, type Reporter } from 
 import type { ClusterPool, WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { federatedProblems } from "./otherDatacenters.ts";
 import { statesInCluster } from "./memberStates.ts";
+import { expiredCertificates } from "./certificates.ts";
 import { offWan } from "./offWan.ts";
 import { peersApart } from "./peersApart.ts";
+import { listedPeers } from "./listedPeers.ts";
 import { missingPeers } from "./missingPeers.ts";
 import { refusingPeers } from "./refusingPeers.ts";
 import { findingsOfPools } from "./poolFindings.ts";
@@ -39,8 +41,10 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
       ...peersApart(cluster),
       ...refusingPeers(cluster, gaps),
       ...missingPeers(cluster, gaps),
+      ...listedPeers(cluster, gaps),
       ...statesInCluster(cluster),
       ...offWan(cluster),
+      ...expiredCertificates(cluster),
       ...federatedProblems(cluster),
     ],
     survey: surveyCluster(cluster),

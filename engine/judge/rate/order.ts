@@ -14,6 +14,7 @@ import { hasNature, isDoubt, isLeftovers, PROBLEMS } from "../../view/kinds/prob
 import { isOrWasMerge, type Problem } from "../../view/report/report.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
+import { roleOf } from "../../view/members/role.ts";
 import { homeOf, isAbout, isMergeInDoubt, type Reason } from "../reason.ts";
 
 interface Rated {
@@ -34,6 +35,7 @@ interface Rated {
  * - `clients`: any other state of clients only, if that is no error.
  * - `thisMachine`: members don't answer us, which may be this machine's fault.
  * - `longGone`: all servers of another datacenter failed earlier.
+ * - `oneClient`: an error of a single client, which never costs as much as a datacenter.
  * - `leftovers`: clients that failed long ago, or at an unknown time.
  */
 const TIERS = [
@@ -48,6 +50,7 @@ const TIERS = [
   "clients",
   "thisMachine",
   "longGone",
+  "oneClient",
   "leftovers",
 ] as const;
 
@@ -97,6 +100,7 @@ function tierOf({ reason, problem }: Rated, all: readonly Problem[], survey: Sur
     return reason.allMembersFailed === "lately" ? "newlyGone" : "longGone";
   if (tone === "outage") return "outage";
 
+  if (status === "error" && isOfOneClient(problem)) return "oneClient";
   if (status === "error" && check !== "wan") return isAtHome ? "home" : "elsewhere";
   if (status === "error") return "wan";
 
@@ -105,6 +109,12 @@ function tierOf({ reason, problem }: Rated, all: readonly Problem[], survey: Sur
   if (isUnsteady(problem, all) || kind === "returned") return "unsteady";
   if (kind === "thisMachine") return "thisMachine";
   return check === "wan" ? "wan" : "home";
+}
+
+function isOfOneClient({ live, subject }: Problem): boolean {
+  const [id, another] = live?.finding.members ?? [];
+  const isOfMember = subject.kind === "members" && id !== undefined && another === undefined;
+  return live !== undefined && isOfMember && roleOf(live.view, id) === "client";
 }
 
 /**

@@ -24,7 +24,7 @@ import type { Omission, RowLine } from "../../view/report/report.ts";
 import { withoutDatacenter } from "../../view/kinds/subject.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
 import {
-  areAllNamed,
+  arePeersKnown,
   hasUntriedLeader,
   isLeaderOwnWitness,
   leadershipOf,
@@ -139,11 +139,11 @@ function members(survey: Survey, given: Given): RowFacts {
     return row({ status: "unchecked", facts }, ...unread, { what: msg`the clients (in the LAN pool)` });
   // A list without failed members proves health only if a missing member would show. That takes one of these:
   // - The product keeps listing failed members, as those with force-leave do.
-  // - The user gave the address of every peer.
+  // - The user gave the address of every peer, or each has said that it misses none.
   // - A hash ring (of Loki, Mimir or Tempo) was read, which keeps listing dead instances.
   if (
     hasForceLeave(kind) ||
-    areAllNamed(survey) ||
+    arePeersKnown(survey) ||
     (rings === "read" && (alive > 1 || survey.peers === undefined))
   )
     return row({ status: "ok", facts }, ...unread);
@@ -327,20 +327,26 @@ function wan(survey: Survey, how: Hints): RowFacts {
     omissions: [
       ...federatedOmissions(survey),
       ...(ofServers.omissions ?? []),
-      ...untriedLinks(survey, status),
+      ...untriedLinks(survey, status, how.links),
     ],
   };
 }
 
-/** What we read in one datacenter says nothing about the link between two others. */
-function untriedLinks({ kind, clusters, remote, planes, links }: Survey, status: Mark): Omission[] {
-  if (links !== undefined && links.passing + links.failing > 0)
-    return links.all > 1 ? [{ what: msg`WAN requests` }] : [];
+/** Lists and requests pass over a link on which UDP is blocked, and say nothing about the link between two others. */
+function untriedLinks(
+  { kind, clusters, remote, planes, links }: Survey,
+  status: Mark,
+  how?: Message,
+): Omission[] {
+  const { all = 0, passing = 0, failing = 0 } = links ?? {};
+  if (passing + failing > 0) {
+    if (passing + failing < all) return [{ what: msg`some WAN links`, how }];
+    return all > 1 ? [{ what: msg`WAN requests` }] : [];
+  }
 
   const others = clusters.length + remote.length - 1;
-  if (status !== "ok" || !hasWanPool(kind)) return [];
-  if (others > 0 && !planes.includes("wan")) return [{ what: msg`WAN gossip` }];
-  return others > 1 ? [{ what: msg`some WAN links` }] : [];
+  if (others < 1 || !hasWanPool(kind) || status === "error" || status === "warning") return [];
+  return [{ what: planes.includes("wan") ? msg`WAN links` : msg`WAN gossip`, how }];
 }
 
 /** The part of the WAN row about the other datacenters' servers: `ams  3 of 3 servers, led by ams-server-1`. */
@@ -454,7 +460,7 @@ function rings({ rings, unreadRings = [], mayHavePartitions = false, hasLoneInge
  */
 function merges(survey: Survey): RowFacts {
   const { kind, isAnonymous, lacksTags, servers, leftOfTwoSets: left } = survey;
-  if (isAnonymous && !areAllNamed(survey))
+  if (isAnonymous && !arePeersKnown(survey))
     return notChecked("merges", msg`peers have random names, so compare their addresses with yours`);
   if (lacksTags === true && hasRaft(kind) && !servers.some(isLeaderRead))
     return claim(

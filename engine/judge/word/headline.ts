@@ -18,7 +18,7 @@ import type { Check } from "../../view/kinds/reportParts.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { checkTitle, type CheckRow, type Problem, type Report } from "../../view/report/report.ts";
 import {
-  areAllNamed,
+  arePeersKnown,
   hasUntriedLeader,
   isLeaderOwnWitness,
   leadershipOf,
@@ -31,14 +31,11 @@ import { isAbout, isMergeInDoubt } from "../reason.ts";
 import { located, question, serversDown, trouble } from "./troubleWords.ts";
 
 type Headline = Pick<Report, "status" | "headline">;
+type Rated = Pick<Report, "problems" | "rows" | "survey" | "unproved">;
 
 /** `problems` has the most urgent first. `sides` are the names of two pools that have or may have merged. */
-export function headlineOf(
-  problems: readonly Problem[],
-  rows: readonly CheckRow[],
-  survey: Survey,
-  { sides = [], isOneLook }: Hints,
-): Headline {
+export function headlineOf(rated: Rated, { sides = [], isOneLook }: Hints): Headline {
+  const { problems, rows, survey } = rated;
   const place = placeOf(survey);
   const status = worstMark(rows.map((row) => row.status));
   const [first] = problems;
@@ -55,7 +52,7 @@ export function headlineOf(
   // A watch of a cluster with autoscaling always has some clients that failed long ago. A single check names them, because
   // they may have failed just now.
   if (first?.kind === "leftovers" && problems.length === 1 && isOneLook !== true) {
-    const rest = withoutTrouble([], rows, survey);
+    const rest = withoutTrouble({ ...rated, problems: [] });
     const headline = msg`${rest.headline}, apart from ${first.names.length}{1 failed client|# failed clients}`;
     if (rest.isPlain && !rows.some((row) => row.check !== first.check && isTrouble(row.status)))
       return { status, headline };
@@ -69,13 +66,12 @@ export function headlineOf(
 
   // Apart from clients that failed long ago, nothing is wrong. Keep the status that they cause, but word the headline as if
   // they weren't there, so that it says what couldn't be read.
-  if (problems.some(isLeftovers))
-    return { status, headline: withoutTrouble(problems, rows, survey).headline };
+  if (problems.some(isLeftovers)) return { status, headline: withoutTrouble(rated).headline };
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
   if (worst !== undefined)
     return { status, headline: msg`${checkTitle(worst.check, survey)} of ${place}: ${worst.facts}` };
-  return withoutTrouble(problems, rows, survey);
+  return withoutTrouble(rated);
 }
 
 /**
@@ -184,46 +180,25 @@ function isUnchecked(rows: readonly CheckRow[], ...checks: readonly Check[]): bo
 }
 
 /** The headline if nothing was found to be wrong. It ends in "healthy" (`isPlain`) only if everything that it names was read. */
-function withoutTrouble(
-  problems: readonly Problem[],
-  rows: readonly CheckRow[],
-  survey: Survey,
-): Headline & { readonly isPlain?: true } {
+function withoutTrouble(rated: Rated): Headline & { readonly isPlain?: true } {
+  const { rows, survey } = rated;
+  const doubt = whyUnproved(rated);
+  if (doubt !== undefined) return { status: "unchecked", headline: doubt };
+
   const place = placeOf(survey);
   const count = Math.max(1, survey.clusters.length);
-  const unchecked = (headline: Message) => ({ status: "unchecked", headline }) as const;
-
-  const hasFailed = survey.servers.some(({ failure }) => failure !== undefined);
-  if (survey.alive === 0 || hasFailed || problems.some(({ check }) => check !== "leader"))
-    return unchecked(msg`Can't tell whether ${place} ${count}{is|are} healthy`);
-  if (isUnchecked(rows, "leader"))
-    return unchecked(msg`Gossip in ${place} is healthy; the leader wasn't checked`);
   if (isUnchecked(rows, "servers"))
-    return unchecked(
-      msg`${place} ${count}{has a leader|have leaders} and healthy gossip; the followers weren't checked`,
-    );
-
-  // Three servers run, and three more are listed as left. That is fine if the old ones were replaced on purpose. But what
-  // remains of a merge with another cluster looks the same, so the headline says "healthy, if …".
-  const left = survey.leftOfTwoSets;
-  if (left !== undefined && !isUnchecked(rows, "members") && !hasUntriedLinks(rows, survey))
     return {
       status: "ok",
-      headline: msg`${place} ${count}{is|are} healthy, if ${listed(left)} ${left.length}{was|were} replaced on purpose`,
+      headline: msg`${place} ${count}{has a leader|have leaders} and healthy gossip; the followers weren't checked`,
     };
 
-  const isPartlyRead = isUnchecked(rows, "members", "merges", "rings");
-  if (survey.peers !== undefined && !areAllNamed(survey))
-    return { status: isPartlyRead ? "unchecked" : "ok", headline: onlyListed(survey.peers.named, survey) };
-  if (isPartlyRead)
-    return unchecked(msg`No problem found in the ${survey.alive}{one member|# members} of ${place}`);
+  if (arePeersKnown(survey)) return { status: "ok", headline: allNamed(survey) };
+  if (survey.peers !== undefined) return { status: "ok", headline: onlyListed(survey.peers.named, survey) };
 
-  if (areAllNamed(survey)) return { status: "ok", headline: allNamed(survey) };
-
-  // The links between Nomad's regions can't be pinged, so for Nomad the status is `ok` without them.
   if (hasUntriedLinks(rows, survey))
     return {
-      status: hasWanPool(survey.kind) ? "unchecked" : "ok",
+      status: "ok",
       headline: msg`No problem found in ${place}, but not all links between them were pinged`,
     };
 
@@ -244,6 +219,26 @@ function withoutTrouble(
     };
 
   return { status: "ok", headline: allHealthy(rows, survey), isPlain: true };
+}
+
+/** The headline if something that "well" needs wasn't read. */
+function whyUnproved({ problems, survey, unproved }: Rated): Message | undefined {
+  const place = placeOf(survey);
+  const count = Math.max(1, survey.clusters.length);
+  const cannotTell = msg`Can't tell whether ${place} ${count}{is|are} healthy`;
+
+  const hasFailed = survey.servers.some(({ failure }) => failure !== undefined);
+  if (survey.alive === 0 || hasFailed || problems.some(({ check }) => check !== "leader")) return cannotTell;
+  if (unproved.includes("leader") || problems.length > 0)
+    return msg`Gossip in ${place} is healthy; the leader wasn't checked`;
+  if (unproved.length === 0) return undefined;
+
+  if (unproved.every((check) => check === "wan"))
+    return msg`No problem found in ${place}; other datacenters weren't checked`;
+  if (survey.leftOfTwoSets !== undefined) return msg`Can't tell whether two clusters have merged in ${place}`;
+  return survey.peers === undefined
+    ? msg`No problem found in the ${survey.alive}{one member|# members} of ${place}`
+    : onlyListed(survey.peers.named, survey);
 }
 
 const PLACES_MAX = 3;

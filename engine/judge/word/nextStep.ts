@@ -20,6 +20,7 @@ import { isUrgent, type Step, type StepPart } from "../../view/kinds/reportParts
 import type { Problem } from "../../view/report/report.ts";
 import { placeOf, type Survey } from "../../view/cluster/survey.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { ifReplaced } from "../../view/text/replacedServers.ts";
 import { toOpenPorts } from "./closedPaths.ts";
 import { isMergeInDoubt } from "../reason.ts";
 import { PLAIN_NAME, remediesFor } from "./retireDatacenter.ts";
@@ -31,7 +32,8 @@ export function nextStep(
   commands: Hints,
 ): Step {
   const [first] = problems;
-  if (first === undefined) return [];
+  if (first === undefined)
+    return survey.leftOfTwoSets === undefined ? [] : ifReplaced(survey.leftOfTwoSets, survey.kind);
 
   // Servers that don't follow the leader may belong to another cluster, with a leader of their own. If the user opened a
   // port for them, one cluster's Raft data would overwrite the other's. So a suspected merge must be settled first.

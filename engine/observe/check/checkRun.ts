@@ -5,6 +5,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { sidesOfMerge, toAssign, UNKNOWN_SIDES } from "../../diagnose/census/sidePairs.ts";
 import { EVERYBODY, namesOfSelected } from "../../diagnose/census/sides.ts";
 import { countLinks } from "../../diagnose/evidence/linkTrial.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
 import { examine, toExamined } from "../../diagnose/examine/examine.ts";
 import { isWanCut, type Finding } from "../../diagnose/model/finding.ts";
 import { wanAddressOf } from "../../view/cluster/linkedPools.ts";
@@ -42,6 +43,8 @@ export interface CheckRun {
   readonly sideNames?: readonly string[] | undefined;
   /** How much of the pool was checked. */
   readonly scope: readonly Message[];
+  /** The addresses of the running members that weren't pinged, because they are outside the allowed ranges. */
+  readonly outside?: readonly string[];
   /** Members that haven't left. */
   readonly poolSize: number;
   /** The members that were checked closely, and each ordered pair of them. A ring has no pairs. */
@@ -104,9 +107,11 @@ export function pingRun(
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
 
   const examined = toExamined(examination, gaps);
-  const pinged = missed.every(({ effect }) => effect?.status === "ok")
-    ? pingedText(results, members)
-    : undefined;
+  const outside = results.members
+    .filter((member) => member.ip !== "" && isPresent(member) && results.peerOf(member) === undefined)
+    .map(({ ip }) => ip);
+  const areAllAnswered = outside.length === 0 && missed.every(({ effect }) => effect?.status === "ok");
+  const pinged = areAllAnswered ? pingedText(results, members) : undefined;
 
   const silent =
     results.plane === "lan" ? peers.filter((peer) => isSilent(results, peer)).map(({ name }) => name) : [];
@@ -129,6 +134,7 @@ export function pingRun(
     ),
     ...sidesOf(results, found, examined),
     scope,
+    outside,
     poolSize,
     members,
     pairs,

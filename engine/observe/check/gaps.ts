@@ -3,7 +3,7 @@ import { listed, msg, type Message } from "../../base/message.ts";
 import { datacentersAt, fails, passes } from "../../diagnose/evidence/linkTrial.ts";
 import { mayHaveGateways } from "../../diagnose/evidence/signals.ts";
 import type { Finding } from "../../diagnose/model/finding.ts";
-import { adviceWithFlags, CLI, withValues } from "../../view/text/commandWords.ts";
+import { adviceWithFlags } from "../../view/text/commandWords.ts";
 import { isGone } from "../../view/members/memberStates.ts";
 import { peerName } from "../../view/pool/peerName.ts";
 import type { Gap } from "../../view/report/inputs.ts";
@@ -11,7 +11,6 @@ import type { Effect } from "../../view/kinds/reportParts.ts";
 import { areOneCut } from "../../view/kinds/subject.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { isTransient } from "../client/connection/problems.ts";
-import { rangesToType } from "../client/connection/ranges.ts";
 import type { KnownMember } from "../client/members/memberList.ts";
 import { excusedSeeds, refusingAddresses } from "./namedSeeds.ts";
 import type { SentRequest, Peer } from "./requests.ts";
@@ -37,14 +36,11 @@ export function gap(sentence: Message, effect: Effect, cause?: PoolProblem): Gap
   return { kind: "gap", sentence, effect, step };
 }
 
-/** The members that couldn't be asked, unless a finding is about them. */
+/** The members that couldn't be asked, unless a finding is about them. Those outside the allowed ranges needn't be. */
 export function notChecked(results: Results, checked: readonly Peer[], findings: readonly Finding[]): Gap[] {
   const hasNoFinding = ({ name }: Named): boolean =>
     !findings.some(({ members }) => members.some((member) => member.name === name));
   const members = results.members.filter(hasNoFinding);
-
-  const outside = members.filter((each) => each.ip !== "" && results.peerOf(each) === undefined);
-  const ranges = rangesToType(outside.map(({ ip }) => ip));
 
   const isLeftOut = (member: KnownMember): boolean => {
     const peer = results.peerOf(member);
@@ -59,12 +55,6 @@ export function notChecked(results: Results, checked: readonly Peer[], findings:
       (names) => msg`The member lists differ, and Lanekeeper couldn't read them a second time from ${names}.
         Run the check again.`,
       UNLISTED,
-    ),
-    ...about(
-      outside,
-      (names) => msg`Not contacted, because outside the allowed ranges: ${names}. To include them,
-        ${withValues(CLI.addCidr, ranges.join(","))}.`,
-      unlessFailed(results, outside, UNPINGED),
     ),
     ...about(
       members.filter(({ ip }) => ip === ""),

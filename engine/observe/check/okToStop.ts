@@ -18,11 +18,17 @@ import {
 import { isSameServer, peerName } from "../../diagnose/evidence/raft.ts";
 import { isFullSet } from "../../diagnose/health/clusterSize.ts";
 import { spareVotes } from "../../diagnose/health/servers.ts";
-import type { CertificateState, RemainingVoters } from "../client/raft/remainingVoters.ts";
 import { isAnswering, mayLackMembers } from "../../view/members/poolFacts.ts";
 import { suspectedMerge, type Report } from "../../view/report/report.ts";
-import { removalOf, type RaftAnswer, type RaftPeer } from "../../view/pool/raft.ts";
+import {
+  expiredSentence,
+  removalOf,
+  withCertificate,
+  type RaftAnswer,
+  type RaftPeer,
+} from "../../view/pool/raft.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
+import { twoSetsSentence } from "../../view/text/replacedServers.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 
@@ -34,8 +40,6 @@ export interface StopAnswer {
   readonly problem?: PoolProblem | undefined;
   /** Further readings may make it a yes, until the check has run for this long. */
   readonly openForMs?: number;
-  /** With a yes: what `withCertificates` needs. */
-  readonly remaining?: RemainingVoters;
 }
 
 /** The asked server, and its own Raft. */
@@ -93,14 +97,16 @@ export function okToStop(
       openForMs: RENEWALS_MS,
     };
 
-  return withReplacedServers(byVotes({ self, cluster, servers, raft, leavingWan }), report);
-}
+  const answer = byVotes({ self, cluster, servers, raft, leavingWan });
+  const doubt = report.rows.find(({ check }) => check === "merges" && report.unproved.includes(check));
+  if (answer.verdict !== "yes" || doubt === undefined) return answer;
 
-/** A finished replacement passes. But a merge whose dead server was removed looks the same, so a yes says what it assumes. */
-function withReplacedServers(answer: StopAnswer, { survey: { leftOfTwoSets: left } }: Report): StopAnswer {
-  if (answer.verdict !== "yes" || left === undefined) return answer;
-  const assumed = msg`This assumes that ${listed(left)} ${left.length}{was|were} replaced on purpose. Otherwise, two clusters may have merged.`;
-  return { ...answer, reason: joinMessages([answer.reason, assumed]) };
+  const { leftOfTwoSets: left } = report.survey;
+  return unread(
+    left === undefined
+      ? msg`Pools may have merged. Run \`lanekeeper check-pool\` at this address.`
+      : msg`${twoSetsSentence(left)} If you have replaced ${left.length}{it|them}, prune the old ${left.length}{name|names}, or add --one-pool.`,
+  );
 }
 
 /** For a server that gives no member list. One that knows no leader may refuse any token, but that is an answer too. */
@@ -111,33 +117,29 @@ export function withoutAnswer(url: string, problem: PoolProblem | undefined): St
 }
 
 /**
- * Completes a yes. Autopilot knows only the connections that stand, and a voter whose certificate has expired can't open
- * or take a new one. `states` has an entry for each remaining voter that uses TLS.
+ * The last step to a yes. Autopilot knows only the connections that stand, and a voter whose certificate has expired can't
+ * open or take a new one. `remaining` are the voters that have to keep the quorum.
  */
-export function withCertificates(
-  answer: StopAnswer,
-  states: ReadonlyMap<Member, CertificateState>,
+function byCertificates(
+  yes: Message,
+  remaining: readonly Member[],
+  mustElect: boolean,
+  raft: RaftAnswer,
 ): StopAnswer {
-  const expired = expiredSentence(states);
-  if (expired !== undefined) return no(expired);
-  if (answer.remaining?.mustElect !== true) return answer;
+  const certificates = raft.certificates?.filter(({ name }) =>
+    remaining.some((voter) => voter.name === name),
+  );
+  const expired = withCertificate("expired", certificates);
+  if (expired.length > 0) return no(msg`${expiredSentence(expired)} Renew ${expired.length}{it|them} first.`);
 
-  const untested = namesWith("untested", states);
-  const notTested =
-    untested.length === 0
-      ? msg`The links between the other voters, which the election needs, weren't tested.`
-      : msg`The links between the other voters, which the election needs, weren't tested, and neither ${untested.length}{was the certificate|were the certificates} of ${listed(untested)}.`;
-  return { ...answer, reason: joinMessages([answer.reason, notTested]) };
-}
-
-export function expiredSentence(states: ReadonlyMap<Member, CertificateState>): Message | undefined {
-  const expired = namesWith("expired", states);
-  if (expired.length === 0) return undefined;
-  return msg`The ${expired.length}{certificate|certificates} of ${listed(expired)} ${expired.length}{has|have} expired, so new connections there fail. Renew ${expired.length}{it|them} first.`;
-}
-
-function namesWith(wanted: CertificateState, states: ReadonlyMap<Member, CertificateState>): string[] {
-  return [...states].flatMap(([{ name }, state]) => (state === wanted ? name : []));
+  const untested = withCertificate("untested", certificates);
+  const count = untested.length;
+  const reason = joinMessages([
+    yes,
+    mustElect ? msg`The links between the other voters, which the election needs, weren't tested.` : "",
+    count > 0 ? msg`The ${count}{certificate|certificates} of ${listed(untested)} couldn't be tested.` : "",
+  ]);
+  return { verdict: "yes", reason };
 }
 
 function byVotes(asked: Asked): StopAnswer {
@@ -170,18 +172,13 @@ function byVotes(asked: Asked): StopAnswer {
       msg`${cluster} has only ${count}{one voter|# voters}, so it needs ${self.name} for its quorum.`,
     );
 
+  const remaining = voters.flatMap((peer) => (peer === own ? [] : (serverAt(peer, servers) ?? [])));
+  const yes = own.voter
+    ? msg`${cluster} can spare ${self.name}, because all of its ${count} voters are in step with the leader.`
+    : msg`${cluster} can spare ${self.name}, because it doesn't vote, and every voter is in step with the leader.`;
   return (
-    whyUnconfirmed([...new Set([...voters, own])], own, asked) ?? {
-      verdict: "yes",
-      remaining: {
-        cluster,
-        voters: voters.flatMap((peer) => (peer === own ? [] : (serverAt(peer, servers) ?? []))),
-        mustElect: own.address === raft.leader,
-      },
-      reason: own.voter
-        ? msg`${cluster} can spare ${self.name}, because all of its ${count} voters are in step with the leader.`
-        : msg`${cluster} can spare ${self.name}, because it doesn't vote, and every voter is in step with the leader.`,
-    }
+    whyUnconfirmed([...new Set([...voters, own])], own, asked) ??
+    byCertificates(yes, remaining, own.address === raft.leader, raft)
   );
 }
 

@@ -106,12 +106,7 @@ export class PoolCheck implements Machine<"stop", PingRun> {
     if (!this.isListed && this.requests.exchanges.some(({ result }) => result === "answered")) {
       this.isListed = true;
       this.showFirstLook();
-      if (this.options.asksServers === true)
-        this.serverPoll = new ServerPoll(
-          this.transport,
-          () => this.results().reachableMembers,
-          (reports, at) => this.handleRaft(reports, at),
-        );
+      if (this.options.asksServers === true) this.startServerPoll();
     }
     this.serverPoll?.step(now, input, out);
 
@@ -124,6 +119,18 @@ export class PoolCheck implements Machine<"stop", PingRun> {
       if (next.done === true) return this.finish(durationMs, true, out);
       this.requests.add(next.value);
     }
+  }
+
+  private startServerPoll(): void {
+    for (const { members, reporter } of this.results().lists) {
+      const asked = members.get(reporter);
+      if (asked !== undefined) this.transport.listsItself(asked);
+    }
+    this.serverPoll = new ServerPoll(
+      this.transport,
+      () => this.results().reachableMembers,
+      (reports, at) => this.handleRaft(reports, at),
+    );
   }
 
   protected handleRaft(reports: readonly RaftReport[], now: Instant): void {

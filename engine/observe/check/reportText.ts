@@ -10,6 +10,8 @@ import { toPage, type PingResult } from "../../view/requests/checkResult.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { findingsIn, type Report } from "../../view/report/report.ts";
 import { reportDocument, verboseParts } from "../../view/report/reportDocument.ts";
+import { CLI, withValues } from "../../view/text/commandWords.ts";
+import { rangesToType } from "../client/connection/ranges.ts";
 import type { CheckRun, PingCount, PingRun } from "./checkRun.ts";
 import type { CheckedPair } from "./results.ts";
 
@@ -34,8 +36,9 @@ interface TextOptions {
   readonly isVerbose?: boolean;
 }
 
-export function pingHints({ sideNames, members }: CheckRun): Hints {
-  const network = members.length > 0 ? t`some pings were lost` : undefined;
+export function pingHints({ sideNames, members, outside = [] }: CheckRun): Hints {
+  const lost = members.length > 0 ? t`some pings were lost` : undefined;
+  const network = outside.length > 0 ? withValues(CLI.addCidr, rangesToType(outside).join(",")) : lost;
   return { sides: sideNames, network };
 }
 

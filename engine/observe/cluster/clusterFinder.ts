@@ -28,7 +28,9 @@ export class ClusterFinder {
   private readonly comparison = new PoolComparison();
   private readonly peers: PeerGroups;
 
-  constructor(private readonly host: Pick<SessionHost<Session>, "areStoredAsOne" | "namedAs"> = {}) {
+  constructor(
+    private readonly host: Pick<SessionHost<Session>, "areStoredAsOne" | "namedAs" | "wereApart"> = {},
+  ) {
     this.peers = new PeerGroups(host);
   }
 

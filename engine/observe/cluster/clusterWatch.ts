@@ -233,8 +233,8 @@ export function dependenceOf(
 
   const others = serversOf(view).filter(({ state, ip }) => state === "alive" && ip !== pool.host);
   const ips = others.map(({ ip }) => ip);
-  if (ips.length < 2 || ips.some((ip) => missingRanges([ip], pool.confirmedCidrs).length === 0))
-    return undefined;
+  const isAsked = view.raftAnswers?.[0]?.asksServers === true;
+  if (ips.length < 2 || isAsked || missingRanges(ips, pool.confirmedCidrs).length === 0) return undefined;
   return {
     sentence: t`This watch depends on one agent, because no other server is in the IP ranges that you allowed.`,
     ranges: missingRanges(ips, pool.confirmedCidrs),

@@ -1,16 +1,18 @@
 /**
  * For each observed Consul pool, also observes its WAN pool and the LAN pools of the other datacenters, using the same
- * key and IP ranges. Each is listed once it has answered.
+ * key and IP ranges. The WAN pool is also asked at the pool's own servers, by default. Each is listed once it has answered.
  */
 import { t } from "../../base/message.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { areLinked, lanAddressesOf, wanAddressesOf } from "../../view/cluster/linkedPools.ts";
+import { isAnswering } from "../../view/members/poolFacts.ts";
 import { roleOf } from "../../view/members/role.ts";
 import type { PoolProblem, Plane, PoolView } from "../../view/pool/poolView.ts";
 import { isRemembered } from "../client/connection/poolMemory.ts";
 import { waitsForUser } from "../client/connection/problems.ts";
-import { contactable, missingRanges } from "../client/connection/ranges.ts";
+import { askableServers, listedIpOfGuest } from "../client/connection/listedServers.ts";
+import { missingRanges } from "../client/connection/ranges.ts";
 import {
   isNamed,
   isReachedAlike,
@@ -121,6 +123,7 @@ export class FederatedPools<Own extends Session> {
 
       const isReadByApi = this.sessions.list().some(({ view }) => view !== undefined && fits(view));
       if (isReadByApi || (why.cause !== "failed" && this.sessions.requiresWan !== true)) return [];
+      if (this.sessions.readsOnlyWanList === true && pool.api === undefined) return [];
       return { state: "failed", pool, problem: search.problem ?? whyNotAsked(why) };
     });
   }
@@ -174,7 +177,8 @@ export class FederatedPools<Own extends Session> {
     };
     const own = pool.plane === "lan" ? [wan] : [];
     const wanView = pool.plane === "lan" ? this.readersOf(wan)[0]?.view : view;
-    if (wanView === undefined || pool.api !== undefined) return own;
+    if (wanView === undefined || pool.api !== undefined || this.sessions.readsOnlyWanList === true)
+      return own;
     const lans = [...lanAddressesOf(wanView, view)].map(([datacenter, addresses]): Wanted => ({
       pool: lanPoolOf(pool, datacenter),
       addresses,
@@ -183,13 +187,19 @@ export class FederatedPools<Own extends Session> {
     return [...own, ...lans];
   }
 
-  /** The sessions that already read the wanted pool. An API can't replace a guest, because it shows no suspicions. */
+  /**
+   * The sessions that already read the wanted pool. An API can't replace a guest, because it shows no suspicions. One that has
+   * stopped answering can't replace another URL.
+   */
   private readersOf({ pool, fits }: Wanted): Own[] {
     return this.sessions
       .list()
       .filter((each) => each.role !== "followed" && !each.hasEnded && isReachedAlike(each.pool, pool))
       .filter((each) => each.pool.api === undefined || pool.api !== undefined)
-      .filter((each) => each.pool.id === pool.id || (each.view !== undefined && fits(each.view)));
+      .filter(
+        ({ pool: { id, api }, view }) =>
+          id === pool.id || (view !== undefined && fits(view) && (api === undefined || isAnswering(view))),
+      );
   }
 
   private seedsOf({
@@ -203,9 +213,18 @@ export class FederatedPools<Own extends Session> {
       return mayBeServer && addresses.length > 0 ? [pool] : [];
     }
     const known = addresses.length > 0 ? addresses : (this.sessions.memoryOf(pool.id)?.members ?? []);
+    const isByDefault = pool.plane === "wan" && view !== undefined && this.mayAskWanPorts;
     return known
-      .filter(contactable(pool.host, pool.confirmedCidrs))
+      .filter(askableServers(pool.host, pool.confirmedCidrs, isByDefault ? listedIpOfGuest(view) : undefined))
       .map(({ ip, port }) => ({ host: ip, port }));
+  }
+
+  /** Behind mesh gateways, a server logs what reaches its WAN port as an error. Only an API shows that there are some. */
+  private get mayAskWanPorts(): boolean {
+    const apis = [...this.sessions.list(), ...this.sessions.raftReaders()];
+    return (
+      this.sessions.asksServers !== false && !apis.some(({ view }) => view?.info.hasMeshGateways === true)
+    );
   }
 
   private async ask(search: Search<Own>): Promise<void> {

@@ -1,12 +1,13 @@
 /**
- * Decides which addresses of a product without Raft are peers of one cluster. Such members have no IDs, so a source's
- * first answer decides for good: peers that part later are a split, and clusters that meet later are a merge.
+ * Decides which addresses are of one cluster, where no ID does: the peers of a product without Raft, and the gossip
+ * addresses of one command. A source's first answer decides for good: members that part later are a split, and clusters
+ * that meet later are a merge.
  */
 import { runningPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
 import { looksMerged } from "../../view/members/poolFacts.ts";
 import { isRingView, productIn } from "../../view/members/ringRoles.ts";
 import { showSamePool } from "../../view/cluster/sameCluster.ts";
-import { mayBeOne, type Session, type SessionHost } from "./session.ts";
+import { isNamed, mayBeOne, type Session, type SessionHost } from "./session.ts";
 
 type Observation = Session["observation"];
 
@@ -16,10 +17,13 @@ export class PeerGroups {
   /** The same for sources without an answer, which are taken for peers until they give one. */
   private readonly presumed = new WeakMap<Observation, Observation | undefined>();
 
-  constructor(private readonly host: Pick<SessionHost<Session>, "namedAs">) {}
+  constructor(private readonly host: Pick<SessionHost<Session>, "namedAs" | "wereApart">) {}
 
   update(all: readonly Session[]): void {
-    const answered = all.filter(({ view }) => view?.named !== undefined);
+    const answered = all.filter(
+      (session) =>
+        session.view !== undefined && (session.view.named !== undefined || this.isTypedGossip(session)),
+    );
     for (const session of answered)
       if (!this.firsts.has(session.observation))
         this.firsts.set(session.observation, this.groupFor(session, answered));
@@ -28,8 +32,15 @@ export class PeerGroups {
     const { namedAs } = this.host;
     const isOneCluster =
       groups.size === 1 && (namedAs === "oneCluster" || (namedAs === "oneCommand" && answered.length > 1));
-    for (const { observation } of all.filter(({ view }) => view === undefined))
-      this.presumed.set(observation, isOneCluster ? [...groups][0] : undefined);
+    const hasRaft = answered.some(({ view }) => view?.named === undefined);
+    for (const silent of all.filter(({ view }) => view === undefined)) {
+      const isAlike = !hasRaft || this.isTypedGossip(silent);
+      this.presumed.set(silent.observation, isOneCluster && isAlike ? [...groups][0] : undefined);
+    }
+  }
+
+  private isTypedGossip({ pool }: Session): boolean {
+    return this.host.namedAs !== undefined && pool.api === undefined && isNamed(pool);
   }
 
   areOne(a: Session, b: Session): boolean {
@@ -52,18 +63,23 @@ export class PeerGroups {
     if (peer !== undefined) return this.groupOf(peer);
 
     // It may have only just started.
-    const isAlone = view !== undefined && runningPeers(view).length === 1;
+    const isAlone = view?.named !== undefined && runningPeers(view).length === 1;
     return (isAlone ? this.presumed.get(observation) : undefined) ?? observation;
   }
 
   private arePeers(a: Session, b: Session, answered: readonly Session[]): boolean {
     if (a.view === undefined || b.view === undefined || !mayBeOne(a.pool, b.pool)) return false;
-    if (this.host.namedAs === "oneCluster")
+    if (this.host.namedAs === "oneCluster" && a.view.named !== undefined)
       return showSamePool(a.view, b.view) || productIn(a.view) === productIn(b.view);
     if (!showSamePool(a.view, b.view) || looksMerged(a.view)) return false;
     if (a.pool.api !== undefined || b.pool.api !== undefined) return true;
 
-    // Two gossip addresses are the way to ask whether two pools have merged. Nobody names all members for that.
+    if (this.host.namedAs !== undefined) {
+      const isInDoubt = looksMerged(b.view) || a.view.census?.leftOfTwoSets !== undefined;
+      return !isInDoubt && this.host.wereApart?.(a.pool.id, b.pool.id) !== true;
+    }
+
+    // In the editor, two pools that prove to be one have merged. But nobody adds all members as pools of their own.
     const views = answered.flatMap(({ view }) => view ?? []);
     return unnamedPeers(views).length === 0 && (views.length > 2 || isRingView(a.view));
   }

@@ -67,6 +67,13 @@ export interface SessionHost<Own extends Session> {
   raftReaders(): readonly Own[];
   /** Whether to read the WAN pool and the other datacenters along with a pool that the user named. */
   wantsFederation(named: Own): boolean;
+  /**
+   * Set if the user hasn't asked for the federation. By gossip, only the WAN pool's list is read then, and it is no problem
+   * of the cluster if that can't be done.
+   */
+  readonly readsOnlyWanList?: boolean;
+  /** False if the user forbids to ask servers outside the allowed ranges. */
+  readonly asksServers?: boolean | undefined;
   /** The user has asked for the WAN pool, so it is also a problem if no server may be asked for it. */
   readonly requiresWan?: boolean;
   /** Its APIs read the other datacenters by themselves, so a client's needs no WAN pool. */
@@ -81,6 +88,8 @@ export interface SessionHost<Own extends Session> {
   observeUnlisted(pool: Own["pool"], namedId: string): Promise<Own>;
   adopt(session: Own): void;
   memoryOf(poolId: string): PoolMemory | undefined;
+  /** Whether an earlier watcher knew these as two clusters. */
+  readonly wereApart?: (a: string, b: string) => boolean;
   /** Whether both are stored as ways into one cluster. */
   readonly areStoredAsOne?: (a: string, b: string) => boolean;
 }

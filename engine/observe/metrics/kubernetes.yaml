@@ -56,7 +56,6 @@ spec:
             # With webhook in the Secret; the format is json, alertmanager, slack or teams:
             # - --webhook
             # - --webhook-format=slack
-            # - --alarm-on=trouble
             # - --cluster-name=NAME_OF_THIS_CLUSTER
             - --state-dir=/state
             - --metrics=[$(POD_IP)]:9461

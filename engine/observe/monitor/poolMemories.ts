@@ -37,7 +37,9 @@ export class PoolMemories {
     this.looks.set(session, { view, atMs: nowMs });
 
     const memory =
-      pool.api === undefined ? memoryOf(view, pool.host, pool.confirmedCidrs) : memoryOfApi(view);
+      pool.api === undefined
+        ? memoryOf(view, pool.host, pool.confirmedCidrs)
+        : memoryOfApi(view, pool.host, this.get(pool.id));
     if (memory === undefined || JSON.stringify(memory) === JSON.stringify(this.get(pool.id))) return;
     this.replace([[pool.id, memory], ...[...this.all].filter(([id]) => id !== pool.id)]);
   }

@@ -33,7 +33,8 @@ export class WatchedSource implements PoolSource {
   private readonly sinks = new Set<UpdateSink>();
   private readonly queue: RecordedUpdate[] = [];
 
-  constructor(private readonly source: PoolSource) {}
+  /** After `source` is replaced, the sinks need a new snapshot. */
+  constructor(public source: PoolSource) {}
 
   /** Passes all further updates to `sink`; the returned function stops that. */
   add(sink: UpdateSink): () => void {

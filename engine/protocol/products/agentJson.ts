@@ -52,6 +52,11 @@ export interface SerfStats {
   readonly clock: number | undefined;
 }
 
+export interface NomadStats extends SerfStats {
+  /** Nomad has one switch for TLS on its RPC port, and another for its API. */
+  readonly hasRpcTls: boolean | undefined;
+}
+
 /** A server of Raft's configuration. */
 export interface ConsulRaftPeer {
   readonly id: string;
@@ -105,11 +110,24 @@ export function readNomadMembers(text: string): Result<NomadMembers, Unreadable>
 }
 
 /** Serf's count in `/v1/agent/self` of Nomad, whose servers are in one pool. */
-export function readNomadStats(text: string): Result<SerfStats, string> {
+export function readNomadStats(text: string): Result<NomadStats, string> {
   const json = parseJson(text);
   if (!json.ok) return json;
   const stats = readStats(asRecord(field(asRecord(field(asRecord(json.value), "stats")), "serf")));
-  return stats === undefined ? fail(t`the body does not describe a server of Nomad`) : ok(stats);
+  if (stats === undefined) return fail(t`the body does not describe a server of Nomad`);
+
+  const tls = asRecord(field(asRecord(field(asRecord(json.value), "config")), "TLSConfig"));
+  return ok({ ...stats, hasRpcTls: tls && field(tls, "EnableRPC") === true });
+}
+
+/** The node ID in `/v1/agent/self` of Consul or Nomad. */
+export function readNodeId(text: string): Result<string, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const self = asRecord(json.value);
+  const member = asRecord(field(self, "Member") ?? field(self, "member"));
+  const id = asText(field(asRecord(field(member, "Tags")), "id"));
+  return id === undefined ? fail(t`the body has no node ID`) : ok(id);
 }
 
 /** `/v1/agent/self`. */

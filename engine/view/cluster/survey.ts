@@ -63,6 +63,8 @@ export interface Survey {
   readonly isAnonymous: boolean;
   /** In a live pool without Raft: how many running members are at addresses that the user gave, and how many aren't. */
   readonly peers?: { readonly named: number; readonly unnamed: number } | undefined;
+  /** Every listed peer was asked, and their answers show one whole cluster. */
+  readonly arePeersRead?: boolean;
   /** The product may be Mimir or Tempo, which can keep data in Kafka partitions. None were read. */
   readonly mayHavePartitions?: boolean;
   /** The ring has one ingester, and the replication factor is unknown. */
@@ -161,6 +163,11 @@ export function peerCount(kind: PoolKind, named: number, unnamed: number): Surve
 /** Whether the user gave the address of every running member. A single address is only a way in, and doesn't count. */
 export function areAllNamed({ peers }: Survey): boolean {
   return peers !== undefined && peers.named > 1 && peers.unnamed === 0;
+}
+
+/** Whether a peer that is missing, or one too many, would show. */
+export function arePeersKnown(survey: Survey): boolean {
+  return areAllNamed(survey) || survey.arePeersRead === true;
 }
 
 /** The leader and the server counts of each datacenter in `survey.clusters`. */

@@ -47,6 +47,8 @@ const ROWS = {
   peerMissing: { nature: "absence", check: "members" },
   /** A client lists no server, not even a failed one. */
   noServer: { nature: "fault", check: "servers" },
+  /** A server's certificate has expired. It keeps its old connections, so nothing that the agents report shows that. */
+  certificateExpired: { nature: "fault", check: "servers" },
   /** An agent's data directory remembers members of another pool, and the agent would join them at its next start. */
   joinsAtStart: { nature: "fault", check: "members" },
   /** A Consul cluster peering is failing. It is reported as a link from our datacenter to the peering's name. */
@@ -76,6 +78,8 @@ const ROWS = {
   peeringConnects: { nature: "hint", check: "wan", status: "warning", rank: 9 },
   /** A new peer has replaced one whose address the user gave. */
   peerReplaced: { ...MEMBERS_WARNING, nature: "absence", rank: 9 },
+  /** Peers that the pool lists have other lists or configs than the one that the user named. A rollout does that too. */
+  peersDiffer: { ...MEMBERS_WARNING, nature: "hint", rank: 9 },
   /** What a health check found some time ago. It may have been repaired since. */
   earlierCheck: { ...MEMBERS_WARNING, nature: "hint", rank: 9 },
   /** One running member and the rest of the pool list each other as failed. Another problem usually explains why. */

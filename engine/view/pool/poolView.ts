@@ -14,6 +14,7 @@ import { areSame, groupBy } from "../../base/collections.ts";
 import { withPort } from "../../base/hostPort.ts";
 import type { Message } from "../../base/message.ts";
 import type { PoolKind, Plane } from "../../base/products.ts";
+import type { AskedPeer } from "./askedPeers.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { KnownPeers } from "./knownPeers.ts";
@@ -108,6 +109,8 @@ export interface NamedHost {
   readonly port: number;
   /** What it resolves to. Empty for a name that only a tunnel or a proxy resolves. */
   readonly addresses: readonly NamedAddress[];
+  /** The answers of the peers that the pool lists. */
+  readonly peers?: readonly AskedPeer[];
 }
 
 export interface NamedAddress {

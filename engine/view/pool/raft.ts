@@ -8,7 +8,7 @@
  *
  * Fields named `cluster` hold the name of a Consul datacenter or a Nomad region.
  */
-import { msg, type Message } from "../../base/message.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import { raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { PathFault } from "../kinds/kindRow.ts";
@@ -69,6 +69,28 @@ export interface RaftAnswer {
   readonly clusterId?: string | undefined;
   /** The cluster's ID as the agent and each server have it now. Only in an API's answer during continuous monitoring. */
   readonly ids?: IdReading | undefined;
+  /** Set if other servers may be asked in place of this agent. */
+  readonly asksServers?: boolean | undefined;
+  /** For each running server that may use TLS for RPC. Absent if they weren't looked at. */
+  readonly certificates?: readonly ServerCertificate[] | undefined;
+}
+
+/** What a new connection to a server's RPC port has shown. */
+export interface ServerCertificate {
+  readonly name: string;
+  readonly state: "valid" | "expired" | "untested";
+}
+
+export function withCertificate(
+  wanted: ServerCertificate["state"],
+  certificates: readonly ServerCertificate[] = [],
+): string[] {
+  return certificates.flatMap(({ name, state }) => (state === wanted ? name : []));
+}
+
+export function expiredSentence(names: readonly string[]): Message {
+  const count = names.length;
+  return msg`The ${count}{certificate|certificates} of ${listed(names)} ${count}{has|have} expired, so new connections there fail.`;
 }
 
 interface AutopilotFacts {

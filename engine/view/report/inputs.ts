@@ -110,6 +110,8 @@ export interface Hints {
   readonly leader?: Message | undefined;
   readonly wan?: Message | undefined;
   readonly network?: Message | undefined;
+  /** The same for the links between datacenters. */
+  readonly links?: Message | undefined;
   /**
    * The command-line arguments that reach the cluster or name the pasted files, for the commands that the report
    * suggests.

@@ -28,7 +28,7 @@ import { isPoolOf, type KnownMerge, type Separation } from "../separation/knownM
 export const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
 
 export interface Report {
-  /** The overall status. It can be `ok` even if the WAN and Network rows weren't checked. */
+  /** The headline's mark, which decides the verdict. It is `ok` only if nothing is `unproved`. */
   readonly status: Mark;
   readonly headline: Message;
   /** What the headline leaves out of the first problem, such as why we can't tell; "" if it says it all. */
@@ -55,8 +55,8 @@ export interface Report {
   readonly step: Step;
   /** For each problem, what `step` would be if that problem came first. It includes the cautions of the other problems. */
   readonly steps: ReadonlyMap<Problem, Step>;
-  /** Whether the whole member list was read and, where there is Raft, the leader. */
-  readonly isRead: boolean;
+  /** The rows that "well" needs, and that weren't read. `judge/rate/proof.ts` says what that takes. */
+  readonly unproved: readonly Check[];
   /** What was read, and what was counted there. */
   readonly survey: Survey;
   /** Only for a live cluster: its member lists. Incident tracking looks up there what has become of a member. */

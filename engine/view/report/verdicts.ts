@@ -1,9 +1,9 @@
 /**
  * Translates a report into the values that scripts rely on: JSON fields and exit codes.
  *
- * Each command has its own scale. For example, a datacenter without a leader has the outcome `trouble`, and makes
- * `check-pool` exit with 1. A problem with the status `error` is never reported as "can't tell", with one exception: in
- * `diagnose`, a merge that only the members' names or networks suggest.
+ * The headline's mark decides, in `outcomeOf`. Each command then has its own scale. For example, a datacenter without a leader
+ * has the outcome `trouble`, and makes `check-pool` exit with 1. A problem with the status `error` is never reported as "can't
+ * tell", with one exception: in `diagnose`, a merge that only the members' names or networks suggest.
  */
 import { joinMessages, type Message } from "../../base/message.ts";
 import { countedKind, isOnlyInformation } from "../kinds/findingKinds.ts";
@@ -33,7 +33,12 @@ export function outcomeOf(report: Report): Outcome {
   );
   if (isTrouble || report.status === "error") return "trouble";
 
-  return reasonsOf(report).every(isOnlyMissedHere) ? "well" : "unknown";
+  return report.status === "ok" && isNothingFound(report) ? "well" : "unknown";
+}
+
+/** That alone is no all-clear, since something may not have been read. */
+export function isNothingFound(report: Report): boolean {
+  return reasonsOf(report).every(isOnlyMissedHere);
 }
 
 /** The report as the JSON of every command has it. */
@@ -113,23 +118,34 @@ export type CheckVerdict = keyof typeof CHECK_CODES;
 
 /** The verdict of `check-pool`. Without `--fail-on`, a warning is "can't tell", unless it is about a merge. */
 export function toCheckVerdict(report: Report, failOn?: "error" | "warning"): CheckVerdict {
-  const { status, isRead } = report;
+  const { status, unproved, survey } = report;
   if (status === "error" || status === failOn) return "problem";
-  if (failOn !== undefined) return isRead && !hasProblem(report, "election") ? "healthy" : "unknown";
+  if (failOn === undefined && hasMerge(report)) return "problem";
+  if (failOn === undefined || status === "unchecked")
+    return outcomeOf(report) === "well" ? "healthy" : "unknown";
 
-  if (hasMerge(report)) return "problem";
-  return outcomeOf(report) === "well" ? "healthy" : "unknown";
+  // The user lets warnings pass, but they may hide that something wasn't read.
+  const hasFailed =
+    hasProblem(report, "election") || survey.servers.some(({ failure }) => failure !== undefined);
+  return unproved.length > 0 || hasFailed ? "unknown" : "healthy";
 }
 
 export const OBSERVE_CODES = { healthy: 0, unread: 1, merged: 3, problem: 4, unknown: 5 } as const;
 
-/** The exit code of `observe --once`. */
-export function toObserveCode(report: Report, alarmOn: "merge" | "trouble" = "merge"): number {
+/** The exit code of `observe --once`. It only lists, so a doubt counts only if the user has typed `--alarm-on trouble`. */
+export function toObserveCode(
+  report: Report,
+  {
+    alarmOn,
+    federation = false,
+  }: { readonly alarmOn?: "merge" | "trouble" | undefined; readonly federation?: boolean } = {},
+): number {
   if (mergesIn(report).length > 0) return OBSERVE_CODES.merged;
 
-  const verdict = alarmOn === "trouble" ? toCheckVerdict(report) : undefined;
-  if (verdict !== "problem" && isWanUnreached(report)) return OBSERVE_CODES.unread;
-  if (verdict !== undefined) return OBSERVE_CODES[verdict];
+  const verdict = toCheckVerdict(report);
+  if (verdict === "problem" && alarmOn !== "merge") return OBSERVE_CODES.problem;
+  if (federation && isWanUnreached(report)) return OBSERVE_CODES.unread;
+  if (alarmOn === "trouble") return OBSERVE_CODES[verdict];
 
   // In an outage, an API may say who leads but give no member list. That counts as unread.
   return report.survey.unlistedAt === undefined ? OBSERVE_CODES.healthy : OBSERVE_CODES.unread;

@@ -170,6 +170,8 @@ export interface KubeAccess {
 
 /** What was known of a pool when it was last observed. */
 export interface PoolMemory {
+  /** The IP address that the user gave, if the pool listed a member there. Its servers may then be asked. */
+  readonly listedIp?: string | undefined;
   readonly members: readonly (Address & { readonly name: string; readonly nodeId: string })[];
   /** Of an API: Raft's peers, which are asked who leads if its agent is down. */
   readonly peerIps?: readonly string[];
@@ -204,6 +206,8 @@ export interface AttachRequest {
   readonly seed: { readonly host: string; readonly port: number };
   /** The pool as it was last observed. The members in it are asked if `seed` is down. */
   readonly memory?: PoolMemory | undefined;
+  /** The user didn't name `seed`, so it is pinged only in the confirmed ranges. */
+  readonly isSeedFound?: boolean;
   /** If `seed` is a tunnel: the name of the member that the user says is behind it. A ping verifies that. */
   readonly seedMember?: string | undefined;
   /** The SSH bastion or proxy for all TCP connections. With it, no UDP is sent, and the far end resolves host names. */
@@ -218,11 +222,11 @@ export interface AttachRequest {
   readonly keys: readonly Uint8Array[];
   /** The file that `keys` came from. It is read again when none of them fits. */
   readonly keyFile?: string;
-  /** Ranges such as `10.1.0.0/16` that the user confirmed. Outside of them, only the seed is contacted. */
+  /** Ranges such as `10.1.0.0/16` that the user confirmed. Outside of them, only the seed and the listed servers are asked. */
   readonly confirmedCidrs: readonly string[];
   /**
-   * Whether to ask the servers who leads. A guest asks on their RPC ports; an API reader asks on the port of its own
-   * API.
+   * Whether to ask the listed servers, or in a pool without servers, the peers. A guest asks on their RPC and gossip ports;
+   * an API reader asks on the port of its own API.
    */
   readonly asksServers?: boolean | undefined;
   /**
@@ -230,14 +234,17 @@ export interface AttachRequest {
    * - `alone`: also reads the other datacenters' leaders and the followers' progress, and carries on if an outage
    *   leaves the API without a member list.
    * - `besideGossip`: the same, while another reader gets the members by gossip.
-   * - `listOnly`: reads no Raft. It is for a WAN pool, whose servers' Raft is judged with their LAN pool.
+   * - `ownRaft`: reads only the agent's own Raft, and its servers' certificates.
+   * - `listOnly`: reads no Raft. It is for a pool that is read along with the named one, whose seed was found.
    */
-  readonly watch?: "alone" | "besideGossip" | "listOnly" | undefined;
+  readonly watch?: "alone" | "besideGossip" | "ownRaft" | "listOnly" | undefined;
   /**
    * If set, Consul's API is asked about the other datacenters too. The value says what the report does with their failed
    * clients: it only mentions them (`named`), or treats them as problems (`counted`).
    */
   readonly otherClients?: "named" | "counted" | undefined;
+  /** Set for a single check, whose user is waiting: one request that times out is enough to call its path broken. */
+  readonly isOneLook?: boolean | undefined;
   /** Time between two push/pulls, ms; at least 5,000 for the same member. */
   readonly intervalMs: number;
   /** The most members that are shown; 20,000 if absent. Further ones are counted and reported as left out. */

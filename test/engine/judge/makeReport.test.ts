@@ -101,7 +101,7 @@ it("advises no force-leave for a server or a stranger, during a merge, or from h
 it("calls no cluster healthy whose leader wasn't read", () => {
   const shown = report({ servers: [{ ...FRA, leader: undefined }] });
   expect(textOf(shown.headline)).toBe("Gossip in fra is healthy; the leader wasn't checked");
-  expect([shown.isRead, okRows(shown)]).toEqual([false, ["members", "wan", "merges"]]);
+  expect([shown.unproved, okRows(shown)]).toEqual([["leader"], ["members", "wan", "merges"]]);
 });
 
 it("calls only gossip healthy if no request was sent to the leader", () => {

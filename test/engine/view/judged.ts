@@ -4,6 +4,7 @@ import { poolStatus, type PoolStatus, type PoolTitle } from "../../../engine/inc
 import type { Report } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { WholeCluster, type ObservedPool } from "../../../engine/view/cluster/wholeCluster.ts";
+import { isNothingFound, outcomeOf, type Outcome } from "../../../engine/view/report/verdicts.ts";
 
 type Pool = PoolView | ObservedPool;
 
@@ -24,4 +25,9 @@ export function statusAt(
 ): PoolStatus {
   const cluster = view && wholeOf({ ...title, view, isFailing, nowMs });
   return poolStatus({ ...title, isFailing }, cluster, makeReport({ cluster, isFailing }));
+}
+
+/** For a fixture that lacks what "well" needs, such as a leader: `clear` if nothing is found in it, and else its outcome. */
+export function findingOutcome(report: Report): Outcome | "clear" {
+  return isNothingFound(report) && ["ok", "unchecked"].includes(report.status) ? "clear" : outcomeOf(report);
 }

@@ -78,7 +78,7 @@ async function hintsOf(
   const words = new PoolWords(address, options, others);
   const apiView = readings.examined === undefined ? readings.cluster?.own : undefined;
   const hints = {
-    ...words.hints(apiView, true),
+    ...words.hints(readings.cluster),
     ...((await hasOpenRunbook()) && { openPorts: undefined }),
     onePool: `lanekeeper check-pool ${words.observing()} --one-pool`,
   };
@@ -86,6 +86,7 @@ async function hintsOf(
     return {
       ...hints,
       ...pingHints(run),
+      ...(Boolean(run.outside?.length) && { network: hints.network }),
       separate: run.sides && words.separating(run.sides, undefined, run.toAssign),
     };
   if (apiView.findings.length === 0 && apiView.census?.question === undefined) return hints;

@@ -30,7 +30,9 @@ export function addCommand(program: Command): void {
       "find out whether a pool is all right: merges, servers that are down, blocked ports and splits. It doesn't join the pool, sends at most 50 requests a second, and ends within two minutes. Through an API, it reads Raft or the rings. With a gossip address and --cidr, it also pings the members and the WAN links.",
     )
     .addOption(
-      cidrOption("IP ranges of members that may be contacted; without it, only the given members are"),
+      cidrOption(
+        "IP ranges of members that may be pinged and asked; without it, only the given members and the listed servers are",
+      ),
     )
     .addOption(askServersOption())
     .addOption(viaOption())
@@ -48,7 +50,7 @@ export function addCommand(program: Command): void {
     .addOption(
       new Option(
         "--fail-on <level>",
-        "exit with 1 if a row is at this level or worse, else with 2 if the members or the leader couldn't be read",
+        "exit with 1 if a row is at this level or worse, else with 2 if it can't tell",
       ).choices(["error", "warning"]),
     )
     .addOption(

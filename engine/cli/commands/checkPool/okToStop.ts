@@ -6,7 +6,6 @@ import { joinMessages, msg, t, textOf } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { now } from "../../../io/clock.ts";
 import { ApiPool } from "../../../io/network/api/apiPool.ts";
-import { testCertificates } from "../../../io/network/api/consulNomad/rpcCertificate.ts";
 import { attachPool } from "../../../io/network/attach.ts";
 import {
   parseClusterAccess,
@@ -14,12 +13,7 @@ import {
   type ClusterAccess,
 } from "../../../io/network/access/clusterAccess.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
-import {
-  okToStop,
-  withCertificates,
-  withoutAnswer,
-  type StopAnswer,
-} from "../../../observe/check/okToStop.ts";
+import { okToStop, withoutAnswer, type StopAnswer } from "../../../observe/check/okToStop.ts";
 import { WanLeaves } from "../../../observe/check/wanLeaves.ts";
 import type { CheckPoolOptions } from "../../input/checkCluster.ts";
 import type { LocalSession } from "../../input/localSession.ts";
@@ -113,7 +107,7 @@ async function checkOnce(
       attach: (request) =>
         attachPool({
           ...request,
-          watch: request.watch === "listOnly" ? "listOnly" : undefined,
+          watch: request.watch === "listOnly" ? "listOnly" : "ownRaft",
           intervalMs: READ_EVERY_MS,
         }),
     }),
@@ -127,11 +121,7 @@ async function checkOnce(
     if (!isServer.ok) return ok(withoutAnswer(url, isServer.error));
     if (!isServer.value) return fail(t`${url} isn't a server. ${GIVE_SERVER}`);
 
-    const answer = await settledAnswer(cluster, session, signal);
-    const { remaining } = answer;
-    return ok(
-      remaining ? withCertificates(answer, await testCertificates(remaining, session.request)) : answer,
-    );
+    return ok(await settledAnswer(cluster, session, signal));
   } finally {
     await cluster.end();
   }

@@ -15,6 +15,7 @@ import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
 import { acceptOption, stateDirOption, federationOption, POOL_FORMS, poolOptions } from "../../options.ts";
 import { ClusterFolder, type StateOptions } from "../../input/clusterFolder.ts";
+import { otherDatacenters } from "../../input/otherDatacenters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
 import { runningAgents } from "../../../view/testCluster/testCluster.ts";
@@ -29,7 +30,7 @@ export interface DashboardOptions extends PoolAccess, StateOptions {
 
 export function addCommand(program: Command): void {
   poolOptions(program.command("dashboard"))
-    .argument("[pool...]", `${POOL_FORMS}; or both a URL and a gossip address of one cluster`)
+    .argument("[pool...]", `${POOL_FORMS}; several of one cluster are read together`)
     .description("show a pool in a browser, on the same dashboard as in VS Code, without joining it")
     .addOption(federationOption())
     .addOption(acceptOption())
@@ -66,17 +67,13 @@ export async function runDashboard(
   const access = await parseClusterAccess(addresses, flags);
   if (!access.ok) return exitWith(2, access.error);
 
-  if (access.value.ways.filter(({ api }) => api === undefined).length > 1)
-    return exitWith(2, "a dashboard shows one cluster: give its URLs, one gossip address, or both");
-
   const watched = await WatchedCluster.open(access.value, {
     isOneCluster: true,
     state: ClusterFolder.open(requestsOf(access.value), "watcher", options),
     accepted: options.accept,
+    ...otherDatacenters(access.value, options.federation === true || cluster !== undefined),
     requiresWan: options.federation === true,
-    otherClients: options.federation === true || cluster !== undefined ? "counted" : undefined,
     keepsTrying: true,
-    wantsFederation: () => options.federation === true || cluster !== undefined,
   });
   try {
     const [shown, another] = watched.watch.clusters();

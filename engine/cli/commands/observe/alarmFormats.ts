@@ -23,26 +23,29 @@ export interface Alarm {
   readonly startsAtMs: number;
   /** When a receiver that keeps alarms should end this one, unless it is sent again. */
   readonly endsAtMs: number;
+  /** Set on the message that ends an incident. */
+  readonly isEnd?: boolean;
 }
 
 export interface AlarmFormat {
   body(alarm: Alarm): unknown;
   /**
-   * `resolved`: the receiver keeps an alarm until it ends. `posted`: an end is one more message. `untold`: the receiver
-   * would take any message for an alarm.
+   * `resolved`: the receiver keeps an alarm until it ends. `posted`: an end is one more message, and so is each step towards
+   * it. `marked`: a program gets only the end, in a message that says so.
    */
-  readonly ends: "resolved" | "posted" | "untold";
+  readonly ends: "resolved" | "posted" | "marked";
   /** The path to post to, if the URL doesn't end with it. */
   readonly path?: string;
 }
 
 export const ALARM_FORMATS = {
   json: {
-    ends: "untold",
-    body: ({ text, pool, labels, finding }) =>
-      finding === undefined
-        ? { version: 1, text, test: true }
-        : { version: 1, text, pool, cluster: labels["cluster"], finding },
+    ends: "marked",
+    body: ({ text, pool, labels, finding, incident, isEnd }) => {
+      const about = { version: 1, text, pool, cluster: labels["cluster"], incident: incident?.id };
+      if (isEnd === true) return { ...about, ended: true };
+      return finding === undefined ? { version: 1, text, test: true } : { ...about, finding };
+    },
   },
   // Source: Alertmanager's api/v2/openapi.yaml.
   alertmanager: {

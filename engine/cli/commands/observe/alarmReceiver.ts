@@ -65,7 +65,7 @@ export function alarmReceivers({
     receivers.push({
       ...inFormat(parsed.value, ALARM_FORMATS[formats.at(isPaired ? at : -1) ?? "json"]),
       name: addresses.length === 1 ? "the webhook" : `webhook ${at + 1}`,
-      wantsTrouble: alarmOn === "trouble",
+      wantsTrouble: alarmOn !== "merge",
     });
   }
   return ok(receivers);
@@ -96,7 +96,7 @@ export async function sendTestAlarm({
   const nowMs = Date.now();
   const alarm = {
     pool: "",
-    text: "This is a test of Lanekeeper's alarm for merged gossip pools. No pool was read.",
+    text: "This is a test of Lanekeeper's alarm for gossip pools. No pool was read.",
     finding: undefined,
     labels: { alertname: "LanekeeperTest", severity: "info", ...(clusterName && { cluster: clusterName }) },
     startsAtMs: nowMs,

@@ -15,6 +15,7 @@ import { isAnswering, looksMerged } from "../../../view/members/poolFacts.ts";
 import type { LiveReadings } from "../../../view/report/inputs.ts";
 import type { Report } from "../../../view/report/report.ts";
 import type { PoolView } from "../../../view/pool/poolView.ts";
+import { showSamePool } from "../../../view/cluster/sameCluster.ts";
 import type { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import type { LocalSession } from "../../input/localSession.ts";
@@ -47,7 +48,11 @@ export class ClusterReports {
   private current = new Map<LocalSession, ReportedCluster>();
   private madeFrom = { atMs: -Infinity, views: new Set<PoolView | undefined>() };
 
-  constructor(private readonly cluster: WatchedCluster) {}
+  /** Without `showsFederation`, only the named pools are printed, so each of them answers for its whole cluster. */
+  constructor(
+    private readonly cluster: WatchedCluster,
+    private readonly showsFederation = false,
+  ) {}
 
   /** Adds a pool that the user has named, once it has answered. */
   add(pool: TypedPool): void {
@@ -177,16 +182,24 @@ export class ClusterReports {
 
         const { words } = this.answeringIn(main.session) ?? main;
         const hints = { source: words.hints().source ?? "", ...this.answersFor(whole.own, words) };
-        return [main.session, { whole, readings, report: makeReport(readings, hints) }];
+        const report = makeReport(readings, hints);
+        const isWhole =
+          !this.showsFederation && this.partsOf(main.session).some(({ pool }) => !isNamed(pool));
+        return [
+          main.session,
+          { whole, readings, report: isWhole ? { ...report, shares: new Map() } : report },
+        ];
       }),
     );
   }
 }
 
 /** Pools in Kubernetes, and the gossip addresses of a federation, each get a table of their own. */
-function isShownWith(main: LocalSession, { pool }: LocalSession): boolean {
+function isShownWith(main: LocalSession, { pool, view }: LocalSession): boolean {
   if (!isNamed(pool) || !isNamed(main.pool) || pool.api?.kind === "kubernetes") return false;
   if (main.view?.named !== undefined) return true;
+  if (pool.api === undefined)
+    return view === undefined || (main.view !== undefined && showSamePool(main.view, view));
 
   // Two URLs may be those of a merge's sides, which only comparing them makes certain.
   const mayBeSides = main.pool.api !== undefined && main.view !== undefined && looksMerged(main.view);

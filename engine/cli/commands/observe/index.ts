@@ -17,7 +17,7 @@ import type { GivenOptions } from "./observe.ts";
 
 export function addCommand(program: Command): void {
   const command = poolOptions(program.command("observe"))
-    .argument("[pool...]", `one address for each pool: ${POOL_FORMS}`)
+    .argument("[pool...]", `${POOL_FORMS}; several of one cluster are spares for each other`)
     .description("show the members of one or more pools without joining them")
     .addOption(
       new Option("--attach <how>", "observe as a guest (shadow), or join as a member that the pool lists")
@@ -33,11 +33,11 @@ export function addCommand(program: Command): void {
     .addOption(onePoolOption())
     .addOption(acceptOption())
     .addOption(stateDirOption())
-    .option("--once", "print the members and exit (exit code 3: pools have merged)")
+    .option("--once", "print the members and exit (exit code 3: pools have merged; 4: other trouble)")
     .addOption(
       new Option(
         "--alarm-on <what>",
-        "trouble: --webhook also sends servers that are down, a lost quorum and the like, and --once exits with 4 on them, or with 5 if it can't tell (default: merge)",
+        "merge: --webhook and --once heed only merges. If you type trouble, --once also exits with 5 if it can't tell (default: trouble)",
       ).choices(["merge", "trouble"]),
     )
     .option("--record <file>", "save a recording (*.lkrec) with pseudonyms for names, addresses and tags")
@@ -49,7 +49,7 @@ export function addCommand(program: Command): void {
     .option("--metrics-members", "also export metrics for each member (many more series)")
     .option(
       "--webhook [url]",
-      "send an alarm to this address when a pool has merged with another one (default: LANEKEEPER_WEBHOOK)",
+      "send an alarm to this address for a merge, a lost quorum and other trouble (default: LANEKEEPER_WEBHOOK)",
     )
     .addOption(webhookFormatOption())
     .option(

@@ -86,7 +86,7 @@ export class ObserveRun {
     private readonly options: ObserveOptions,
     private readonly receivers: Receivers,
   ) {
-    this.reports = new ClusterReports(cluster);
+    this.reports = new ClusterReports(cluster, options.federation === true);
     this.comparisons = new ComparisonPrinter(options);
     if (options.once !== true)
       this.incidents = new IncidentOutputs(cluster, this.reports, this, options, receivers.webhooks);
@@ -110,7 +110,7 @@ export class ObserveRun {
       reports.add({ session, name: this.nameOf(session), words: this.wordsOf(session) });
 
     for (const session of answered) this.follow(session);
-    if (this.isWanUnreached) this.receivers.metrics?.add(this.wanName);
+    for (const main of this.withoutWan) this.receivers.metrics?.add(this.wanNameOf(main));
     if (cluster.named.length > 1)
       this.comparisons.printNew(
         [...reports.all().values()].flatMap(({ whole }) => whole.pools[0]?.compared ?? []),
@@ -124,7 +124,7 @@ export class ObserveRun {
     this.recording?.stop();
 
     const { attach, yesJoin } = this.options;
-    if (this.isWanUnreached) this.codes.push(OBSERVE_CODES.unread);
+    if (this.withoutWan.length > 0) this.codes.push(OBSERVE_CODES.unread);
     if (this.cluster.named.some(({ view }) => view === undefined))
       this.codes.push(attach === "member" && yesJoin === undefined ? 2 : 1);
     if (this.cluster.named.some(({ problem }) => problem?.unprovedApi !== undefined)) this.codes.push(2);
@@ -148,6 +148,8 @@ export class ObserveRun {
   private follow(session: LocalSession): void {
     const { options, receivers } = this;
     this.followed.add(session);
+    // The report has what it shows, and so do the incidents.
+    if (!isNamed(session.pool) && options.federation !== true) return;
 
     const name = this.nameOf(session);
     const pool = this.describe(session);
@@ -196,7 +198,7 @@ export class ObserveRun {
     )
       warn(t`No alive server of this pool advertises a WAN pool.`);
     printFirst(pool, options);
-    if (options.once === true) this.codes.push(toObserveCode(report, options.alarmOn));
+    if (options.once === true) this.codes.push(toObserveCode(report, options));
     return true;
   }
 
@@ -233,16 +235,20 @@ export class ObserveRun {
   /** The pool's name in titles, metrics and alarms. */
   nameOf(session: LocalSession): string {
     const typed = this.given[this.cluster.named.indexOf(session)];
-    return typed?.name ?? (session.pool.plane === "wan" ? this.wanName : session.pool.name);
+    return typed?.name ?? (session.pool.plane === "wan" ? this.wanNameOf(session) : session.pool.name);
   }
 
-  private get wanName(): string {
-    return `${this.given[0]?.name ?? ""} WAN`;
+  /** A WAN pool is called by the first address that the user gave for its cluster. */
+  private wanNameOf(session: LocalSession): string {
+    const { cluster, reports } = this;
+    const first = cluster.named.findIndex((each) => reports.mainOf(each) === reports.mainOf(session));
+    return `${this.given[first]?.name ?? ""} WAN`;
   }
 
-  private get isWanUnreached(): boolean {
-    if (this.options.federation !== true) return false;
-    return [...this.reports.all().values()].some(({ report }) => isWanUnreached(report));
+  /** The clusters whose federation the user has asked for in vain. */
+  private get withoutWan(): LocalSession[] {
+    if (this.options.federation !== true) return [];
+    return [...this.reports.all()].flatMap(([main, { report }]) => (isWanUnreached(report) ? main : []));
   }
 
   private warnAbout(session: LocalSession): void {

@@ -8,6 +8,7 @@ import { parseClusterAccess, requestsOf } from "../../../io/network/access/clust
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { ClusterFolder } from "../../input/clusterFolder.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
+import { otherDatacenters } from "../../input/otherDatacenters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
@@ -41,7 +42,7 @@ export async function runObserve(
   if (!apis.ok) return exitWith(apis.error.code, apis.error.text);
 
   const given = [...addresses.map(namedPool), ...apis.value.map((api) => ({ name: apiName(api), api }))];
-  const misuse = wrongUse(given, options) ?? wrongFederation(given, options);
+  const misuse = wrongUse(given, options) ?? wrongFederation(options);
   if (misuse !== undefined) return exitWith(2, misuse);
   if (options.webhookTest === true) return sendTestAlarm(options);
 
@@ -73,10 +74,10 @@ async function observe(
   if (!access.ok) return exitWith(2, access.error);
 
   const isJoining = options.attach === "member";
-  const hasGuest = given.some(({ api }) => api === undefined);
   const cluster = await whileReading(access.value, () =>
     WatchedCluster.open(access.value, {
-      wantsFederation: ({ api }) => options.federation === true && (api === undefined || !hasGuest),
+      ...otherDatacenters(access.value, options.federation),
+      isOneLook: options.once === true,
       accepted: options.accept,
       state: ClusterFolder.open(
         requestsOf(access.value),
@@ -84,7 +85,6 @@ async function observe(
         options,
       ),
       requiresWan: options.federation === true,
-      otherClients: options.federation === true ? "counted" : undefined,
       isOnePool: options.onePool === true,
       keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
       ...(isJoining && { attach: (request) => joinPool(request, options) }),
@@ -139,12 +139,10 @@ function wrongUse(given: readonly RequestedPool[], options: ObserveOptions): str
   return undefined;
 }
 
-function wrongFederation(given: readonly RequestedPool[], options: ObserveOptions): string | undefined {
+function wrongFederation(options: ObserveOptions): string | undefined {
   if (options.federation !== true) return undefined;
 
-  const apis = given.filter(({ api }) => api !== undefined).length;
-  if (apis > 1 || given.length - apis > 1 || options.plane === "wan")
-    return "--federation starts from one LAN pool";
+  if (options.plane === "wan") return "--federation starts from a LAN pool";
   if (options.record !== undefined) return "--record saves one pool; leave out --federation";
   if (options.attach === "member") return "--federation observes as a guest; leave out --attach member";
   return undefined;

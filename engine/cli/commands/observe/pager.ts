@@ -191,7 +191,7 @@ export class Pager {
         `an alarm was never delivered to ${this.receiver.name}, and its cause is over: ${alarm.text}`,
       );
 
-    this.tell(endSentence(event), pages, pages[0]);
+    this.tell(endSentence(event), pages, pages[0], true);
   }
 
   /** Ends the pages that were only about these servers. One page always stays for the rest of the incident. */
@@ -221,10 +221,20 @@ export class Pager {
   }
 
   /** A receiver that keeps alarms resolves those that are `over`. Another gets one message, as a sequel to `first`. */
-  private tell(words: Message, over: readonly Page[], first: Page | undefined): void {
-    const told = { resolved: over, posted: first ? [first] : [], untold: [] }[this.receiver.ends];
+  private tell(words: Message, over: readonly Page[], first: Page | undefined, isEnd?: true): void {
+    const sequel = first ? [first] : [];
+    const told = {
+      resolved: over,
+      posted: sequel,
+      marked: isEnd && over.some(({ isAccepted }) => isAccepted) ? sequel : [],
+    }[this.receiver.ends];
     const ends = told.map(({ alarm }) => ({
-      alarm: { ...alarm, text: this.textAbout(alarm.pool, words), endsAtMs: this.clock() },
+      alarm: {
+        ...alarm,
+        text: this.textAbout(alarm.pool, words),
+        endsAtMs: this.clock(),
+        ...(isEnd && { isEnd }),
+      },
       dueAtMs: 0,
       repeatsLeft: this.receiver.ends === "resolved" ? END_REPEATS.count : 0,
     }));

@@ -280,7 +280,14 @@ export class ComparisonPrinter {
 /** JSON has a line for each pool. In text, the verdict comes last, because a terminal shows the end. */
 export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void {
   const { whole, report } = shown.cluster();
-  const { own, view, pools } = whole;
+  const { own } = whole;
+  const pools = whole.pools.filter(
+    (pool) => options.federation === true || pool.view.info.plane === own.info.plane,
+  );
+  const view =
+    options.federation === true || (whole.federated === undefined && pools.length === whole.pools.length)
+      ? whole.view
+      : own;
   for (const problem of new Set(pools.flatMap((pool) => pool.view.problems.map(problemText)))) warn(problem);
 
   const leader =
@@ -316,14 +323,10 @@ export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void 
 function printReport({ title, words, isCompared, cluster }: PrintedPool, options: PoolPrintOptions): void {
   const { whole, readings } = cluster();
   const { own } = whole;
-  const wan = options.federation !== true && {
-    wan: isCompared ? t`observe it by itself, with --federation` : t`add --federation`,
-  };
   const onePool = `lanekeeper observe ${words.observing()}${options.once === true ? " --once" : ""} --one-pool`;
   const report = makeReport(readings, {
-    ...words.hints(own),
+    ...words.hints(whole),
     ...separation(own, words),
-    ...wan,
     isOneLook: options.once === true,
     ...(options.hasOpenRunbook === true && { openPorts: undefined }),
     onePool,

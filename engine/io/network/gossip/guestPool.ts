@@ -47,8 +47,10 @@ export interface GuestPoolOptions {
   readonly security: PacketSecurity;
   /** The file that the gossip keys came from. It is read again when no key fits. */
   readonly keyFile?: string | undefined;
-  /** The address ranges that the user has allowed. Outside them, only the seed is contacted. */
+  /** The address ranges that the user has allowed. Outside them, only the seed and the listed servers are asked. */
   readonly confirmed: readonly Cidr[];
+  readonly asksServers?: boolean | undefined;
+  readonly readsOnly?: boolean;
   /** The minimum time between two push/pulls, ms. */
   readonly intervalMs: number;
   /** The address of this machine that we send from; if absent, the system chooses. */
@@ -125,6 +127,8 @@ export class GuestPool extends FedPool implements PoolSource {
         ...(tunnel === undefined && options.isSeedTunnel !== true ? {} : { pingTimeoutMs: TUNNEL_PING_MS }),
         isWan: info.plane === "wan",
         via: tunnel?.via,
+        asksServers: options.asksServers,
+        readsOnly: options.readsOnly === true,
         ownIps: tunnel === undefined && isLoopback(seed.ip) ? ownAddresses() : undefined,
       },
       systemRandom,

@@ -20,6 +20,7 @@ import {
   type MemberId,
   type PoolView,
 } from "../../../view/pool/poolView.ts";
+import { askableServers, listedIpOfGuest } from "./listedServers.ts";
 import { contactable } from "./ranges.ts";
 
 /** The most groups to keep, and the most members per group. One datacenter's servers tend to fail together. */
@@ -30,19 +31,25 @@ const SIDES_KEPT_MS = 24 * HOUR_MS;
 
 export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly string[]): PoolMemory {
   const mayContact = contactable(seedHost, confirmed);
+  // After a start with the seed down, a remembered server is read in its place.
+  const listedIp = listedIpOfGuest(view) === undefined ? undefined : seedHost;
+  const mayAskServer = askableServers(seedHost, confirmed, listedIpOfGuest(view));
   const kept = new Map<string, PoolMemory["members"]>();
   for (const id of idsWith(view, view.columns.state, stateCode("alive"))) {
-    const group = roleOf(view, id) === "server" ? memberDatacenter(view, id) : "";
+    const isServer = roleOf(view, id) === "server";
+    const group = isServer ? memberDatacenter(view, id) : "";
     const before = kept.get(group) ?? [];
     if (before.length === EACH_MAX || isForeign(view, id)) continue;
     const { name, ip, port, tags } = memberRow(view, id);
-    if (mayContact({ ip, port })) kept.set(group, [...before, { name, ip, port, nodeId: tags["id"] ?? "" }]);
+    if ((isServer ? mayAskServer : mayContact)({ ip, port }))
+      kept.set(group, [...before, { name, ip, port, nodeId: tags["id"] ?? "" }]);
   }
   const members = [...kept.values()].slice(0, EACH_MAX).flat();
 
   const observers = (view.observers ?? []).map(({ name }) => name);
   const memory = {
     members,
+    ...(listedIp !== undefined && { listedIp }),
     ...pastOf(view),
     ...(observers.length > 0 && { observers }),
   };
@@ -58,13 +65,16 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
   return { ...memory, sides: { untilMs, origins: allIds(view).map(entryOf) } };
 }
 
-/** Undefined while no server of the agent's own datacenter names its peers. */
-export function memoryOfApi(view: PoolView): PoolMemory | undefined {
+/** Undefined while no server of the agent's own datacenter names its peers. `before` is what was kept until now. */
+export function memoryOfApi(view: PoolView, seedHost: string, before?: PoolMemory): PoolMemory | undefined {
   const { raftAnswers = [] } = view;
   const peers = raftAnswers.flatMap(({ peers, forwardedTo }) => (forwardedTo === undefined ? peers : []));
   const peerIps = [...new Set(peers.map(({ address }) => ipOf(address)))].sort();
   if (peerIps.length === 0 && hasRaft(view.info.kind)) return undefined;
-  return { members: [], peerIps, ...pastOf(view) };
+
+  // Raft soon drops a dead server, and its URL must still lead to the others.
+  const listedIp = peerIps.includes(seedHost) ? seedHost : before?.listedIp;
+  return { members: [], peerIps, ...(listedIp !== undefined && { listedIp }), ...pastOf(view) };
 }
 
 /** What no later list will show, whether it is read by gossip or through an API. */

@@ -46,10 +46,11 @@ export class Reach {
     private readonly seed: Address,
     private readonly via: Via | undefined,
     private readonly ownIps: readonly string[] | undefined,
+    private readonly readsOnly = false,
   ) {}
 
   get mayPing(): boolean {
-    return this.via === undefined && this.state !== "tunnelOnly";
+    return !this.readsOnly && this.via === undefined && this.state !== "tunnelOnly";
   }
 
   /** Whether an unanswered request can be blamed on the member rather than on a tunnel or proxy. */

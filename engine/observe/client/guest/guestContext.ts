@@ -24,6 +24,10 @@ export interface GuestOptions {
   readonly isWan?: boolean;
   /** The tunnel or proxy for TCP streams. If it is set, no UDP is sent. */
   readonly via?: Via | undefined;
+  /** Whether the listed servers are read in place of a seed that stops answering, also outside the confirmed ranges. */
+  readonly asksServers?: boolean | undefined;
+  /** The seed is a listed server outside the confirmed ranges, which isn't pinged. */
+  readonly readsOnly?: boolean;
   /** This machine's addresses, if the seed may be a tunnel that the user made. */
   readonly ownIps?: readonly string[] | undefined;
 }
@@ -54,7 +58,7 @@ export class GuestContext {
     this.reads = new ReadSchedule(options.budget);
     this.rounds = new Rounds(transport, this.reads, options.seed, random);
     this.links = options.isWan === true ? new LinkRounds(new WanServers(transport)) : undefined;
-    this.reach = new Reach(options.seed, options.via, options.ownIps);
+    this.reach = new Reach(options.seed, options.via, options.ownIps, options.readsOnly);
     this.poolProblems = new PoolProblems(this.hasKey, this.reach);
   }
 }

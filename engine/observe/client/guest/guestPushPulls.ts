@@ -13,6 +13,7 @@ import type { GuestPings } from "./guestPings.ts";
 import type { Endpoint } from "./guestTransport.ts";
 import {
   isAboutKey,
+  isTransient,
   labelAppeared,
   OUTDATED_KEY,
   quarantined,
@@ -190,7 +191,7 @@ export class GuestPushPulls {
   private handleList(now: Instant, from: string, rows: PushPullColumns, out: Out): void {
     const decoded = decodeSerfState(rows.userState);
     const serf = decoded.ok ? decoded.value : undefined;
-    this.context.rounds.learn(now, rows, serf?.left);
+    this.context.rounds.learn(now, rows, serf?.left, from);
     this.context.links?.servers.learn(now, from, rows);
 
     const store = decodeRingStore(rows.userState);
@@ -236,8 +237,9 @@ export class GuestPushPulls {
     out: Out,
     isGivenUp = waitsForUser(problem),
   ): void {
-    const { reach, reads } = this.context;
+    const { options, reach, reads, rounds } = this.context;
     reads.failed(now, read, isGivenUp);
+    if (options.asksServers === true && isTransient(problem)) rounds.findStandIns(read.endpoint);
 
     // Behind a tunnel, a member's own address is expected to fail.
     if (reach.isOnTrial(read.endpoint.text)) return;

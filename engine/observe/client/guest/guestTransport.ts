@@ -14,8 +14,9 @@ import type { Random } from "../../../base/random.ts";
 import { encodeMessage } from "../../../protocol/wire/messageCodec.ts";
 import { MESSAGE_TYPE, type StreamMessage } from "../../../protocol/wire/messages.ts";
 import { sealPacket, type PacketSecurity } from "../../../protocol/wire/packet.ts";
-import { RING_STREAM_START, sealStream } from "../../../protocol/wire/stream.ts";
+import { RING_STREAM_START, sealStream, StreamReader } from "../../../protocol/wire/stream.ts";
 import { MessageTally } from "../../../protocol/wire/tally.ts";
+import { isAskedByDefault } from "../connection/listedServers.ts";
 import { refusalToContact } from "../connection/ranges.ts";
 
 /** The size of a full gossip packet. Source: memberlist config.go, UDPBufferSize. */
@@ -56,6 +57,8 @@ export class GuestTransport {
   readonly tally = new MessageTally();
   private readonly seeds: Set<string>;
   private readonly seedIsLoopback: boolean;
+  /** The IP address of a seed that the pool has listed at the very address that the user gave. */
+  private listedIp: string | undefined;
 
   /** The user named the `seeds` and confirmed the ranges. Members of a ring are asked over streams only. */
   constructor(
@@ -84,6 +87,18 @@ export class GuestTransport {
     if (refusal !== undefined) return refusal;
     if (this.confirmed.some((cidr) => cidrContains(cidr, address.ip))) return new Endpoint(address, this);
     return t`${text} is outside the ranges that you allowed`;
+  }
+
+  /** The list that was read at this address has an alive member there. */
+  listsItself(address: Address): void {
+    if (this.seeds.has(formatAddress(address))) this.listedIp = address.ip;
+  }
+
+  /** Like `admit`, but also for a listed server that is asked by default. That one gets no pings to test it. */
+  admitServer(address: Address): Endpoint | undefined {
+    const admitted = this.admit(address);
+    if (admitted instanceof Endpoint) return admitted;
+    return isAskedByDefault(address, this.listedIp) ? new Endpoint(address, this) : undefined;
   }
 
   /** Sends one datagram. */
@@ -130,6 +145,11 @@ export class GuestTransport {
   /** Writes a ping to an open stream: liveness without any side effect. */
   pingOver(stream: StreamId, ping: { seqNo: number; node: string }, out: Outbox<unknown>): void {
     this.write(stream, { kind: "ping", seqNo: ping.seqNo, node: ping.node }, out);
+  }
+
+  /** Reads the answer on a stream that `dial` has opened. */
+  streamReader(): StreamReader {
+    return new StreamReader({ ...this.security, dialed: true });
   }
 
   private write(stream: StreamId, request: StreamMessage, out: Outbox<unknown>): void {

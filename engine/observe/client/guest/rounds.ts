@@ -6,6 +6,7 @@ import { formatAddress, type Address } from "../../../base/address.ts";
 import type { Random } from "../../../base/random.ts";
 import { t } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
+import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { hostOf } from "../../../view/members/ringRoles.ts";
 import { agentFacts } from "../../../protocol/products/agentFacts.ts";
 import { decodeTags } from "../../../protocol/serf/tags.ts";
@@ -13,11 +14,13 @@ import type { ReceivedAlive, Suspect } from "../../../protocol/wire/messages.ts"
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import { FollowUps, type Target } from "../findings/followUps.ts";
 import { isObserverRow } from "../members/joinedObservers.ts";
+import { readMemberList } from "../members/memberList.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
 import type { ListedState, ReadSchedule } from "./readSchedule.ts";
 
 /** This many newcomers are read before all other members. */
 const NEWCOMERS_MAX = 3;
+const STAND_INS_MAX = 7;
 
 export class Rounds {
   readonly followUps = new FollowUps();
@@ -49,6 +52,26 @@ export class Rounds {
     if (this.addresses.size === 0) return;
     const endpoint = this.transport.admit(address);
     if (endpoint instanceof Endpoint && this.reads.newcomers < NEWCOMERS_MAX) this.reads.add(endpoint, true);
+  }
+
+  /**
+   * The member at this endpoint has given no list. If it is the last that answered, the servers of its datacenter are read
+   * from now on. In a pool without Serf, any peer will do.
+   */
+  findStandIns({ text }: Endpoint): void {
+    const { rows } = this;
+    if (rows === undefined || this.targets.some(({ endpoint }) => endpoint.text !== text)) return;
+
+    const { members, reporter, kind } = readMemberList(rows, text);
+    const asked = members.get(reporter);
+    if (asked === undefined) return;
+    const standIns = [...members.values()]
+      .filter((member) => member !== asked && member.state === "alive")
+      .filter(
+        (member) => kind === "memberlist" || (isServer(member) && clusterName(member) === clusterName(asked)),
+      )
+      .flatMap(({ ip, port }) => this.transport.admitServer({ ip, port }) ?? []);
+    for (const endpoint of standIns.slice(0, STAND_INS_MAX)) this.reads.add(endpoint, true);
   }
 
   /** Number of alive members that may be contacted. */
@@ -133,9 +156,9 @@ export class Rounds {
 
   /**
    * Updates the members from an answer; alive ones may be pinged and read. `left` has the names that Serf
-   * lists as left.
+   * lists as left, and `from` is the address that has answered.
    */
-  learn(now: Instant, rows: PushPullColumns, left: ReadonlySet<string> = new Set()): void {
+  learn(now: Instant, rows: PushPullColumns, left: ReadonlySet<string> = new Set(), from = ""): void {
     const targets: Target[] = [];
     const addresses = new Map<string, Address>();
     const before = new Map(this.targets.map(({ name, incarnation }) => [name, incarnation]));
@@ -159,6 +182,7 @@ export class Rounds {
       }
       listed.set(text, state);
       if (state === "suspect") this.reads.hint(now, isServerAt(rows, row));
+      if (text === from) this.transport.listsItself(address);
 
       const endpoint = this.transport.admit(address);
       if (!(endpoint instanceof Endpoint)) continue;

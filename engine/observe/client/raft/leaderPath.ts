@@ -50,6 +50,12 @@ export class LeaderPath {
     };
   }
 
+  /** A single check doesn't wait for a second timeout. */
+  takeTimeoutAsBroken(): void {
+    if (this.proof !== undefined && (this.misses?.timeouts ?? 0) > 0)
+      this.proof = { ...this.proof, outcome: "broken" };
+  }
+
   private miss(now: Instant, problem: PoolProblem, leader: string | undefined): void {
     const misses = (this.misses ??= { since: now, timeouts: 0, isLeaderNamed: false });
     misses.timeouts += Number(problem.kind === "timeout");

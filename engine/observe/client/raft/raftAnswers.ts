@@ -26,6 +26,8 @@ export interface RaftReport extends Pick<
   | "peerings"
   | "clusterId"
   | "ids"
+  | "certificates"
+  | "asksServers"
 > {
   /** The address that was asked, as users see it. */
   readonly reporter: string;
@@ -79,6 +81,8 @@ export class RaftAnswers {
         peerings: report.peerings,
         clusterId: report.clusterId,
         ids: report.ids,
+        certificates: report.certificates,
+        asksServers: report.asksServers,
         elections: this.countElections(nowMs, report),
         hasOnlyAddresses: raft === undefined,
       };

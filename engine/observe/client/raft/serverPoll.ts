@@ -1,8 +1,8 @@
 /**
  * Asks the servers of a pool who leads, in rounds, on one connection each to their RPC ports. A sans-I/O machine.
  *
- * Invariants: a server is asked only at the address that it advertises, and only if its gossip port may be
- * contacted. No plain text goes to a server that is tagged for TLS, or that has refused a call. Where no tag
+ * Invariants: a server is asked only at the address that it advertises. Outside the ranges that the user has allowed, it must
+ * first answer to its name. No plain text goes to a server that is tagged for TLS, or that has refused a call. Where no tag
  * tells, one server is tried for its whole cluster, because each refusal leaves a warning in a log.
  */
 import { concatBytes, EMPTY_BYTES } from "../../../base/bytes.ts";
@@ -20,6 +20,7 @@ import { compareNames } from "../../../view/text/nameOrder.ts";
 import { rpcAddressOf } from "../../../diagnose/evidence/raft.ts";
 import { decodeStatus, encodeStatusCalls, RPC_START } from "../../../protocol/products/statusCalls.ts";
 import { Endpoint, type GuestTransport } from "../guest/guestTransport.ts";
+import { NameCheck } from "./nameCheck.ts";
 import type { RaftReport } from "./raftAnswers.ts";
 
 /** From the start of one round to the next, ms. An answer that takes longer counts for the next round. */
@@ -54,6 +55,7 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
   private readonly frozen = new Set<string>();
   /** By cluster: until when its first call is on trial, or whether that call was refused. */
   private readonly trials = new Map<string, Instant | "refused" | "over">();
+  private readonly names: NameCheck;
   private serverNames: readonly string[] = [];
   private reports: RaftReport[] = [];
   private startedAt: Instant = -Infinity;
@@ -64,7 +66,9 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
     private readonly transport: GuestTransport,
     private readonly listMembers: () => readonly Member[],
     private readonly onRound: (reports: readonly RaftReport[], now: Instant) => void,
-  ) {}
+  ) {
+    this.names = new NameCheck(transport);
+  }
 
   get deadline(): Instant {
     return Math.min(
@@ -74,7 +78,11 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
   }
 
   step(now: Instant, input: Input<HeardSuspicion>, out: Outbox<never>): void {
-    if ("stream" in input) this.handleStream(input, out);
+    if ("stream" in input) {
+      const server = this.names.handle(now, input, out);
+      if (server !== undefined) this.connect(server, this.startedAt, out);
+      this.handleStream(input, out);
+    }
     if (input.kind === "command") return this.hurry(input.command);
     this.makeFirstCalls(now, out);
     if (now >= this.nextRoundAt) {
@@ -82,7 +90,8 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
       this.startRound(now, out);
     }
     // Calls still pending from an earlier round don't delay the end of this round.
-    if (![...this.connections.values()].some(({ askedAt }) => askedAt === this.startedAt)) this.endRound(now);
+    const isAsking = [...this.connections.values()].some(({ askedAt }) => askedAt === this.startedAt);
+    if (!isAsking && !this.names.awaits(this.startedAt)) this.endRound(now);
   }
 
   private hurry({ suspect }: HeardSuspicion): void {
@@ -95,9 +104,7 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
     this.startedAt = now;
     this.nextRoundAt = now + ROUND_MS;
 
-    const servers = this.listMembers()
-      .filter((member) => this.mayAsk(member))
-      .slice(0, SERVERS_MAX);
+    const servers = this.serversToAsk(now, out);
     this.serverNames = servers.map(({ name }) => name);
 
     const unasked = new Map(servers.map((server) => [rpcAddressOf(server), server]));
@@ -116,11 +123,32 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
       connection.askedAt ??= now;
     }
 
-    for (const server of unasked.values()) {
-      this.transport.traffic.streamsOut += 1;
-      const stream = out.dial({ ip: server.ip, port: server.agent.rpcPort });
-      this.connections.set(stream, { server, state: "opening", askedAt: now, received: EMPTY_BYTES });
-    }
+    for (const server of unasked.values()) this.connect(server, now, out);
+  }
+
+  /** Leaves out those that have yet to answer to their names, and asks them for that. */
+  private serversToAsk(now: Instant, out: Outbox<never>): Member[] {
+    const admitted = this.listMembers()
+      .filter((member) => this.mayAsk(member))
+      .flatMap((server) => {
+        const endpoint = this.transport.admitServer(server);
+        return endpoint === undefined ? [] : [[server, endpoint] as const];
+      })
+      .slice(0, SERVERS_MAX);
+
+    const unconfirmed = new Map(
+      admitted.filter(([server]) => !(this.transport.admit(server) instanceof Endpoint)),
+    );
+    this.names.pingAll(now, unconfirmed, out);
+    return admitted
+      .map(([server]) => server)
+      .filter((each) => !unconfirmed.has(each) || this.names.hasAnswered(each));
+  }
+
+  private connect(server: Member, askedAt: Instant, out: Outbox<never>): void {
+    this.transport.traffic.streamsOut += 1;
+    const stream = out.dial({ ip: server.ip, port: server.agent.rpcPort });
+    this.connections.set(stream, { server, state: "opening", askedAt, received: EMPTY_BYTES });
   }
 
   private makeFirstCalls(now: Instant, out: Outbox<never>): void {
@@ -159,8 +187,7 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
   private mayAsk(member: Member): boolean {
     if (!isServer(member) || !isPresent(member) || isWanSelf(member)) return false;
     if (member.agent.usesTls === true || this.refusing.has(rpcAddressOf(member))) return false;
-    if (this.trials.get(clusterName(member)) === "refused") return false;
-    return this.transport.admit(member) instanceof Endpoint;
+    return this.trials.get(clusterName(member)) !== "refused";
   }
 
   private handleStream(input: Extract<Input<never>, { stream: StreamId }>, out: Outbox<never>): void {

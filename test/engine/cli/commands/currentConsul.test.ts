@@ -87,11 +87,10 @@ describe("a secured Consul 1.21", () => {
     });
   });
 
-  it("is well to a token that reads only nodes, because no header says that it hides any", async () => {
-    expect(await run("all-nodes", "observe", "--once", "--alarm-on", "trouble")).toMatchObject({
-      status: 0,
-      stderr: expect.stringContaining("lacks permission 'operator:read'"),
-    });
+  it("shows all members to a token that reads only nodes, because no header says that it hides any", async () => {
+    const { stdout, stderr } = await run("all-nodes", "observe", "--once");
+    expect(stdout).toContain("[ OK ] Members  2 alive");
+    expect(stderr).toContain("lacks permission 'operator:read'");
   });
 
   it.each(["reading", "all-nodes"] as const)(
@@ -105,7 +104,7 @@ describe("a secured Consul 1.21", () => {
   );
 
   it.each([
-    [200, '"10.9.0.1:8300"', 0, "dc3  led by 10.9.0.1:8300, unconfirmed"],
+    [200, '"10.9.0.1:8300"', 2, "dc3  led by 10.9.0.1:8300, unconfirmed"],
     [200, '""', 1, "dc3 has no leader"],
     [500, "No path to datacenter", 2, "No path to datacenter"],
   ])("asks through a client who leads another datacenter (%i %s)", async (status, body, code, words) => {

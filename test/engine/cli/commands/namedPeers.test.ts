@@ -10,6 +10,36 @@ async function check(...words: string[]) {
   return { status, stdout, headline: stdout.split("\n")[0] };
 }
 
+describe("one URL of Alertmanager", () => {
+  /** `configs` and `lost` have a character for each peer: its config, and how many peers it has lost. */
+  const withMetrics =
+    (configs: string, lost: string): typeof alertmanagerPages =>
+    (self, listed) => ({
+      ...alertmanagerPages(self, listed),
+      "/metrics": `alertmanager_config_hash ${configs[self - 1]}\nalertmanager_cluster_failed_peers ${lost[self - 1]}\n`,
+    });
+
+  it.each([
+    ["123 123 123", "111", "000", 0, "All 3 peers of alertmanager list each other"],
+    ["123 123 123", "112", "000", 2, `${peerIp(3)} has another config`],
+    ["12 12 -", "111", "110", 2, "to notice a missing one"],
+    ["123 123 -", "111", "000", 2, "to notice a missing one"],
+    ["123 23 23", "111", "000", 2, "which don't list it"],
+  ])(
+    "asks the peers, which list %s, with configs %s and %s lost",
+    async (lists, configs, lost, code, words) => {
+      const [url = ""] = await servePeers(withMetrics(configs, lost), lists);
+      const { status, headline } = await check(url);
+      expect([status, headline]).toEqual([code, expect.stringContaining(words)]);
+    },
+  );
+
+  it("can't tell with --no-ask-servers", async () => {
+    const [url = ""] = await servePeers(withMetrics("111", "000"), "123 123 123");
+    expect((await check(url, "--no-ask-servers")).status).toBe(2);
+  });
+});
+
 describe("the URLs of all Alertmanagers", () => {
   it.each([
     ["123 123 123", 0, "All 3 peers of alertmanager list each other"],
@@ -19,8 +49,8 @@ describe("the URLs of all Alertmanagers", () => {
     ["12 12 123", 1, `${peerIp(3)} runs, but is cut off`],
     ["1 2 3", 1, "don't all list each other"],
     ["123 123 -", 2, "Can't tell"],
-    ["123 123", 0, "you named only 2"],
-    ["12", 0, "the 2 peers that alertmanager lists; to notice a missing one"],
+    ["123 123", 2, "Can't tell"],
+    ["12", 2, "the 2 peers that alertmanager lists; to notice a missing one"],
   ])("that list %s exit with %d", async (lists, code, words) => {
     const { status, headline, stdout } = await check(...(await servePeers(alertmanagerPages, lists)));
     expect([status, headline]).toEqual([code, expect.stringContaining(words)]);

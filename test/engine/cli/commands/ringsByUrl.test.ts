@@ -130,7 +130,7 @@ it("forgets the other cluster's instances in each ring after a separation", asyn
 
 it.each([
   ["one-killed", "/metrics", /.+/s, "", 1, "the replication factor wasn't read"],
-  ["two-left", "/metrics", /.+/s, "", 0, "one ingester, which is enough only with replication factor 1"],
+  ["two-left", "/metrics", /.+/s, "", 2, "one ingester, which is enough only with replication factor 1"],
   ["two-leaving", "/metrics", /.+/s, "", 1, "Writes fail for lack of replicas"],
   ["before-split", "/ingester/ring", /.+/s, "<html>Sign in</html>", 2, "didn't show its ring"],
   [

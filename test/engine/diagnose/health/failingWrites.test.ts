@@ -9,6 +9,7 @@ import { ConsulAgent } from "../../../../engine/io/network/api/consulNomad/consu
 import { ConsulHttp } from "../../../../engine/io/network/api/consulNomad/consulHttp.ts";
 import type { AgentClient } from "../../../../engine/io/network/http/agentClient.ts";
 import { OtherServers } from "../../../../engine/io/network/api/consulNomad/otherServers.ts";
+import { ServerPermit } from "../../../../engine/io/network/api/consulNomad/serverPermit.ts";
 import { apiFailure } from "../../../../engine/observe/client/connection/apiProblems.ts";
 import { findPools } from "../../../../engine/observe/client/kubernetes/kubeTarget.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
@@ -63,7 +64,11 @@ class Watch {
     this.agent =
       way === "kube"
         ? throughPods(client)
-        : new ConsulAgent(http, "lan", new OtherServers(http, { seed, confirmedCidrs: [] }));
+        : new ConsulAgent(
+            http,
+            "lan",
+            new OtherServers(http, new ServerPermit({ seed, confirmedCidrs: [] })),
+          );
   }
 
   /** Rounds are ten seconds apart. */

@@ -183,8 +183,9 @@ describe("the answers on the RPC port", () => {
     ["1:1:123", "followers"],
     ["1:1:123 2:1:123 3:1:123", "requests"],
   ])("“%s” leave %s unchecked", (said, part) => {
-    const { outcome, unchecked } = toAssessment(ask("aaa", said).report);
-    expect([outcome, unchecked[0]]).toEqual(["well", part]);
+    const { report } = ask("aaa", said);
+    expect([report.problems, toAssessment(report).unchecked[0]]).toEqual([[], part]);
+    expect(report.unproved.includes("leader")).toBe(part === "raft");
   });
 
   it("don't say how many servers may fail", () => {

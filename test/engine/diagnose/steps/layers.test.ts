@@ -9,9 +9,10 @@ import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.
 import { chooseStep } from "../../../../engine/diagnose/steps/firstStep.ts";
 import { inFull } from "../../../../engine/diagnose/steps/stepParts.ts";
 import type { FindingKind } from "../../../../engine/view/kinds/findingKinds.ts";
-import { outcomeOf, toAssessment } from "../../../../engine/view/report/verdicts.ts";
+import { toAssessment } from "../../../../engine/view/report/verdicts.ts";
 import { memberlistPage, ringPage } from "../../../support/pods.ts";
 import { repeating } from "../answer/answer.ts";
+import { findingOutcome } from "../../view/judged.ts";
 
 const at = (minute: number, text: string): string => `2026-03-01T09:0${minute}:00.000Z ${text}`;
 const SERF = "[INFO]  agent.server.serf.lan: serf:";
@@ -299,7 +300,7 @@ it.each([
   ["nothing about gossip", [at(1, "[INFO]  agent: Something else")], false],
 ])("an excerpt with %s is no all-clear, and is called quiet: %s", (_, lines, isQuiet) => {
   const diagnosis = diagnosed(lines);
-  expect(outcomeOf(diagnosis.report)).not.toBe("well");
+  expect(findingOutcome(diagnosis.report)).not.toBe("clear");
   expect(diagnosisText(diagnosis).includes("Gossip shows no trouble")).toBe(isQuiet);
 });
 
@@ -314,8 +315,8 @@ const STARTED = [
 const ELECTED = at(1, "[INFO]  agent.server: New leader elected: payload=n1");
 
 it.each([
-  ["has found a leader", [ELECTED], "well"],
-  ["has synced with the catalog", [at(1, "[INFO]  agent: Synced node info")], "well"],
+  ["has found a leader", [ELECTED], "clear"],
+  ["has synced with the catalog", [at(1, "[INFO]  agent: Synced node info")], "clear"],
   ["hasn't found a leader yet", [], "unknown"],
   ["is still joining", [ELECTED, at(2, "[INFO]  agent: (LAN) joining: lan_addresses=[10.1.0.2]")], "unknown"],
   [
@@ -324,9 +325,9 @@ it.each([
     "trouble",
   ],
   ["waits for a pod that is pending", [ELECTED, "consul-server-1   0/1   Pending   0   42s"], "trouble"],
-  ["runs beside another program's pending pod", [ELECTED, "shop-1   0/1   Pending   0   42s"], "well"],
+  ["runs beside another program's pending pod", [ELECTED, "shop-1   0/1   Pending   0   42s"], "clear"],
 ])("the log of a server that %s", (_, lines, outcome) => {
-  expect(outcomeOf(diagnosed([...STARTED, ...lines]).report)).toBe(outcome);
+  expect(findingOutcome(diagnosed([...STARTED, ...lines]).report)).toBe(outcome);
 });
 
 it.each([
@@ -358,13 +359,13 @@ it("sends a Nomad client that can't ask Consul for servers to Consul, until it h
 });
 
 it.each([
-  { state: "ACTIVE", inPool: 3, outcome: "well" },
+  { state: "ACTIVE", inPool: 3, outcome: "clear" },
   { state: "PENDING", inPool: 3, outcome: "unknown" },
   { state: "ACTIVE", inPool: 2, outcome: "unknown" },
 ])("a pasted ring of three $state instances, $inPool of them in the pool, is $outcome", (row) => {
   const instances = [0, 1, 2].map((n) => `mimir-ingester-${n} 10.1.0.1${n} ${row.state}`);
   const pages = [memberlistPage(instances.slice(0, row.inPool)), ringPage(instances)];
-  expect(outcomeOf(diagnosed(pages).report)).toBe(row.outcome);
+  expect(findingOutcome(diagnosed(pages).report)).toBe(row.outcome);
 });
 
 it("gives no all-clear for an excerpt that ends with a failed member, unless a later file has it back", () => {
@@ -376,7 +377,7 @@ it("gives no all-clear for an excerpt that ends with a failed member, unless a l
     { kind: "gap" },
     { kind: "gap" },
   ]);
-  expect(outcomeOf(diagnose([excerpt, { name: "a.log", text: event(3, "Join") }]).report)).toBe("well");
+  expect(findingOutcome(diagnose([excerpt, { name: "a.log", text: event(3, "Join") }]).report)).toBe("clear");
 });
 
 it("can't tell from a log that ends among suspicions, but can after five quiet minutes", () => {
@@ -385,8 +386,10 @@ it("can't tell from a log that ends among suspicions, but can after five quiet m
     "[INFO]  agent.server.memberlist.lan: memberlist: Suspect n2 has failed, no acks received",
   );
   const lines = [at(0, `${SERF} EventMemberJoin: n2 10.1.0.2`), suspicion, suspicion, suspicion];
-  expect(outcomeOf(diagnosed(lines).report)).toBe("unknown");
-  expect(outcomeOf(diagnosed([...lines, at(8, "[INFO]  agent: Synced node info")]).report)).toBe("well");
+  expect(findingOutcome(diagnosed(lines).report)).toBe("unknown");
+  expect(findingOutcome(diagnosed([...lines, at(8, "[INFO]  agent: Synced node info")]).report)).toBe(
+    "clear",
+  );
 });
 
 it.each([

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { fail, ok } from "../../../../engine/base/result.ts";
+import { memberByName } from "../../../../engine/diagnose/evidence/member.ts";
 import { NameWatch } from "../../../../engine/io/network/nameWatch.ts";
 import { RingAgent } from "../../../../engine/io/network/api/ringAgent.ts";
 import { unresolved } from "../../../../engine/observe/client/connection/problems.ts";
@@ -37,7 +38,7 @@ it("tells a peer from a balancer and a dead address, and keeps them while DNS fa
     );
   const watch = new NameWatch(
     { host: "localhost", port: 9093, resolve, readAt },
-    () => [peerIp(1)],
+    () => [{ ...memberByName("am-1"), ip: peerIp(1) }],
     (named) => looks.push(named),
   );
   await watch.look();

@@ -8,7 +8,7 @@ import { toneOf, type Report } from "../../../../engine/view/report/report.ts";
 import { reportDocument } from "../../../../engine/view/report/reportDocument.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
-import { wholeOf } from "../../view/judged.ts";
+import { findingOutcome, wholeOf } from "../../view/judged.ts";
 import { conditionsOf, LivedIn, named } from "../livedIn.ts";
 
 const RETIRED = ["srv-1.old", "srv-2.old", "srv-3.old"];
@@ -69,8 +69,8 @@ it("a retired datacenter leaves the headline to a server at home, and every erro
 
 it("one leftover too many counts again", () => {
   const consul = new LivedIn(10).set("failed", "web-1", "web-2");
-  expect(["leftovers=2", "leftovers=1"].map((text) => outcomeOf(lookAt(consul, text)))).toEqual([
-    "well",
+  expect(["leftovers=2", "leftovers=1"].map((text) => findingOutcome(lookAt(consul, text)))).toEqual([
+    "clear",
     "trouble",
   ]);
 });

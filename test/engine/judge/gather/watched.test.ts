@@ -3,14 +3,14 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { NO_EVENTS, type PoolEvent } from "../../../../engine/view/pool/event.ts";
 import { liveAmong } from "../../../../engine/view/report/places.ts";
-import { outcomeOf, toCheckVerdict, toObserveCode } from "../../../../engine/view/report/verdicts.ts";
+import { toCheckVerdict, toObserveCode } from "../../../../engine/view/report/verdicts.ts";
 import { findingsIn } from "../../../../engine/view/report/report.ts";
 import { uncheckedBy } from "../../../../engine/view/report/unchecked.ts";
 import { rpcAddressOf } from "../../../../engine/view/members/role.ts";
 import { countStates, memberName, memberRow } from "../../../../engine/view/pool/poolView.ts";
 import type { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { askedAt, namesakeOf, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
-import { reportOn, wholeOf } from "../../view/judged.ts";
+import { findingOutcome, reportOn, wholeOf } from "../../view/judged.ts";
 
 const EAST = poolOf("lan", { east: "east-s1 east-s2 east-c1" });
 const WAN = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1:failed west-s2:failed" });
@@ -23,7 +23,7 @@ it("counts the dead servers of another datacenter, and its own servers once", ()
   const whole = wholeOf(EAST, WAN);
   expect(names(whole)).toBe("east-s1 east-s2 east-c1 west-s1.west west-s2.west");
   expect(countStates(whole.view)).toMatchObject({ alive: 3, failed: 2 });
-  expect(outcomeOf(makeReport({ cluster: whole }))).toBe("trouble");
+  expect(findingOutcome(makeReport({ cluster: whole }))).toBe("trouble");
   expect(memberRow(whole.view, 4)).toEqual({ ...memberRow(WAN, 3), id: 4 });
   expect(whole.placeOf(4)).toEqual({ view: WAN, id: 3 });
   expect([1, 3].map((id) => whole.rowOf({ view: WAN, id }))).toEqual([1, 4]);
@@ -46,10 +46,10 @@ it("shows a server that is down in the WAN pool only, and knows that it runs", (
 });
 
 it.each([
-  ["leaving", "well"],
+  ["leaving", "clear"],
   ["left", "trouble"],
 ])("is, with a running server that the WAN pool lists as %s, %s", (state, outcome) => {
-  expect(outcomeOf(reportOn(EAST, poolOf("wan", { east: `east-s1 east-s2:${state}` })))).toBe(outcome);
+  expect(findingOutcome(reportOn(EAST, poolOf("wan", { east: `east-s1 east-s2:${state}` })))).toBe(outcome);
 });
 
 it("counts a server once that failed before observing began, and so has no tags", () => {
@@ -97,10 +97,10 @@ it("has each finding once, but drops none that names other members or is surer",
 
 it("isn't well while its WAN pool doesn't answer, or its API has a finding", () => {
   const wan = poolOf("wan", { east: "east-s1", west: "west-s1" });
-  expect(outcomeOf(reportOn(EAST, wan))).toBe("well");
-  expect(outcomeOf(reportOn(EAST, { view: wan, isFailing: true }))).toBe("unknown");
+  expect(findingOutcome(reportOn(EAST, wan))).toBe("clear");
+  expect(findingOutcome(reportOn(EAST, { view: wan, isFailing: true }))).toBe("unknown");
   const api = withFinding(askedAt(EAST, "east-s1", "api"), "quorumLost", /^$/);
-  expect(outcomeOf(reportOn(EAST, api))).toBe("trouble");
+  expect(findingOutcome(reportOn(EAST, api))).toBe("trouble");
 });
 
 it("has the events of other datacenters' servers, and those of its own once", () => {
@@ -148,7 +148,7 @@ it("is well after a separation, although each pool lists the other's members as 
   const cluster = wholeOf(east, { ...cache, info: { ...cache.info, id: "cache" } });
   const { view } = cluster;
   const report = makeReport({ cluster });
-  expect([view.count, countStates(view).alive, outcomeOf(report)]).toEqual([2, 2, "well"]);
+  expect([view.count, countStates(view).alive, findingOutcome(report)]).toEqual([2, 2, "clear"]);
 });
 
 it("takes the WAN pool's word once a LAN pool is silent, and calls none of its clients alive", () => {
@@ -161,7 +161,7 @@ it("takes the WAN pool's word once a LAN pool is silent, and calls none of its c
   const { view } = cluster;
   const report = makeReport({ cluster });
   expect(countStates(view)).toMatchObject({ alive: 1, failed: 2, unknown: 1 });
-  expect([outcomeOf(report), report.problems[0]?.tone]).toEqual(["trouble", "outage"]);
+  expect([findingOutcome(report), report.problems[0]?.tone]).toEqual(["trouble", "outage"]);
 });
 
 it("tells members of one name in two datacenters apart", () => {
@@ -229,7 +229,7 @@ it.each([
   const wan = { ...poolOf("wan", { east: "east-s1 stray-s1" }), census };
 
   const report = reportOn(poolOf("lan", { east: lan }), wan);
-  expect(outcomeOf(report)).toBe("unknown");
+  expect(findingOutcome(report)).toBe("unknown");
   expect(report.problems.map((reason) => textOf(reason.sentence))).toContain(sentence);
 });
 
@@ -243,7 +243,7 @@ it.each([
 
   const finding = { id: wan.findings[0]?.id, kind: "wanUnreachable" };
   expect(report.problems).toMatchObject([{ check: "wan", names: ["east-s2"], live: { finding } }]);
-  expect([toCheckVerdict(report), toObserveCode(report, "trouble")]).toEqual(["problem", 4]);
+  expect([toCheckVerdict(report), toObserveCode(report, { alarmOn: "trouble" })]).toEqual(["problem", 4]);
 });
 
 it("gives a dead server one finding, and both of its pools a share in it", () => {
@@ -264,9 +264,11 @@ it("isn't well while a server of another datacenter is leaving, and no longer in
       voter: true,
       leader: false,
     }));
-    return outcomeOf(reportOn(EAST, { ...wan, raftAnswers: [{ from: "", peers, forwardedTo: "west" }] }));
+    return findingOutcome(
+      reportOn(EAST, { ...wan, raftAnswers: [{ from: "", peers, forwardedTo: "west" }] }),
+    );
   };
-  expect([outcomeWith(2), outcomeWith(2, 3)]).toEqual(["unknown", "well"]);
+  expect([outcomeWith(2), outcomeWith(2, 3)]).toEqual(["unknown", "clear"]);
 });
 
 it("has one problem for a datacenter that two pools find without a leader", () => {
@@ -318,17 +320,22 @@ it("keeps one headline while a datacenter that doesn't answer may be cut off", (
     );
 });
 
-it("gives three datacenters no OK until all links between them were pinged", () => {
+it("says of three datacenters that not all links between them were pinged", () => {
   const servers = { ams: "ams-s1", fra: "fra-s1", nyc: "nyc-s1" };
   const lanOf = (cluster: keyof typeof servers) => ({
     ...poolOf("lan", { [cluster]: servers[cluster] }),
     servers: [{ cluster, size: 1, running: 1, leader: servers[cluster], mayFail: 0, areFollowersRead: true }],
   });
-  const statusWith = (passing: number) => {
+  const headlineWith = (passing: number) => {
     const wan = { ...poolOf("wan", servers), links: { all: 3, passing, failing: 0 } };
-    return reportOn(lanOf("ams"), lanOf("fra"), lanOf("nyc"), wan).status;
+    const { status, headline } = reportOn(lanOf("ams"), lanOf("fra"), lanOf("nyc"), wan);
+    return [status, textOf(headline).includes("not all links")];
   };
-  expect([0, 2, 3].map(statusWith)).toEqual(["unchecked", "unchecked", "ok"]);
+  expect([0, 2, 3].map(headlineWith)).toEqual([
+    ["ok", true],
+    ["ok", true],
+    ["ok", false],
+  ]);
 });
 
 it("leaves it to a guest to say whether a member flaps, if the guest saw it come back", () => {

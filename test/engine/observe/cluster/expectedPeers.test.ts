@@ -47,7 +47,7 @@ function watch() {
   const clusters = new ClusterWatch(hostOf(sessions), () => nowMs);
 
   const restart = (): void => {
-    const stored = JSON.stringify(sessions.map(({ view }) => view && memoryOfApi(view)));
+    const stored = JSON.stringify(sessions.map(({ view }) => view && memoryOfApi(view, "")));
     sources = (JSON.parse(stored) as PoolMemory[]).map((memory, n) => source(`${n + 1}`, memory));
   };
 

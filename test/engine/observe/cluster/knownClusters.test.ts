@@ -46,7 +46,7 @@ class Watch {
   ) {}
 
   reload(): void {
-    const memories = [...this.observers.keys()].map((pool) => [pool, memoryOfApi(this.seen(pool).view)]);
+    const memories = [...this.observers.keys()].map((pool) => [pool, memoryOfApi(this.seen(pool).view, "")]);
     this.memories = new Map(JSON.parse(JSON.stringify(memories)) as [string, PoolMemory][]);
     this.known = this.open();
     this.observers = new Map();

@@ -93,12 +93,12 @@ it.each([
 
 it.each([
   ["onePool", 3, 3],
-  ["split", 0, 4],
-  ["notJoined", 0, 4],
-])("for %s, observe --once exits with %i, or with %i on any trouble", (kind, code, onTrouble) => {
+  ["split", 4, 0],
+  ["notJoined", 4, 0],
+])("for %s, observe --once exits with %i, or with %i if only merges count", (kind, code, onMerge) => {
   const found = onePool(listOf("a", A, B), listOf("b", B, A)) ?? expect.fail("no finding");
   const report = reportOn({ ...listOf("a", A), compared: [{ ...found, kind }] });
-  expect([toObserveCode(report), toObserveCode(report, "trouble")]).toEqual([code, onTrouble]);
+  expect([toObserveCode(report), toObserveCode(report, { alarmOn: "merge" })]).toEqual([code, onMerge]);
 });
 
 it("is a merge of pools for scripts and guards, and has the alert's labels of 0.5.0", () => {

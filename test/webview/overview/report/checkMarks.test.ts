@@ -44,11 +44,16 @@ const servers = [
   },
 ];
 const EAST: PoolView = { ...GOSSIP, servers };
+const OWN_WAN = poolOf("wan", { east: "east-s1" });
 const WAN = poolOf("wan", { east: "east-s1", west: "west-s1" });
 
 it("has no step for a healthy cluster", () => {
-  expect(headline(read(EAST))).toBe("well: east is healthy");
-  expect(read(EAST).step).toEqual([]);
+  expect(headline(read(EAST, OWN_WAN))).toBe("well: east is healthy");
+  expect(read(EAST, OWN_WAN).step).toEqual([]);
+});
+
+it("can't tell while other datacenters weren't looked for", () => {
+  expect(headline(read(EAST))).toBe("question: No problem found in east; other datacenters weren't checked");
 });
 
 it("says whose leader wasn't checked, if another datacenter's is known", () => {
@@ -126,7 +131,7 @@ function checked(
   const gaps =
     trouble === undefined ? [] : [{ kind: "gap", sentence: "A link is cut", effect: trouble } as const];
   const pools = [{ name: "east LAN", findings: [], gaps, survey: { ...read(EAST).survey, pinged } }];
-  return pageOf(wholeOf(view), { atMs: SAMPLE_MS, pools, skipped: [] });
+  return pageOf(wholeOf(view, OWN_WAN), { atMs: SAMPLE_MS, pools, skipped: [] });
 }
 
 it.each([

@@ -38,8 +38,9 @@ import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import type { ApiAgent } from "../apiPool.ts";
 import { FailedRequests } from "./failedRequests.ts";
 import { MeshReader } from "./meshReader.ts";
-import type { OtherServers } from "./otherServers.ts";
+import { OtherServers } from "./otherServers.ts";
 import { RaftReader, type RaftFacts } from "./raftReader.ts";
+import { ServerPermit } from "./serverPermit.ts";
 
 /** Coordinates change slowly. */
 const COORDINATES_EVERY_MS = 30_000;
@@ -69,6 +70,7 @@ export class ConsulAgent implements ApiAgent {
    * `scope` says how much to read:
    * - "listOnly": nothing about Raft or the service mesh
    * - undefined: the agent's own Raft and service mesh too
+   * - a `ServerPermit`: the servers' certificates too
    * - an `OtherServers`: everything that a watch needs. Those servers are asked when this agent can't answer.
    *
    * With `otherClients`, the servers and failed clients of other datacenters are read too.
@@ -76,12 +78,13 @@ export class ConsulAgent implements ApiAgent {
   constructor(
     private readonly http: ConsulHttp,
     private readonly plane: Plane,
-    private readonly scope?: OtherServers | "listOnly",
+    private readonly scope?: OtherServers | ServerPermit | "listOnly",
     private readonly otherClients?: AttachRequest["otherClients"],
   ) {
-    const servers = scope === "listOnly" ? undefined : scope;
+    const servers = scope instanceof OtherServers ? scope : undefined;
+    const permit = scope instanceof ServerPermit ? scope : servers?.permit;
     this.mesh = new MeshReader(http, this.failed);
-    this.raft = new RaftReader(http, this.failed, "consul", servers, otherClients && this.mesh);
+    this.raft = new RaftReader(http, this.failed, "consul", servers, otherClients && this.mesh, permit);
     this.catalog = servers && plane === "lan" ? new CatalogReader(http, this.failed) : undefined;
   }
 

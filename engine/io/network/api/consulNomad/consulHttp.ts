@@ -25,6 +25,7 @@ import {
   readHasRaftData,
   readIsServer,
   readLeader,
+  readNodeId,
   readNomadMembers,
   readNomadStats,
   readPeers,
@@ -34,8 +35,8 @@ import {
   type ConsulRaftPeer,
   type ConsulSelf,
   type NomadMembers,
-  type SerfStats,
   type Unreadable,
+  type NomadStats,
 } from "../../../../protocol/products/agentJson.ts";
 import { readAgentMetrics } from "../../../../protocol/products/agentMetrics.ts";
 import { buildOf, isAtLeast } from "../../../../protocol/products/mergeGuards.ts";
@@ -212,6 +213,10 @@ export class ConsulHttp {
     return this.more.partition;
   }
 
+  get tunnel(): Tunnel | undefined {
+    return this.more.tunnel;
+  }
+
   get traffic(): HttpClient["traffic"] {
     return this.client.traffic;
   }
@@ -311,12 +316,16 @@ export class ConsulHttp {
     return this.read("/v1/agent/members", readNomadMembers);
   }
 
-  nomadStats(): Promise<Result<SerfStats, PoolProblem>> {
+  nomadStats(): Promise<Result<NomadStats, PoolProblem>> {
     return this.read("/v1/agent/self", readNomadStats);
   }
 
   self(): Promise<Result<ConsulSelf, PoolProblem>> {
     return this.read("/v1/agent/self", readSelf);
+  }
+
+  nodeId(): Promise<Result<string, PoolProblem>> {
+    return this.read("/v1/agent/self", readNodeId, ASIDE_TIMEOUT_MS);
   }
 
   /** Raft's peers, as the asked server knows them. A client forwards the request to a server. */

@@ -48,8 +48,9 @@ export class LeaderProbe {
   }
 
   /** Waits for the attempt, if there is no earlier result to show in its place. */
-  async firstResult(): Promise<void> {
+  async firstResult(isOneLook = false): Promise<void> {
     if (!this.hasDecided) await this.pending;
+    if (isOneLook) this.path.takeTimeoutAsBroken();
   }
 
   /** Ends the wait for a first result. Attempts go on, and show when the path works again. */

@@ -14,6 +14,7 @@ import type { ConsulHttp } from "./consulHttp.ts";
 import { FailedRequests } from "./failedRequests.ts";
 import type { OtherServers } from "./otherServers.ts";
 import { RaftReader } from "./raftReader.ts";
+import type { ServerPermit } from "./serverPermit.ts";
 
 export class NomadAgent implements ApiAgent {
   private readonly failed = new FailedRequests();
@@ -24,8 +25,9 @@ export class NomadAgent implements ApiAgent {
   constructor(
     private readonly http: ConsulHttp,
     otherServers?: OtherServers,
+    permit?: ServerPermit,
   ) {
-    this.raft = new RaftReader(http, this.failed, "nomad", otherServers);
+    this.raft = new RaftReader(http, this.failed, "nomad", otherServers, undefined, permit);
   }
 
   get reporter(): string {
@@ -43,10 +45,17 @@ export class NomadAgent implements ApiAgent {
     const { members, self } = list.value;
     const region = this.http.region ?? list.value.region;
     const federated = () => Promise.resolve(ok(runningRegions(members).filter((name) => name !== region)));
-    const [stats, raft] = await Promise.all([
-      this.failed.ask("self", now, () => this.http.nomadStats()),
-      this.raft.read({ now, status, members, self, federated, areOthersListed: true }),
-    ]);
+    const stats = await this.failed.ask("self", now, () => this.http.nomadStats());
+    const hasRpcTls = stats.ok ? stats.value.hasRpcTls : undefined;
+    const raft = await this.raft.read({
+      now,
+      status,
+      members,
+      self,
+      federated,
+      areOthersListed: true,
+      hasRpcTls,
+    });
 
     // Take a server that is listed as left to have shut down gracefully if it answered its leader just before. Gossip
     // takes over 30 s to notice a crash, so a crashed server would have been silent for longer.

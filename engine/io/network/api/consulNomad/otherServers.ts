@@ -6,26 +6,25 @@
  *   it.
  * - srv-2 may hold another cluster's data. `askEach` asks every server what it knows itself.
  *
- * Invariants: only servers in the address ranges that the user allowed are asked, on the named agent's port, and
- * verified against its CA. They get only requests that need no token, and never a token or a login.
+ * Invariants: only the servers that `ServerPermit` allows are asked, on the named agent's port, and verified against its
+ * CA. They never get a token or a login. An agent that shows another node ID than the listed server's doesn't count.
  */
 import { ipOf } from "../../../../base/hostPort.ts";
 import { formatAddress } from "../../../../base/address.ts";
 import { memoize } from "../../../../base/collections.ts";
 import { CONSUL, type RaftKind } from "../../../../base/products.ts";
-import { fail, ok, type Result } from "../../../../base/result.ts";
+import type { Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
 import { clusterName, isServer, isWanSelf } from "../../../../diagnose/evidence/member.ts";
 import { rpcAddressOf } from "../../../../diagnose/evidence/raft.ts";
 import { isFailure } from "../../../../observe/client/connection/apiProblems.ts";
 import type { RaftReport } from "../../../../observe/client/raft/raftAnswers.ts";
-import { contactable } from "../../../../observe/client/connection/ranges.ts";
 import { agentFacts, type AgentFacts } from "../../../../protocol/products/agentFacts.ts";
 import type { RaftStatus } from "../../../../protocol/products/statusCalls.ts";
 import { tagValue, type ListedMember } from "../../../../protocol/serf/tags.ts";
-import type { AttachRequest } from "../../../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../../../view/pool/poolView.ts";
 import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
+import type { ServerPermit } from "./serverPermit.ts";
 
 const SERVERS_MAX = 16;
 /** Most servers offer their API on loopback only. If none has answered, they aren't tried for this long. */
@@ -40,7 +39,7 @@ export interface Relayed {
 }
 
 interface Connected {
-  readonly url: string;
+  readonly http: ConsulHttp;
   readonly status: RaftStatus;
   readonly serverName: string | undefined;
 }
@@ -58,7 +57,11 @@ export class OtherServers {
   /** The IP addresses of Raft's peers, as the last answer had them. */
   private peerIps: readonly string[];
   private members: readonly ListedMember[] = [];
-  private readonly open = new Set<ConsulHttp>();
+  /** By IP address. A client is kept while its agent answers, and has then shown its node ID. */
+  private readonly clients = new Map<string, ConsulHttp>();
+  private readonly opening = new Set<ConsulHttp>();
+  /** By IP address: the status that is being read, which several questions may need at once. */
+  private readonly connecting = new Map<string, Promise<Connected | undefined>>();
   /**
    * Set once a server has answered, with the TLS server name that worked. Only that name is used afterwards, because
    * each wrong try leaves a line in a server's log.
@@ -73,15 +76,23 @@ export class OtherServers {
 
   constructor(
     private readonly named: ConsulHttp,
-    private readonly request: Pick<AttachRequest, "seed" | "confirmedCidrs" | "asksServers" | "memory">,
+    readonly permit: ServerPermit,
   ) {
-    this.peerIps = request.memory?.peerIps ?? [];
+    this.peerIps = permit.request.memory?.peerIps ?? [];
   }
 
   /** Remembers the latest members and Raft peers. An empty list doesn't replace what is known. */
   learn(members: readonly ListedMember[], status: RaftStatus | undefined): void {
     if (members.length > 0) this.members = members;
     if (status !== undefined && status.peers.length > 0) this.peerIps = status.peers.map(ipOf);
+    this.permit.learnPeers(this.peerIps);
+
+    const wanted = [...this.peerIps, ...runningServers(this.members).map(({ ip }) => ip)];
+    for (const ip of this.clients.keys()) if (!wanted.includes(ip)) this.disconnect(ip);
+  }
+
+  get mayAskAny(): boolean {
+    return this.allowedIps().length > 0;
   }
 
   /** Asks each allowed server for its leader and peers. Servers that don't answer are left out. */
@@ -133,10 +144,10 @@ export class OtherServers {
       const { ip } = server;
       const found = await this.connectTo(ip);
       // The agent at this address belongs to our cluster only if one of its Raft peers is a server that we list.
-      if (found.ok && found.value.status.peers.some((peer) => listed.includes(peer))) {
-        this.provenName = { serverName: found.value.serverName };
+      if (found?.status.peers.some((peer) => listed.includes(peer)) === true) {
+        this.provenName = { serverName: found.serverName };
         this.pauses.delete(ip);
-        answers.set(server, await this.askAt(ip, found.value.serverName, ask));
+        answers.set(server, await ask(found.http));
         return;
       }
       const ms = Math.min(CLOSED_MS, 2 * (this.pauses.get(ip)?.ms ?? FIRST_PAUSE_MS / 2));
@@ -149,16 +160,15 @@ export class OtherServers {
   }
 
   end(): void {
-    for (const http of this.open) http.end();
+    for (const http of [...this.clients.values(), ...this.opening]) http.end();
   }
 
   private allowedIps(all = this.peerIps): string[] {
-    const { seed, confirmedCidrs, asksServers } = this.request;
-    if (asksServers === false || confirmedCidrs.length === 0) return [];
-
-    const mayContact = contactable(seed.host, confirmedCidrs);
-    const ips = [...new Set(all)].filter((ip) => ip !== seed.host && mayContact({ ip, port: seed.port }));
-    return ips.slice(0, SERVERS_MAX);
+    const { permit } = this;
+    const { port } = permit.request.seed;
+    return [...new Set(all)]
+      .filter((ip) => !permit.isNamed(ip) && permit.mayAsk({ ip, port }))
+      .slice(0, SERVERS_MAX);
   }
 
   /**
@@ -166,48 +176,74 @@ export class OtherServers {
    * the request, since that says nothing about the network between the two.
    */
   private async relay(ip: string, kind: RaftKind, leader: string): Promise<Relayed[]> {
-    if ((await this.askServer(ip))?.status?.leader !== leader) return [];
+    const found = await this.connectToPeer(ip);
+    if (found?.status.leader !== leader) return [];
 
-    const answer = await this.askAt(ip, this.provenName?.serverName, (http) => http.askLeader(kind));
+    const answer = await found.http.askLeader(kind);
     return answer.ok || isFailure(answer.error) ? [{ ip, answer }] : [];
   }
 
-  private async askAt<Value>(
-    ip: string,
-    serverName: string | undefined,
-    ask: (http: ConsulHttp) => Promise<Value>,
-  ): Promise<Value> {
-    const http = this.named.withoutLoginAt(formatAddress({ ip, port: this.request.seed.port }), serverName);
-    this.open.add(http);
-    const answer = await ask(http);
-    this.open.delete(http);
-    http.end();
-    return answer;
+  private async askServer(ip: string): Promise<RaftReport | undefined> {
+    const found = await this.connectToPeer(ip);
+    return found && { reporter: found.http.url, self: undefined, apiHost: ip, status: found.status };
   }
 
-  private async askServer(ip: string): Promise<RaftReport | undefined> {
+  private async connectToPeer(ip: string): Promise<Connected | undefined> {
     const found = await this.connectTo(ip);
-    if (!found.ok || !this.isOfThisCluster(ip, found.value.status)) return undefined;
+    if (found === undefined || !this.isOfThisCluster(ip, found.status)) return undefined;
+    this.provenName = { serverName: found.serverName };
+    return found;
+  }
 
-    const { url, status, serverName } = found.value;
-    this.provenName = { serverName };
-    return { reporter: url, self: undefined, apiHost: ip, status };
+  private connectTo(ip: string): Promise<Connected | undefined> {
+    const connecting =
+      this.connecting.get(ip) ?? this.readStatus(ip).finally(() => this.connecting.delete(ip));
+    this.connecting.set(ip, connecting);
+    return connecting;
+  }
+
+  private async readStatus(ip: string): Promise<Connected | undefined> {
+    const http = this.clients.get(ip);
+    if (http === undefined) return this.connectAnew(ip);
+
+    const status = await http.status(ASIDE_TIMEOUT_MS);
+    if (status.ok) return { http, status: status.value, serverName: http.tls.serverName };
+    this.disconnect(ip);
+    return undefined;
   }
 
   /** Reads the status at `ip`, with the first TLS server name that its certificate has. */
-  private async connectTo(ip: string): Promise<Result<Connected, PoolProblem | undefined>> {
-    let failure: PoolProblem | undefined;
+  private async connectAnew(ip: string): Promise<Connected | undefined> {
+    const address = formatAddress({ ip, port: this.permit.request.seed.port });
     for (const serverName of this.certificateNames()) {
-      const { url, status } = await this.askAt(ip, serverName, async (http) => ({
-        url: http.url,
-        status: await http.status(ASIDE_TIMEOUT_MS),
-      }));
+      const http = this.named.withoutLoginAt(address, serverName);
+      this.opening.add(http);
+      const status = await http.status(ASIDE_TIMEOUT_MS);
+      const isListed = status.ok && !(await this.isAnotherNode(ip, http));
+      this.opening.delete(http);
 
-      if (status.ok) return ok({ url, status: status.value, serverName });
-      failure = status.error;
-      if (failure.kind !== "tls") break;
+      if (isListed) {
+        this.clients.set(ip, http);
+        return { http, status: status.value, serverName };
+      }
+      http.end();
+      if (status.ok || status.error.kind !== "tls") break;
     }
-    return fail(failure);
+    return undefined;
+  }
+
+  private disconnect(ip: string): void {
+    this.clients.get(ip)?.end();
+    this.clients.delete(ip);
+  }
+
+  /** With ACLs, an agent doesn't show its ID without a token, and Consul would log the refusal. Its peers then have to do. */
+  private async isAnotherNode(ip: string, http: ConsulHttp): Promise<boolean> {
+    const listed = runningServers(this.members).filter((server) => server.ip === ip);
+    if (!listed.some(({ agent }) => agent.hasNoAcls || agent.product === "nomad")) return false;
+
+    const id = await http.nodeId();
+    return id.ok && !listed.some(({ agent }) => agent.nodeId === id.value);
   }
 
   /**

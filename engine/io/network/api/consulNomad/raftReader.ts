@@ -47,6 +47,8 @@ import { SOCKETS_MAX } from "../../http/agentClient.ts";
 import { briefly, LeaderProbe } from "./leaderProbe.ts";
 import { NomadRegion } from "./nomadRegion.ts";
 import { runningServers, type ListedServer, type OtherServers } from "./otherServers.ts";
+import { CertificateReader } from "./rpcCertificate.ts";
+import type { ServerPermit } from "./serverPermit.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;
 export type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
@@ -66,6 +68,8 @@ export interface PollRound extends IdRound {
   readonly lost?: () => Promise<readonly string[]>;
   /** Whether a list of the other datacenters' or regions' servers is read too, by which they can be judged. */
   readonly areOthersListed: boolean;
+  /** Whether Nomad's servers use TLS for RPC, if the agent says. */
+  readonly hasRpcTls?: boolean | undefined;
 }
 
 /** A server that has just started knows no token until it has applied its log. How long to wait for that, and in what steps. */
@@ -82,6 +86,7 @@ export class RaftReader {
   private readonly balancer: BalancerCheck;
   private readonly ownLeader: LeaderProbe;
   private readonly ids: ClusterIdReader | undefined;
+  private readonly certificates: CertificateReader | undefined;
   /** A probe for the leader of each other datacenter or region in the latest list, by name. */
   private otherLeaders = new Map<string, LeaderProbe>();
   /** Nomad's other regions, whose Autopilot is read too. */
@@ -113,6 +118,7 @@ export class RaftReader {
    * only the Raft of the agent's own cluster, and never waits to read Autopilot a second time.
    *
    * With `home`, which identifies the agent's own service mesh, it also reads the members of Consul's other datacenters.
+   * With `permit`, it looks at the servers' certificates.
    */
   constructor(
     private readonly http: ConsulHttp,
@@ -120,7 +126,9 @@ export class RaftReader {
     private readonly kind: RaftKind,
     private readonly otherServers?: OtherServers,
     private readonly home?: Home,
+    private readonly permit: ServerPermit | undefined = otherServers?.permit,
   ) {
+    this.certificates = permit && new CertificateReader(http, permit);
     this.balancer = new BalancerCheck(http, kind);
     this.ids = otherServers && new ClusterIdReader(http, failed, kind, otherServers);
     this.ownLeader = new LeaderProbe(
@@ -155,17 +163,23 @@ export class RaftReader {
   async read(round: PollRound): Promise<RaftFacts> {
     const status = round.status.ok ? round.status.value : undefined;
     this.selfAsLeader = status && this.isSelf(status.leader, round) ? status.leader : undefined;
+    this.permit?.learn(round.members, round.self);
     this.otherServers?.learn(round.members, status);
 
-    const [proof, voters, ids] = await Promise.all([
+    const servers = ownServers(round, status);
+    const [proof, voters, ids, certificates, elsewhere] = await Promise.all([
       this.prove(round.now, round.status),
       this.readVoters(round, status),
-      this.ids?.read(round, ownServers(round, status)),
+      this.ids?.read(round, servers),
+      this.certificates?.read(round.now, this.kind, servers, round.hasRpcTls),
+      this.otherServers && this.readFederated(round),
     ]);
     const own = {
       status,
       proof,
       ids,
+      certificates,
+      asksServers: this.otherServers?.mayAskAny,
       apiHost: this.http.host,
       health: this.unhealthy,
       ...voters,
@@ -183,14 +197,14 @@ export class RaftReader {
     this.lastGist = gist;
 
     const hasFailed = proof.outcome === "failed" || voters.autopilot?.failure !== undefined;
-    if (this.otherServers === undefined)
+    if (this.otherServers === undefined || elsewhere === undefined)
       return { ...own, isUndecided: this.isUndecided(hasFailed) || this.followers.isUndecided };
 
     // `several` is set if the URL is a load balancer whose agents disagree. Then, or without a leader, ask the servers.
     const several = this.balancer.problem;
     const [ofServers, federated] = await Promise.all([
       status?.leader && !several ? [] : this.otherServers.ask(),
-      this.readFederated(round),
+      this.rounds === 1 && this.isAnyForgotten(ids?.cluster) ? this.readFederated(round) : elsewhere,
     ]);
     return {
       ...own,
@@ -266,6 +280,15 @@ export class RaftReader {
     this.otherServers?.end();
   }
 
+  /** Whether another server has listed a datacenter that the agent doesn't. `own` is the agent's. */
+  private isAnyForgotten(own: string | undefined): boolean {
+    return this.ids?.datacenters.some((name) => name !== own && !this.otherLeaders.has(name)) === true;
+  }
+
+  private get isOneLook(): boolean {
+    return this.permit?.request.isOneLook === true;
+  }
+
   /** In a watch, double-checks a doubtful status, in case the URL is a load balancer. */
   private async confirmed(status: Answer<RaftStatus>): Promise<Answer<RaftStatus>> {
     return status.ok && this.otherServers ? ok(await this.balancer.confirm(status.value)) : status;
@@ -279,7 +302,7 @@ export class RaftReader {
   /** Tests whether a request gets through to the leader of the agent's own cluster. */
   private async prove(now: Instant, status: Answer<RaftStatus>): Promise<LeaderProof> {
     await this.ownLeader.send(now, status);
-    await this.ownLeader.firstResult();
+    await this.ownLeader.firstResult(this.isOneLook);
     return { ...this.ownLeader.proofFor(status), ...this.path };
   }
 
@@ -411,7 +434,7 @@ export class RaftReader {
       const probe = this.otherLeaders.get(name);
       if (probe?.hasDecided === false) probe.giveUp();
     }
-    await Promise.all(undecided.map((probe) => probe.firstResult()));
+    await Promise.all(undecided.map((probe) => probe.firstResult(this.isOneLook)));
 
     const reports: RaftReport[] = [];
     const problems = names?.ok === false && isFailure(names.error) ? [datacentersUnknown(names.error)] : [];

@@ -1,6 +1,6 @@
 /**
- * Looks at the certificate that a server shows on a new connection to its RPC port, for `check-pool`. Connections
- * outlive certificates: a follower whose certificate has expired keeps following, but can't take part in an election.
+ * Looks at the certificate that each server shows on a new connection to its RPC port. Connections outlive certificates:
+ * a follower whose certificate has expired keeps following, but can't take part in an election.
  *
  * It sends the byte that selects TLS, shakes hands, and hangs up. No request follows.
  */
@@ -10,50 +10,77 @@ import type { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import type { Address } from "../../../../base/address.ts";
 import { rpcPortOf, type RaftKind } from "../../../../base/products.ts";
-import type { Member } from "../../../../diagnose/evidence/member.ts";
-import type { CertificateState, RemainingVoters } from "../../../../observe/client/raft/remainingVoters.ts";
-import { contactable } from "../../../../observe/client/connection/ranges.ts";
-import type { AttachRequest, TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
+import type { Instant } from "../../../../base/time.ts";
+import type { ServerCertificate } from "../../../../view/pool/raft.ts";
+import type { TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
 import { tlsOptions } from "../../http/agentClient.ts";
-import { openTunnel } from "../../transport/openTunnel.ts";
 import type { Tunnel } from "../../transport/tunnel.ts";
-import { ASIDE_TIMEOUT_MS } from "./consulHttp.ts";
+import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
+import type { ListedServer } from "./otherServers.ts";
+import type { ServerPermit } from "./serverPermit.ts";
+
+type CertificateState = ServerCertificate["state"];
 
 /** Source: consul agent/pool/conn.go, RPCTLS; nomad helper/pool/conn.go, RpcTLS. */
 const TLS_START: Readonly<Record<RaftKind, number>> = { consul: 3, nomad: 4 };
 
-/** Tests the voters that use TLS. Besides the named host, it contacts only those in the ranges that the user allowed. */
-export async function testCertificates(
-  { cluster, voters }: RemainingVoters,
-  request: Pick<AttachRequest, "api" | "seed" | "confirmedCidrs" | "asksServers" | "via" | "sshSocket">,
-): Promise<Map<Member, CertificateState>> {
-  const { api, seed, confirmedCidrs, asksServers } = request;
-  if (api?.kind !== "consulHttp") return new Map();
-  const mayContact = contactable(seed.host, confirmedCidrs);
-  const tunnel = await openTunnel(request);
+/** How long a result stands, ms. A server logs a handshake that fails, but a renewal should show soon. */
+const AGAIN_MS: Readonly<Record<CertificateState, number>> = {
+  valid: 600_000,
+  untested: 600_000,
+  expired: 30_000,
+};
 
-  const test = async ({ ip, agent }: Member): Promise<CertificateState> => {
-    const kind = agent.product === "nomad" ? "nomad" : "consul";
+export class CertificateReader {
+  private known = new Map<string, { readonly state: CertificateState; readonly dueAt: Instant }>();
+
+  constructor(
+    private readonly named: Pick<ConsulHttp, "url" | "tls" | "tunnel">,
+    private readonly permit: ServerPermit,
+  ) {}
+
+  /** The result has an entry for each of these servers that may use TLS. No tag of Nomad says that, so `hasRpcTls` does. */
+  async read(
+    now: Instant,
+    kind: RaftKind,
+    servers: readonly ListedServer[],
+    hasRpcTls?: boolean,
+  ): Promise<ServerCertificate[]> {
+    const withTls = servers.filter(({ agent }) => (kind === "nomad" ? hasRpcTls !== false : agent.usesTls));
+    const isTlsKnown = kind === "consul" || (hasRpcTls ?? this.named.url.startsWith("https:"));
+    const entries = await Promise.all(
+      withTls.map(async (server) => {
+        const last = this.known.get(server.name);
+        if (last !== undefined && now < last.dueAt) return [server.name, last] as const;
+
+        // A server that isn't reached doesn't show that an expired certificate was renewed.
+        const found = isTlsKnown ? await this.test(server, kind) : "untested";
+        const state = found === "unreached" ? (last?.state ?? "untested") : found;
+        return [server.name, { state, dueAt: now + AGAIN_MS[state] }] as const;
+      }),
+    );
+    this.known = new Map(entries);
+    return entries.map(([name, { state }]) => ({ name, state }));
+  }
+
+  private async test(
+    { ip, agent, cluster }: ListedServer,
+    kind: RaftKind,
+  ): Promise<CertificateState | "unreached"> {
+    const { tls, tunnel } = this.named;
     const to = { ip, port: rpcPortOf({ agent }, kind) };
-    if (asksServers === false || confirmedCidrs.length === 0 || !mayContact(to) || !tunnel.ok)
-      return "untested";
-    return certificateAt(to, kind, { ...api.tls, serverName: `server.${cluster}.${kind}` }, tunnel.value);
-  };
-
-  // Nomad has no tag for TLS, so its API has to tell.
-  const withTls = voters.filter(({ agent }) =>
-    agent.product === "nomad" ? api.url.startsWith("https:") : agent.usesTls,
-  );
-  return new Map(await Promise.all(withTls.map(async (voter) => [voter, await test(voter)] as const)));
+    if (!this.permit.mayAsk(to)) return "untested";
+    return certificateAt(to, kind, { ...tls, serverName: `server.${cluster}.${kind}` }, tunnel);
+  }
 }
 
-/** Any failure but an expired certificate is "untested": a firewall or the server may well keep this machine out. */
+/** A handshake that fails for another reason is no trouble: a firewall or the server may well keep this machine out. */
 async function certificateAt(
   to: Address,
   kind: RaftKind,
   tls: TlsIdentity,
   tunnel?: Tunnel,
-): Promise<CertificateState> {
+): Promise<CertificateState | "unreached"> {
   const signal = AbortSignal.timeout(ASIDE_TIMEOUT_MS);
   const streams: Duplex[] = [];
   const opened = <Stream extends Duplex>(stream: Stream): Stream => {
@@ -73,7 +100,9 @@ async function certificateAt(
     await once(secure.end(), "finish", { signal }).catch(() => undefined);
     return "valid";
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "CERT_HAS_EXPIRED" ? "expired" : "untested";
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (code === "CERT_HAS_EXPIRED") return "expired";
+    return syscall === "connect" || signal.aborted ? "unreached" : "untested";
   } finally {
     for (const stream of streams) stream.destroy();
   }

@@ -129,11 +129,21 @@ it.for([
   expect(labelsFor({ ...problemOf(kind), finding })).toBe(`${name}, critical, prod, fra LAN, ${label}`);
 });
 
+it("an alert about an expired certificate is called by its kind", () => {
+  expect(labelsFor(problemOf("certificateExpired"))).toBe(
+    "GossipPoolTrouble, critical, prod, fra LAN, certificateExpired/fra",
+  );
+});
+
 it("no other problem pages without a finding", () => {
   const fromFindings = ["datacenterCut", "newFederation", "manyLeftovers", "unknownFinding"];
   const others = (Object.keys(PROBLEMS) as ProblemKind[]).filter(
     (kind) => kindRow(kind) === undefined && !fromFindings.includes(kind) && !(kind in OF_0_5_0),
   );
   // Only `diagnose` finds `joinsAtStart`, and it sends no alerts.
-  expect(others.filter((kind) => opensIncident(problemOf(kind)))).toEqual(["joinsAtStart", "question"]);
+  expect(others.filter((kind) => opensIncident(problemOf(kind)))).toEqual([
+    "certificateExpired",
+    "joinsAtStart",
+    "question",
+  ]);
 });

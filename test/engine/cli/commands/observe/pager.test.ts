@@ -118,16 +118,22 @@ describe("a receiver that shows each message", () => {
     ]);
   });
 
-  it.each(["slack", "teams", "json"] as const)(
-    "hears of the end once, unless it is json: %s",
-    async (format) => {
-      const { see, sent } = alarmWith(format, [], true);
-      for (const findings of [[DOWN], [OUTAGE], []]) await see(findings, 90);
-      expect(sent.slice(2).map(({ text }) => text)).toEqual(
-        format === "json" ? [] : ["dc1: Over: No leader"],
-      );
-    },
-  );
+  it.each(["slack", "teams", "json"] as const)("hears of the end once: %s", async (format) => {
+    const { see, sent } = alarmWith(format, [], true);
+    for (const findings of [[DOWN], [OUTAGE], []]) await see(findings, 90);
+    expect(sent.slice(2).map(({ text }) => text)).toEqual(["dc1: Over: No leader"]);
+  });
+
+  it("can tell an end in JSON from a page, and which incident it ends", async () => {
+    const { see, sent } = alarmWith("json", [], true);
+    for (const findings of [[DOWN], []]) await see(findings, 90);
+    const [page, end] = sent.map((alarm) => ALARM_FORMATS.json.body(alarm));
+    const incident = sent[0]?.incident?.id;
+    expect(page).toMatchObject({ incident, finding: { kind: "serversDown" } });
+    expect(page).not.toHaveProperty("ended");
+    expect(end).toMatchObject({ incident, ended: true });
+    expect(end).not.toHaveProperty("finding");
+  });
 
   it("gets a merge again only if it was gone for a minute", async () => {
     const { see, times } = alarmWith("json");
@@ -136,7 +142,8 @@ describe("a receiver that shows each message", () => {
       await see([], goneS);
     }
     await see([MERGE], 5);
-    expect(times()).toEqual([0, 130]);
+    // The second message is the end.
+    expect(times()).toEqual([0, 125, 130]);
   });
 
   it("is asked again while the merge lasts, with one warning", async () => {

@@ -46,7 +46,7 @@ const [A, B, C] = ["http://a.invalid/x,y", "http://b.invalid", "http://c.invalid
 it.each<[WebhookOptions, unknown]>([
   [{ webhook: true, webhookFormat: ["slack"] }, ["posted", "posted", "posted"]],
   [{ webhook: [A, B], webhookFormat: ["slack", "alertmanager"] }, ["posted", "resolved"]],
-  [{ webhook: [A, A] }, ["untold"]],
+  [{ webhook: [A, A] }, ["marked"]],
   [{ webhook: [A, B, C], webhookFormat: ["slack", "json"] }, expect.stringContaining("one for each")],
 ])("gives each address its format: %j", (options, expected) => {
   vi.stubEnv("LANEKEEPER_WEBHOOK", `${A} ${B},${C}\n`);

@@ -3,9 +3,8 @@ import { expect, it } from "vitest";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import { encodeSerfPushPull } from "../../../../../engine/protocol/serf/pushPullMessage.ts";
 import type { ListedMember } from "../../../../../engine/protocol/serf/tags.ts";
-import { outcomeOf } from "../../../../../engine/view/report/verdicts.ts";
 import type { PoolKind, RaftPeer } from "../../../../../engine/view/pool/poolView.ts";
-import { reportOn } from "../../../view/judged.ts";
+import { findingOutcome, reportOn } from "../../../view/judged.ts";
 
 const STATUSES = { a: "alive", b: "alive", f: "failed", l: "left" } as const;
 const TAGS = { role: "consul", dc: "dc1", port: "8300", vsn: "2", build: "1.8.7:", expect: "3" };
@@ -55,7 +54,7 @@ function watch(kind: PoolKind = "consul") {
     for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs; nowMs += 5_000)
       observer.handleReading(nowMs, { ...reading, partial: undefined, isEncrypted: undefined });
     const view = observer.viewBuilder.snapshot(nowMs);
-    return [outcomeOf(reportOn(view)), ...view.findings.map(({ id }) => id)].join(" ");
+    return [findingOutcome(reportOn(view)), ...view.findings.map(({ id }) => id)].join(" ");
   };
 }
 
@@ -66,12 +65,12 @@ it("reports a server that was down before, with the first answer", () => {
 it("makes no finding of a restart, but doesn't call the pool well meanwhile", () => {
   const read = watch();
   expect([read("aaa", 60), read("aaf", 10), read("aal", 10), read("aaa", 5)]).toEqual([
-    "well",
+    "clear",
     "trouble",
     "trouble",
-    "well",
+    "clear",
   ]);
-  expect([read("aal", 15), read("aaa", 5)]).toEqual(["unknown", "well"]);
+  expect([read("aal", 15), read("aaa", 5)]).toEqual(["unknown", "clear"]);
 });
 
 it("counts a server's absence from its crash, not from when Autopilot marks it as left", () => {
@@ -84,13 +83,13 @@ it("stays in trouble from a server's crash to its finding, although Autopilot ma
   read("aaa", 60);
   const steps = [read("aaf", 5), ...Array.from({ length: 12 }, () => read("aal", 5))];
   expect([...new Set(steps)]).toEqual(["trouble", "trouble serversDown:s3"]);
-  expect(read("aala", 5)).toBe("well");
+  expect(read("aala", 5)).toBe("clear");
 });
 
 it("reports a server that stays away, until another one replaces it", () => {
   const read = watch();
   read("aaa", 60);
-  expect([read("aal", 30), read("aala", 5)]).toEqual(["trouble serversDown:s3", "well"]);
+  expect([read("aal", 30), read("aala", 5)]).toEqual(["trouble serversDown:s3", "clear"]);
 });
 
 it("makes no finding of servers that are replaced one by one, each after its successor has joined", () => {
@@ -158,20 +157,20 @@ it("ends an outage when a new leader announces itself by gossip, but not on an o
 it("ends an outage that only a count showed when all servers run", () => {
   const read = watch();
   read("aff", 30);
-  expect([read("aaa", 400), read("aaf", 30)]).toEqual(["well", "trouble serversDown:s3"]);
+  expect([read("aaa", 400), read("aaf", 30)]).toEqual(["clear", "trouble serversDown:s3"]);
 });
 
 it("doesn't end an outage because the servers no longer say that they have no leader", () => {
   const read = watch();
   read("aaa", 60, peers(false));
-  expect([read("aaa", 900), read("aaa", 5, peers(true))]).toEqual(["trouble noLeader:s1,s2,s3", "well"]);
+  expect([read("aaa", 900), read("aaa", 5, peers(true))]).toEqual(["trouble noLeader:s1,s2,s3", "clear"]);
 });
 
 it("reports that there is no leader only if no election follows", () => {
   const read = watch();
   read("aaa", 60, peers(true));
   expect([read("aaa", 10, peers(false)), read("aaa", 20, peers(false)), read("aaa", 5, peers(true))]).toEqual(
-    ["unknown", "trouble noLeader:s1,s2,s3", "well"],
+    ["unknown", "trouble noLeader:s1,s2,s3", "clear"],
   );
 });
 
@@ -183,7 +182,7 @@ it("doesn't trust the leader of peers that can't be read any more", () => {
 
 it.each([
   ["memberlist", "trouble vanished:10.1.0.3:8301"],
-  ["serf", "well"],
+  ["serf", "clear"],
 ] as const)(
   "a failed member that %s has forgotten leaves it %s, until another one joins",
   (kind, verdict) => {
@@ -193,6 +192,6 @@ it.each([
       false,
     ]);
     expect(read("aa-", 900)).toBe(verdict);
-    expect(read("aa-a", 60)).toBe("well");
+    expect(read("aa-a", 60)).toBe("clear");
   },
 );

@@ -9,6 +9,7 @@ import { validCidrs } from "../../../../../engine/observe/client/connection/rang
 import { ServerPoll, type HeardSuspicion } from "../../../../../engine/observe/client/raft/serverPoll.ts";
 import { decodeStatus } from "../../../../../engine/protocol/products/statusCalls.ts";
 import { MsgpackWriter } from "../../../../../engine/protocol/wire/msgpackWriter.ts";
+import { sealStream } from "../../../../../engine/protocol/wire/stream.ts";
 import { client, server } from "../../../diagnose/answer/lists.ts";
 
 const SEED = server("s1", "10.1.0.1", "dc1");
@@ -33,7 +34,7 @@ function answerWith(leader: string, error = ""): Uint8Array {
 const ANSWER = answerWith("10.1.0.1:8300");
 
 /** Streams are numbered from 1. */
-function poll(members: readonly Member[] = [SEED], ranges: readonly string[] = []) {
+function poll(members: readonly Member[] = [SEED], ranges: readonly string[] = [], isSeedListed = false) {
   const dialed: string[] = [];
   const written: Uint8Array[] = [];
   const rounds: (readonly RaftReport[])[] = [];
@@ -45,6 +46,7 @@ function poll(members: readonly Member[] = [SEED], ranges: readonly string[] = [
     event: () => expect.unreachable(),
   };
   const transport = new GuestTransport({ label: "" }, [SEED], validCidrs(ranges));
+  if (isSeedListed) transport.listsItself(SEED);
   const machine = new ServerPoll(
     transport,
     () => members,
@@ -84,6 +86,41 @@ it("asks only running servers without TLS, at a LAN address that was typed or co
     client("client", "10.2.0.5", "dc1"),
   ];
   expect(poll(members, ["10.2.0.0/16", "127.0.0.0/8"]).dialed).toEqual(["10.1.0.1:8300", "10.2.0.1:9300"]);
+});
+
+describe("outside the confirmed ranges", () => {
+  const members = [
+    SEED,
+    server("s2", "10.3.0.1", "dc1"),
+    server("public", "203.0.113.9", "dc1"),
+    client("web", "10.1.0.5", "dc1"),
+  ];
+  const ACK = sealStream(
+    { kind: "ackResp", seqNo: 1, payload: new Uint8Array(0) },
+    { label: "", dialed: false, compress: false },
+  );
+
+  it("asks a server at a private address, once it has answered to its name", () => {
+    const { dialed, written, open, step } = poll(members, [], true);
+    expect(dialed).toEqual(["10.3.0.1:8301", "10.1.0.1:8300"]);
+
+    open(1);
+    expect(written).toHaveLength(1);
+    step({ kind: "streamData", stream: 1, bytes: ACK });
+    expect(dialed.at(-1)).toBe("10.3.0.1:8300");
+  });
+
+  it("leaves another agent at that address alone for a minute", () => {
+    const { dialed, open, step, wait } = poll(members, [], true);
+    open(1);
+    step({ kind: "streamClosed", stream: 1, reason: "ended" });
+    wait(58_000);
+    expect(dialed.filter((address) => address.startsWith("10.3."))).toEqual(["10.3.0.1:8301"]);
+  });
+
+  it("asks no server if the seed isn't a listed member's address", () => {
+    expect(poll(members).dialed).toEqual(["10.1.0.1:8300"]);
+  });
 });
 
 it("sends three calls that name no datacenter, again and again on one connection", () => {

@@ -33,6 +33,8 @@ function agent(own: number, leader?: number): Routes {
         expect: "3",
       },
     })),
+    "/v1/catalog/datacenters": ["dc1"],
+    "/v1/catalog/node/none?consistent": null,
     "/v1/operator/raft/configuration": {
       Servers: SERVERS.map((at) => ({
         ID: idOf(at),
@@ -86,8 +88,11 @@ describe.each(["request", "connection"])("a balancer that chooses for each %s", 
   });
 
   it("is as good as one agent while all name one leader", async () => {
-    const { status } = await runInProcess("check-pool", await balancer(per, agent(1, 2), agent(2, 2)));
-    expect(status).toBe(0);
+    const { status, stdout } = await runInProcess(
+      "check-pool",
+      await balancer(per, agent(1, 2), agent(2, 2)),
+    );
+    expect(status, stdout).toBe(0);
   });
 });
 

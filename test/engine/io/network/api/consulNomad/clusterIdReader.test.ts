@@ -8,6 +8,7 @@ import { Secret } from "../../../../../../engine/base/secret.ts";
 import { ConsulAgent } from "../../../../../../engine/io/network/api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "../../../../../../engine/io/network/api/consulNomad/consulHttp.ts";
 import { OtherServers } from "../../../../../../engine/io/network/api/consulNomad/otherServers.ts";
+import { ServerPermit } from "../../../../../../engine/io/network/api/consulNomad/serverPermit.ts";
 import { Observer } from "../../../../../../engine/observe/client/observer.ts";
 import type { AttachRequest } from "../../../../../../engine/view/requests/poolProtocol.ts";
 import { LOOPBACK } from "../../../../../support/agents/loopback.ts";
@@ -76,7 +77,7 @@ async function watch(ids: (string | undefined)[], access: Partial<AttachRequest>
 
   const http = new ConsulHttp(new URL(`http://${IPS[0]}:${port}`), new Secret(Buffer.from("token")), {});
   const request = { seed: { host: http.host, port }, confirmedCidrs: [`${LOOPBACK}.71.0/24`], ...access };
-  const agent = new ConsulAgent(http, "lan", new OtherServers(http, request));
+  const agent = new ConsulAgent(http, "lan", new OtherServers(http, new ServerPermit(request)));
   onTestFinished(() => agent.end());
 
   const observer = new Observer(INFO);
@@ -132,7 +133,19 @@ it("leaves a server untested if its API is closed, or if an unrelated agent answ
   expect([ids?.servers.map(({ id }) => id), merges]).toEqual([[[A], undefined, undefined], []]);
 });
 
-it.each([{ asksServers: false }, { confirmedCidrs: [] }])("asks no other server with %o", async (access) => {
+it("asks the other servers without any confirmed range", async () => {
+  const { read } = await watch([A, A, A], { confirmedCidrs: [] });
+  expect((await read()).ids?.servers.map(({ id }) => id)).toEqual([[A], [A], [A]]);
+});
+
+it.each([
+  { as: "it is forbidden", asksServers: false },
+  {
+    as: "the named address is a balancer's",
+    seed: { host: `${LOOPBACK}.71.99`, port: 8500 },
+    confirmedCidrs: [],
+  },
+])("asks no other server if $as", async ({ as: _as, ...access }) => {
   const { read, requests } = await watch([A, B, B], access);
   expect((await read()).ids?.own).toEqual([A]);
   expect(requests.filter(({ at }) => at > 0)).toEqual([]);

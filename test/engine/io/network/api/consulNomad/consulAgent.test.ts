@@ -6,6 +6,7 @@ import { ApiPool } from "../../../../../../engine/io/network/api/apiPool.ts";
 import { ConsulAgent } from "../../../../../../engine/io/network/api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "../../../../../../engine/io/network/api/consulNomad/consulHttp.ts";
 import { OtherServers } from "../../../../../../engine/io/network/api/consulNomad/otherServers.ts";
+import { ServerPermit } from "../../../../../../engine/io/network/api/consulNomad/serverPermit.ts";
 import { makeReport } from "../../../../../../engine/judge/makeReport.ts";
 import { Observer } from "../../../../../../engine/observe/client/observer.ts";
 import { NO_BACKGROUND, type Condition } from "../../../../../../engine/view/report/background.ts";
@@ -115,7 +116,10 @@ async function watch(layout: Partial<StandIn> = {}, plane: "lan" | "wan" = "lan"
     else if (route.searchParams.get("dc") !== api.dead) response.end(JSON.stringify(api.page(route)));
   });
   const http = new ConsulHttp(new URL(base), api.token, {});
-  const others = new OtherServers(http, { seed: { host: http.host, port: 0 }, confirmedCidrs: [] });
+  const others = new OtherServers(
+    http,
+    new ServerPermit({ seed: { host: http.host, port: 0 }, confirmedCidrs: [] }),
+  );
   const agent = new ConsulAgent(http, plane, plane === "lan" ? others : "listOnly", otherClients);
   onTestFinished(() => agent.end());
 

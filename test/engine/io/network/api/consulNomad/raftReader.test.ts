@@ -15,6 +15,7 @@ import {
   type MoreAccess,
 } from "../../../../../../engine/io/network/api/consulNomad/consulHttp.ts";
 import { OtherServers } from "../../../../../../engine/io/network/api/consulNomad/otherServers.ts";
+import { ServerPermit } from "../../../../../../engine/io/network/api/consulNomad/serverPermit.ts";
 import { makeCertificates } from "../../../../../support/agents/certificates.ts";
 import { LOOPBACK } from "../../../../../support/agents/loopback.ts";
 
@@ -56,11 +57,9 @@ async function serve(ip: string, port = 0) {
 function watchOf(port: number, more: MoreAccess = {}, confirmedCidrs: string[] = [], token = "first") {
   const secret = token === "" ? undefined : new Secret(Buffer.from(token));
   const http = new ConsulHttp(new URL(`http://${NAMED}:${port}`), secret, {}, more);
-  const agent = new ConsulAgent(
-    http,
-    "lan",
-    new OtherServers(http, { seed: { host: NAMED, port }, confirmedCidrs }),
-  );
+  // As behind a proxy, the named address is unknown, so only the confirmed ranges are asked.
+  const permit = new ServerPermit({ seed: { host: NAMED, port }, confirmedCidrs }, { ips: [], ownIps: [] });
+  const agent = new ConsulAgent(http, "lan", new OtherServers(http, permit));
   onTestFinished(() => agent.end());
   return async (seconds: number) => {
     const reading = await agent.read(seconds * 1_000);
@@ -190,6 +189,21 @@ it("asks other servers only when its own fails, only in the ranges, and without 
   await expect(readAt(10), "a server of another cluster has taken the address").rejects.toThrow(
     "Nothing listens",
   );
+});
+
+it("takes no answer from an agent that has another node ID than the server listed at its address", async () => {
+  const named = await serve(NAMED);
+  const [second, third] = [await serve(SECOND, named.port), await serve(THIRD, named.port)];
+  named.routes[MEMBERS] = (membersOf("1.21.4") as { Tags: object }[]).map((member, at) => ({
+    ...member,
+    Tags: { ...member.Tags, vsn: "2", acls: "0", id: `id-${at}` },
+  }));
+  second.routes["/v1/agent/self"] = { Member: { Tags: { id: "of-staging" } } };
+  third.routes["/v1/agent/self"] = { Member: { Tags: { id: "id-2" } } };
+  named.routes[LEADER] = "";
+
+  const { otherReports = [] } = await watchOf(named.port, {}, [`${LOOPBACK}.1.0/24`])(0);
+  expect(otherReports.map(({ apiHost }) => apiHost)).toEqual([THIRD]);
 });
 
 it("has another server send the read to a leader that is asked itself, and else says that it is its own", async () => {

@@ -4,10 +4,8 @@ import { createServer, type AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { TLSSocket } from "node:tls";
 import { expect, it, onTestFinished } from "vitest";
-import { textOf } from "../../../../../../engine/base/message.ts";
-import { memberByName } from "../../../../../../engine/diagnose/evidence/member.ts";
-import { testCertificates } from "../../../../../../engine/io/network/api/consulNomad/rpcCertificate.ts";
-import { withCertificates } from "../../../../../../engine/observe/check/okToStop.ts";
+import { CertificateReader } from "../../../../../../engine/io/network/api/consulNomad/rpcCertificate.ts";
+import { ServerPermit } from "../../../../../../engine/io/network/api/consulNomad/serverPermit.ts";
 import { agentFacts } from "../../../../../../engine/protocol/products/agentFacts.ts";
 import { makeCertificates } from "../../../../../support/agents/certificates.ts";
 import { ShellFolder } from "../../../../../support/shell.ts";
@@ -17,10 +15,11 @@ interface Scene {
   readonly port: "server" | "expired" | "hangsUp";
   readonly hasCa?: boolean;
   readonly asksServers?: boolean;
-  readonly mustElect?: boolean;
+  /** For Nomad: what the named server says about TLS on its RPC port. */
+  readonly nomad?: { readonly hasRpcTls?: boolean };
 }
 
-async function answerFor({ port: shows, hasCa = true, asksServers = true, mustElect = true }: Scene) {
+async function stateFor({ port: shows, hasCa = true, asksServers = true, nomad }: Scene) {
   const folder = new ShellFolder();
   makeCertificates(folder.path);
   const files = folder.files();
@@ -40,43 +39,54 @@ async function answerFor({ port: shows, hasCa = true, asksServers = true, mustEl
 
   const port = String((server.address() as AddressInfo).port);
   const agent = agentFacts({ role: "consul", dc: "dc1", build: "1.21.4:", vsn: "2", port, use_tls: "1" });
-  const remaining = {
-    cluster: "dc1",
-    voters: [{ ...memberByName("srv-2"), ip: "127.0.0.1", agent }],
-    mustElect,
-  };
-  const states = await testCertificates(remaining, {
-    api: {
-      kind: "consulHttp",
-      url: "http://127.0.0.2:8500",
-      tls: hasCa ? { ca: files["ca.pem"] ?? "" } : {},
-    },
+  const permit = new ServerPermit({
     seed: { host: "127.0.0.2", port: 8500 },
-    confirmedCidrs: ["127.0.0.0/24"],
+    confirmedCidrs: [],
     asksServers,
   });
-  const { verdict, reason } = withCertificates({ verdict: "yes", reason: "Fine.", remaining }, states);
-  return { text: `${verdict}: ${textOf(reason)}`, firstBytes };
+  permit.learnPeers(["127.0.0.1", "127.0.0.2"]);
+
+  const tls = hasCa ? { ca: files["ca.pem"] ?? "" } : {};
+  const reader = new CertificateReader({ url: "http://127.0.0.2:8500", tls, tunnel: undefined }, permit);
+  const servers = [{ name: "srv-2", ip: "127.0.0.1", agent, cluster: "dc1" }];
+  const read = (now: number) => reader.read(now, nomad ? "nomad" : "consul", servers, nomad?.hasRpcTls);
+  const states = (await read(0)).map(({ state }) => state);
+  return { states, firstBytes, read, server };
 }
 
-const LINKS = "yes: Fine. The links between the other voters, which the election needs, weren't tested";
-const UNTESTED = `${LINKS}, and neither was the certificate of srv-2.`;
-const EXPIRED = "no: The certificate of srv-2 has expired, so new connections there fail. Renew it first.";
-
 it.each<[Scene, string]>([
-  [{ port: "server" }, `${LINKS}.`],
-  [{ port: "expired" }, EXPIRED],
-  [{ port: "expired", hasCa: false, mustElect: false }, EXPIRED],
-  [{ port: "server", hasCa: false }, UNTESTED],
-  [{ port: "hangsUp" }, UNTESTED],
-  [{ port: "hangsUp", mustElect: false }, "yes: Fine."],
-])("answers for %o", async (scene, text) => {
-  expect(await answerFor(scene)).toEqual({ text, firstBytes: [3] });
+  [{ port: "server" }, "valid"],
+  [{ port: "expired" }, "expired"],
+  [{ port: "expired", hasCa: false }, "expired"],
+  [{ port: "server", hasCa: false }, "untested"],
+  [{ port: "hangsUp" }, "untested"],
+])("finds for %o that the certificate is %s", async (scene, state) => {
+  expect(await stateFor(scene)).toMatchObject({ states: [state], firstBytes: [3] });
 });
 
 it("opens no connection with --no-ask-servers", async () => {
-  expect(await answerFor({ port: "expired", asksServers: false })).toEqual({
-    text: UNTESTED,
+  expect(await stateFor({ port: "expired", asksServers: false })).toMatchObject({
+    states: ["untested"],
     firstBytes: [],
   });
+});
+
+it.each([
+  { hasRpcTls: true, states: ["expired"], firstBytes: [4] },
+  { hasRpcTls: false, states: [], firstBytes: [] },
+  { states: ["untested"], firstBytes: [] },
+])(
+  "goes by Nomad's switch for RPC, and not by the URL: $hasRpcTls",
+  async ({ states, firstBytes, ...nomad }) => {
+    expect(await stateFor({ port: "expired", nomad })).toMatchObject({ states, firstBytes });
+  },
+);
+
+it("looks again only after a while, and takes no closed port for a renewal", async () => {
+  const { read, firstBytes, server } = await stateFor({ port: "expired" });
+  await read(5_000);
+  expect(firstBytes).toHaveLength(1);
+
+  server.close();
+  expect(await read(60_000)).toEqual([{ name: "srv-2", state: "expired" }]);
 });

@@ -1,0 +1,74 @@
+/** Keeps a watch going when the agent that it reads is gone: through another address of the command, or another server. */
+import { listed, t } from "../../base/message.ts";
+import { attachPool } from "../../io/network/attach.ts";
+import { attachElsewhere, type Way } from "../../io/network/rememberedServers.ts";
+import { isTransient } from "../../observe/client/connection/problems.ts";
+import { isNamed, namedId, type SessionGroup } from "../../observe/cluster/session.ts";
+import { showSamePool } from "../../view/cluster/sameCluster.ts";
+import { isAnswering, lastAnswerMs } from "../../view/members/poolFacts.ts";
+import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
+import { warn } from "../terminal.ts";
+import type { LocalSession } from "./localSession.ts";
+
+/** Longer than a quick restart, and shorter than the silence that pages. */
+const MOVE_AFTER_MS = 15_000;
+const TRY_AGAIN_MS = 10_000;
+
+/** Two gossip addresses in one pool can also mean a merge, so a command says how it has taken them. */
+export function sparesNotes(clusters: readonly SessionGroup<LocalSession>[]): string[] {
+  return clusters.flatMap(({ main, parts }) => {
+    const { view } = main;
+    const spares = [main, ...parts].filter(
+      (each) =>
+        isNamed(each.pool) &&
+        each.pool.api === undefined &&
+        view &&
+        each.view &&
+        showSamePool(view, each.view),
+    );
+    const names = spares.map(({ pool }) => pool.name);
+    return names.length < 2 ? [] : t`${listed(names)} are in one pool, so they are taken for one cluster.`;
+  });
+}
+
+export function movedSentence(name: string, { api }: Way): string {
+  return t`${name} doesn't answer, so this watch reads ${api.url}`;
+}
+
+export class ServerMover {
+  private readonly dueAtMs = new WeakMap<LocalSession, number>();
+
+  constructor(private readonly memoryOf: (session: LocalSession) => PoolMemory | undefined) {}
+
+  renew(sessions: readonly LocalSession[], nowMs: number): void {
+    for (const session of sessions) {
+      const { pool, view } = session;
+      const isLost = view !== undefined && !isAnswering(view) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
+      if (!isLost || !isNamed(pool) || pool.api === undefined || nowMs < (this.dueAtMs.get(session) ?? 0))
+        continue;
+
+      this.dueAtMs.set(session, Infinity);
+      const along = sessions.filter((each) => each !== session && namedId(each.pool.id) === pool.id);
+      void this.move(session, along).finally(() => this.dueAtMs.set(session, Date.now() + TRY_AGAIN_MS));
+    }
+  }
+
+  /** `along` read further pools at the same URL. An agent that refuses us isn't gone, and is reported instead. */
+  private async move(session: LocalSession, along: readonly LocalSession[]): Promise<void> {
+    const problem = session.view?.reporters[0]?.problem;
+    if (problem === undefined || !isTransient(problem)) return;
+    const moved = await attachElsewhere({
+      ...session.request,
+      ...session.movedTo,
+      memory: this.memoryOf(session),
+    });
+    if (moved === undefined) return;
+
+    warn(movedSentence(session.movedTo?.api.url ?? session.pool.name, moved.way));
+    await session.moveTo(moved.way, moved.reader);
+    for (const each of along) {
+      const attached = await attachPool({ ...each.request, ...moved.way });
+      if (attached.ok) await each.moveTo(moved.way, attached.value);
+    }
+  }
+}
