@@ -15,10 +15,7 @@ interface RingSource {
 
 /** Without a name, it prints a command for each dead instance. */
 export function printForget({ view, evidence = NO_EVIDENCE }: RingSource, name?: string): number {
-  const all =
-    view === undefined
-      ? deadInstances(evidence)
-      : (view.deadInstances ?? []).map((each) => ({ ip: "", ring: "", ...each }));
+  const all = view === undefined ? deadInstances(evidence) : (view.deadInstances ?? []);
   if (all.length === 0 && name !== undefined)
     return exitWith(1, t`${name} isn't listed as unhealthy in a ring, so there is nothing to remove.`);
   if (all.length === 0) return exitWith(1, t`No unhealthy instance was seen in a ring. ${RING_WAY}`);

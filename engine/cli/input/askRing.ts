@@ -1,11 +1,11 @@
 /** Finds the dead instances of a ring for `force-leave`. As in a check, an address that doesn't answer is the proof. */
 import { NO_EVIDENCE } from "../../diagnose/evidence/evidence.ts";
-import { deadInstances, type DeadEntry } from "../../diagnose/evidence/rings.ts";
+import { deadInstances } from "../../diagnose/evidence/rings.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
 import { isRingView } from "../../view/members/ringRoles.ts";
-import type { PoolView } from "../../view/pool/poolView.ts";
+import type { DeadInstance, PoolView } from "../../view/pool/poolView.ts";
 import { areOtherProducts } from "../../view/pool/ringCopy.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { askAddress, type AddressAnswer } from "./askOnce.ts";
@@ -21,7 +21,7 @@ export async function withDeadInstances(named: readonly AddressAnswer[]): Promis
   return { ...view, deadInstances: deadIn([...named, ...telling]) };
 }
 
-function deadIn(answers: readonly AddressAnswer[]): DeadEntry[] {
+function deadIn(answers: readonly AddressAnswer[]): DeadInstance[] {
   const copies = answers.flatMap(({ view }) => view?.ringCopy ?? []);
   return deadInstances({
     ...NO_EVIDENCE,

@@ -4,10 +4,11 @@ import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { hostOf } from "../../view/members/ringRoles.ts";
+import type { DeadInstance } from "../../view/pool/poolView.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { installationOf } from "../evidence/pods.ts";
-import { deadInstances, ringsIn, type DeadEntry } from "../evidence/rings.ts";
+import { deadInstances, ringsIn } from "../evidence/rings.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
 import type { Detector } from "../model/detector.ts";
 import type { Detection } from "../model/finding.ts";
@@ -146,7 +147,7 @@ function aboutOtherRings(rings: readonly JudgedRing[], missing: readonly Member[
     : msg`What needs the ${listed(roles)} ${roles.length}{ring|rings} may fail.`;
 }
 
-function deadAmong(members: readonly Member[], evidence: Evidence): DeadEntry[] {
+function deadAmong(members: readonly Member[], evidence: Evidence): DeadInstance[] {
   const names = new Set(members.map(({ name }) => name));
   return deadInstances(evidence).filter(({ id }) => names.has(id));
 }

@@ -125,18 +125,11 @@ function ownCopies({ ringCopies }: Evidence): RingCopy[] {
   return ringCopies.filter(({ isOfOtherCluster }) => !isOfOtherCluster);
 }
 
-/** Its `url` is "" if the page of its ring isn't known. */
-export interface DeadEntry extends DeadInstance {
-  readonly ip: string;
-  /** Its ring's role, or the key of a ring that Lanekeeper doesn't know. */
-  readonly ring: string;
-}
-
 /**
  * The instances whose heartbeats have stopped, once for each ring, unless they are known to run in this cluster.
  * Those in Kubernetes are left out, since no URL leads to their page.
  */
-export function deadInstances(evidence: Evidence): DeadEntry[] {
+export function deadInstances(evidence: Evidence): DeadInstance[] {
   const runsHere = namedAfter(ownCopies(evidence).flatMap(({ members }) => members));
   const isOfOtherCluster = namedAfter(
     evidence.ringCopies.flatMap((copy) => (copy.isOfOtherCluster ? copy.members : [])),

@@ -16,11 +16,10 @@ import { KIND_LETTERS } from "../../view/kinds/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import type { Brief } from "../../view/kinds/reportParts.ts";
 import { datacentersIn, type Subject } from "../../view/kinds/subject.ts";
-import type { Plane, RaftPeer } from "../../view/pool/poolView.ts";
+import type { DeadInstance, Plane, RaftPeer } from "../../view/pool/poolView.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import type { FailedStart, Failure } from "../evidence/failure.ts";
 import type { RepeatedLine } from "../evidence/logFact.ts";
-import type { DeadEntry } from "../evidence/rings.ts";
 import type { Member } from "../evidence/member.ts";
 import type { PodList, RingPage } from "../evidence/pods.ts";
 import { aboutDatacenter, aboutNames } from "../evidence/subjects.ts";
@@ -103,7 +102,7 @@ export interface StepSituation extends StepFacts {
   /** The ring that has `members` as its instances. */
   readonly page?: RingPage;
   /** The unhealthy instances of rings whose pods are unknown. */
-  readonly instances?: readonly DeadEntry[];
+  readonly instances?: readonly DeadInstance[];
 }
 
 /** A finding before its step is chosen. */

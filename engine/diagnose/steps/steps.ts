@@ -15,7 +15,7 @@ import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import type { FirstStep } from "../../view/kinds/findingKinds.ts";
-import type { DeadEntry } from "../evidence/rings.ts";
+import type { DeadInstance } from "../../view/pool/poolView.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { kubectlLine, membersPath, type RingPage } from "../evidence/pods.ts";
@@ -456,14 +456,14 @@ function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
 const FORGET_LINES_MAX = 10;
 
 /** The commands that remove instances from their rings: `curl -d forget=ingester-2 http://10.1.0.4:3100/ring`. */
-export function forgetLines(instances: readonly DeadEntry[]): string[] {
+export function forgetLines(instances: readonly DeadInstance[]): string[] {
   return [
     ...new Set(instances.flatMap(({ id, url }) => (url ? `${curlToForget(id)} ${quoteIfNeeded(url)}` : []))),
   ];
 }
 
 /** Names the rings for which there is no such command; "" if there are none. */
-export function forgetByHand(instances: readonly DeadEntry[]): Message {
+export function forgetByHand(instances: readonly DeadInstance[]): Message {
   const keys = [...new Set(instances.flatMap(({ ring, url }) => (url === "" ? ring : [])))];
   return keys.length === 0
     ? ""

@@ -143,7 +143,10 @@ export interface StrayInstance {
 /** An instance in a ring whose heartbeats have stopped. */
 export interface DeadInstance {
   readonly id: string;
-  /** The ring page on which the instance can be removed ("forgotten"), such as `http://10.1.0.4:3100/ring`. */
+  readonly ip: string;
+  /** Its ring's role, or the key of a ring that Lanekeeper doesn't know. */
+  readonly ring: string;
+  /** The page on which it can be removed ("forgotten"), such as `http://10.1.0.4:3100/ring`; "" if that isn't known. */
   readonly url: string;
   /** Set if we didn't ask the instance itself. It may be running, and only be cut off from the members that we asked. */
   readonly isUnasked?: true;
