@@ -1,5 +1,5 @@
 /**
- * Plays the life of one watcher that is never restarted, and prints the result as JSON in the last line.
+ * Plays the life of one watcher that is never restarted, and prints a line each week. The last line has the result as JSON.
  *
  *   node test/script.mjs test/longWatch/year.ts DAYS
  *
@@ -84,7 +84,10 @@ const year = await watch(pool, "fra-srv-2", async (stage): Promise<Year> => {
   for (let day = 1; day <= days; day += 1) {
     await playDay(day, stage);
     posted.push(...stage.posted.splice(0).map(({ text }) => ({ day, text })));
-    if (day % 7 === 0) sizes.push({ day, heapBytes: heapBytes(), stateBytes: bytesIn(stage.stateFolder) });
+    if (day % 7 !== 0) continue;
+
+    sizes.push({ day, heapBytes: heapBytes(), stateBytes: bytesIn(stage.stateFolder) });
+    console.log(JSON.stringify({ ...sizes.at(-1), posted: posted.length }));
   }
   return { posted, sizes };
 });
