@@ -4,8 +4,8 @@
  * so that worker, extension and webview hold the same data.
  *
  * Members are stored in columns, with one row per member, and each string is stored once: the name of member 3 is
- * `view.strings[view.columns.name[3]]`. A member's id is its row, and is stable while the pool is observed. Rows are
- * never removed: a member that is gone for good is `reaped`.
+ * `view.strings[view.columns.name[3]]`. A member's id is its row, and is stable while the pool lists it. A member that
+ * is gone for good is `reaped`. Rows are never removed, but that of a member that is gone may pass to a new name.
  *
  * Many optional fields are absent in a recording: a file with a pool's history, which the user can play back. A "ring"
  * is a hash ring that Loki, Mimir or Tempo keep in their pool.

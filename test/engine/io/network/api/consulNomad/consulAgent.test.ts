@@ -362,3 +362,13 @@ it.each([
     expect(answer.kind === "unknown" && textOf(answer.reason).includes("on to oslo.")).toBe(!isSent);
   },
 );
+
+it("wants a new list at once after the agent has failed to describe itself", async () => {
+  const { api, agent } = await watch({ errors: { "agent/self": [502, "Bad Gateway"] } });
+  await agent.read(0);
+  expect(await agent.readRaft(5_000)).toBeUndefined();
+
+  api.errors = {};
+  await agent.read(5_000);
+  expect(await agent.readRaft(10_000)).toHaveLength(1);
+});
