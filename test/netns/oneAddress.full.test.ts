@@ -59,12 +59,16 @@ describe.skipIf(isSkipped).concurrent.each([
     void execFileSync("nft", [`add table inet ${table}; delete table inet ${table}`]);
 
   const untilListed = (isWan: boolean, isAlive: boolean, ...names: string[]) =>
-    eventually(`${names.join()} listed as ${isAlive ? "alive" : "gone"}`, async () => {
-      const listed = (await agents.get("srv-1")?.members(isWan)) ?? [];
-      return names.every((name) =>
-        listed.some((each) => each.name === name && (each.status === "alive") === isAlive),
-      );
-    });
+    eventually(
+      `${names.join()} listed as ${isAlive ? "alive" : "gone"}`,
+      async () => {
+        const listed = (await agents.get("srv-1")?.members(isWan)) ?? [];
+        return names.every((name) =>
+          listed.some((each) => each.name === name && (each.status === "alive") === isAlive),
+        );
+      },
+      400_000,
+    );
   const untilLeaderless = () =>
     eventually(
       "no leader",
@@ -100,7 +104,10 @@ describe.skipIf(isSkipped).concurrent.each([
   async function expectTrouble(scene: string): Promise<void> {
     const answers = await checkAll();
     note(scene, answers);
-    for (const { code, said } of answers) expect.soft([1, 2], `${scene}: ${said}`).toContain(code);
+    for (const { code, said } of answers) {
+      expect.soft([1, 2], `${scene}: ${said}`).toContain(code);
+      expect.soft(said, scene).toMatch(/^\[(FAIL|WARN| \?\? )\] /m);
+    }
   }
 
   beforeAll(async () => {

@@ -35,13 +35,14 @@ export function summaryOf(all: readonly PoolStatus[]): string {
     pools.filter(({ tone, problems }) => problems.length > 0 && wanted.includes(tone)).length;
   const some = (number: number): string => t`${number}{1 pool|# pools} of ${pools.length}`;
   const troubled = count("outage", "trouble");
+  const doubtful = pools.filter(({ tone }) => tone === "doubt").length;
   const silent = pools.filter((pool) => hasProblem(pool, "silent")).length;
   if (count("merge") > 0) return t`${some(count("merge"))} ${count("merge")}{is|are} merged`;
   if (silent > 0) return t`${some(silent)} ${silent}{doesn't|don't} answer`;
   if (troubled > 0) return t`${some(troubled)} ${troubled}{is|are} in trouble`;
   if (count("recovering") > 0)
     return t`${some(count("recovering"))} ${count("recovering")}{is|are} recovering`;
-  if (count("doubt") > 0) return t`Can't tell for ${some(count("doubt"))}`;
+  if (doubtful > 0) return t`Can't tell for ${some(doubtful)}`;
   if (count("known") > 0) return t`${some(count("known"))} ${count("known")}{has|have} leftovers`;
   return t`${pools.length}{1 pool|# pools}, no problems seen`;
 }

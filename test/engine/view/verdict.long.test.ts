@@ -27,7 +27,7 @@ import { pageHints } from "../../../webview/overview/hints.ts";
 import { summaryOf } from "../../../webview/pools/rows.ts";
 import { KNOWN_POOL } from "../../extension/samplePool.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
-import { reportOn, statusAt, wholeOf } from "./judged.ts";
+import { findingOutcome, reportOn, statusAt, wholeOf } from "./judged.ts";
 import { answersTo } from "./sources.ts";
 
 const rarely = fc.integer({ min: 0, max: 4 }).map((number) => number === 0);
@@ -49,13 +49,20 @@ const SCENES = fc.record({
 });
 type Scene = typeof SCENES extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** The right answer, from what was done to the pool. */
-function truthOf(scene: Scene): Outcome {
+/** The right answer, from what was done to the pool. No scene reads the leader, so the best is that nothing is found. */
+function truthOf(scene: Scene): Outcome | "clear" {
   const isHidden = scene.isCutShort || scene.isFiltered;
-  if (scene.foreign > 0 && !isHidden) return "merged";
+  // At the limit, the failed make room for the living.
+  const isStrangerSeen =
+    scene.foreign > 0 && !scene.isFiltered && (!scene.isCutShort || scene.failed > 0 || scene.hasReturned);
+  if (isStrangerSeen) return "merged";
   if (scene.isStale) return "unknown";
-  if (scene.failed > 0 || scene.hasSlowMember) return "trouble";
-  return isHidden || scene.isRaftHidden || scene.hasReturned ? "unknown" : "well";
+  if (failedSeen(scene) > 0 || scene.hasSlowMember) return "trouble";
+  return isHidden || scene.isRaftHidden || scene.hasReturned ? "unknown" : "clear";
+}
+
+function failedSeen({ failed, isCutShort }: Scene): number {
+  return Math.max(0, failed - Number(isCutShort));
 }
 
 function member(number: number, datacenter: string, isFailed: boolean): ListedMember {
@@ -113,7 +120,7 @@ function observed(scene: Scene): PoolView {
 }
 
 /** The first outcome whose pattern the text has. */
-function reading(text: string, patterns: Partial<Record<Outcome | "known", RegExp>>): string {
+function reading(text: string, patterns: Partial<Record<Outcome | "known" | "clear", RegExp>>): string {
   return Object.entries(patterns).find(([, pattern]) => pattern.test(text))?.[0] ?? text;
 }
 
@@ -135,7 +142,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       merged: /^\[FAIL.*merged/,
       trouble: /^\[(FAIL\] Slow member|WARN\] (.* ha(s|ve) failed|[^]*\nLeftovers: ))/,
       unknown: /^.*(Can't tell|just come back|one pool\?)|leader and peers are unknown/,
-      well: /^\[ \?\? \] Gossip in dc1 is healthy; the leader wasn't checked$/m,
+      clear: /^\[ \?\? \] Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
     json: (poolJson(view, reportOn(view)) as { verdict: { outcome: string } }).verdict.outcome,
     overview: reading(`${kindOf(overview)}: ${toTerminal(reportDocument(overview))}`, {
@@ -143,7 +150,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       known: /^known/,
       trouble: /^(degraded|broken)/,
       unknown: /^question: .*(Can't tell|just come back|one pool\?)|leader and peers are unknown/,
-      well: /^question: .* Gossip in dc1 is healthy; the leader wasn't checked$/m,
+      clear: /^question: .* Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
     tree: reading(
       poolRow(
@@ -181,36 +188,37 @@ function isAlarmSent(view: PoolView): boolean {
 }
 
 it("all surfaces agree with the verdict, and the verdict with what was done to the pool", async () => {
-  const met = new Set<Outcome>();
+  const met = new Set<string>();
   await fc.assert(
     fc.property(SCENES, (scene) => {
       const view = observed(scene);
       const truth = truthOf(scene);
       met.add(truth);
-      expect(outcomeOf(reportOn(view))).toBe(truth);
+      expect(findingOutcome(reportOn(view))).toBe(truth);
       const shown = shownOutcomes(view);
       // The failed members are leftovers, which screens show as known, and behind all else.
       const rest = truthOf({ ...scene, failed: 0 });
-      const onScreen = rest === "well" ? "known" : rest;
-      const calm = scene.failed > 0 &&
+      const onScreen = rest === "clear" ? "known" : rest;
+      const calm = failedSeen(scene) > 0 &&
         truth === "trouble" && {
           overview: onScreen,
           tree: onScreen,
           statusBar: onScreen,
           allPools: onScreen,
         };
-      // No scene reads the leader, so the bars have the headline's question mark.
-      const unchecked = truth === "well" && { tree: "unknown", statusBar: "unknown" };
+      // Only a headline says that nothing was found. All else has its question mark.
+      const verdict = truth === "clear" ? "unknown" : truth;
+      const headlines = truth === "clear" && { terminal: truth, overview: truth };
       expect(shown).toEqual({
-        ...Object.fromEntries(Object.keys(shown).map((surface) => [surface, truth])),
+        ...Object.fromEntries(Object.keys(shown).map((surface) => [surface, verdict])),
         ...calm,
-        ...unchecked,
+        ...headlines,
       });
       expect(isAlarmSent(view)).toBe(truth === "merged");
       const summary = toTerminal(
         summaryDocument({ durationMs: 0, ended: [], open: [], count: 0 }, view, reportOn(view)),
       );
-      expect(summary.includes("No incident")).toBe(truth === "well");
+      expect(summary.includes("No incident")).toBe(truth === "clear");
     }),
     { numRuns: 300, seed: 56 },
   );
@@ -257,7 +265,8 @@ it("every source gives the same findings, first steps and verdict for the same m
     }),
     { numRuns: 100, seed: 74 },
   );
-  expect([...met]).toEqual(expect.arrayContaining(["merged", "trouble", "well"]));
+  // No source here reads the leader.
+  expect([...met].sort()).toEqual(["merged", "trouble", "unknown"]);
 });
 
 it("can't tell anywhere about two groups that could each be a cluster, until the user has answered", () => {

@@ -7,6 +7,8 @@ import { isFailure } from "../connection/apiProblems.ts";
 
 /** A follower names a dead leader for up to three heartbeat timeouts of 5 s. Source: raft raft.go, runFollower. */
 const LASTING_MS = 15_000;
+/** Enough to ask four servers of another datacenter: Consul takes the next after each failure. Source: router, NotifyFailedServer. */
+const UNANSWERED_MS = 5_000;
 
 export interface LeaderAttempt {
   /** Who was named as the leader at its end; "" for none. Undefined if even that question failed. */
@@ -50,10 +52,13 @@ export class LeaderPath {
     };
   }
 
-  /** A single check doesn't wait for a second timeout. */
-  takeTimeoutAsBroken(): void {
-    if (this.proof !== undefined && (this.misses?.timeouts ?? 0) > 0)
-      this.proof = { ...this.proof, outcome: "broken" };
+  /** A single check doesn't wait for a second timeout, nor for an election where no server even says who leads. */
+  decideEarly(now: Instant): void {
+    const { proof, misses } = this;
+    if (proof === undefined || misses === undefined) return;
+
+    if (misses.timeouts > 0 || (!misses.isLeaderNamed && now - misses.since >= UNANSWERED_MS))
+      this.proof = { ...proof, outcome: "broken" };
   }
 
   private miss(now: Instant, problem: PoolProblem, leader: string | undefined): void {

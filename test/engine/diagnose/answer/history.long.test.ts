@@ -4,7 +4,8 @@ import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
 import { diagnose, type Diagnosis } from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/answer/diagnosisText.ts";
-import { toAssessment, toDiagnoseVerdict } from "../../../../engine/view/report/verdicts.ts";
+import { toDiagnoseVerdict } from "../../../../engine/view/report/verdicts.ts";
+import { findingOutcome } from "../../view/judged.ts";
 
 /** A file of a real cluster, up to this line. */
 function captured(file: string, lastLine = Infinity): string {
@@ -16,7 +17,7 @@ function diagnosisOf(...texts: string[]): Diagnosis {
 }
 
 function outcomeOf(...texts: string[]): string {
-  return toAssessment(diagnosisOf(...texts).report).outcome;
+  return findingOutcome(diagnosisOf(...texts).report);
 }
 
 it.each([
@@ -31,10 +32,10 @@ it.each([
   "%s: a healthy list doesn't clear the log of %s if it ends in lines %i to %i",
   (scene, agent, first, last) => {
     const list = captured(`${scene}/members.txt`);
-    const isWellAt = (line: number): boolean =>
-      outcomeOf(list, captured(`${scene}/${agent}.log`, line)) === "well";
-    expect(Array.from({ length: last - first + 1 }, (_, at) => first + at).filter(isWellAt)).toEqual([]);
-    expect(isWellAt(Infinity)).toBe(true);
+    const isClearAt = (line: number): boolean =>
+      outcomeOf(list, captured(`${scene}/${agent}.log`, line)) === "clear";
+    expect(Array.from({ length: last - first + 1 }, (_, at) => first + at).filter(isClearAt)).toEqual([]);
+    expect(isClearAt(Infinity)).toBe(true);
   },
 );
 
@@ -59,7 +60,7 @@ describe("a trouble stays open", () => {
     const failure =
       '    2026-12-31T00:20:48.000Z [ERROR] nomad.raft: failed to heartbeat to: peer=10.77.1.12:4647 backoff time=10ms error="dial tcp 10.77.1.12:4647: i/o timeout"';
     const promotion = /^.*00:20:48.*Promoting server/m;
-    expect(outcomeOf(log)).toBe("well");
+    expect(outcomeOf(log)).toBe("clear");
     expect(outcomeOf(log.replace(promotion, (line) => `${failure}\n${line}`))).toBe("trouble");
   });
 
@@ -69,8 +70,8 @@ describe("a trouble stays open", () => {
 
   it("if the server that catches up has brought a history of its own", () => {
     const log = captured("nomad-new-leader/prod-server-1.log");
-    expect(outcomeOf(log)).toBe("well");
-    expect(outcomeOf(log.replace("next=1", "next=40"))).not.toBe("well");
+    expect(outcomeOf(log)).toBe("clear");
+    expect(outcomeOf(log.replace("next=1", "next=40"))).not.toBe("clear");
   });
 
   it("if the log ends with a failed member", () => {
@@ -169,7 +170,7 @@ describe("an expired certificate", () => {
 it("gives no all-clear if Nomad refused the peers that the user asked for", () => {
   const members = captured("nomad-recovered/members.txt");
   const refusal = "Failed to retrieve raft configuration: Unexpected response code: 403 (Permission denied)";
-  expect([outcomeOf(members), outcomeOf(members, refusal)]).toEqual(["well", "unknown"]);
+  expect([outcomeOf(members), outcomeOf(members, refusal)]).toEqual(["clear", "unknown"]);
 });
 
 it("doesn't quote a warning that comes with each start", () => {

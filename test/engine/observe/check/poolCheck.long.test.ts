@@ -312,11 +312,12 @@ it("finds the one member that encrypts in a pool that doesn't", () => {
 it("sends no UDP to a ring, and says that it tested no pairs", () => {
   const scene = new Scene();
   const report = scene.check([n(1)], { isRing: true });
-  expect(report).toMatchObject({ verdict: "healthy", pairs: [], pairsTried: 0 });
+  // The stand-ins keep no ring, and without one there is no all-clear.
+  expect(report).toMatchObject({ verdict: "unknown", findings: [], gaps: [], pairs: [], pairsTried: 0 });
   expect(scene.sent.filter(({ bytes }) => bytes !== undefined)).toEqual([]);
   expect(printedCheck(report)).toContain("paths between them weren't tested");
-  expect(scene.after({ kind: "blockTcp", targets }, 0).check([n(1)], { isRing: true }).verdict).toBe(
-    "unknown",
+  expect(gapsOf(scene.after({ kind: "blockTcp", targets }, 0).check([n(1)], { isRing: true }))).toContain(
+    n(3),
   );
 });
 
@@ -326,14 +327,14 @@ it("sends one request to a pool whose key it lacks", () => {
   expect(gapsOf(report)).toContain("is encrypted");
 });
 
-it("stays inside the confirmed ranges, and then can't tell", () => {
+it("stays inside the confirmed ranges, and says whom it didn't ping", () => {
   const scene = new Scene();
   const report = scene.check([n(1)], { cidr: "127.90.1.0/30" });
   expect(new Set(scene.sent.map(({ to }) => to))).toEqual(
     new Set([1, 2, 3].map((at) => `127.90.1.${at}:7946`)),
   );
-  expect(report).toMatchObject({ verdict: "unknown", pairsTried: 6 });
-  expect(gapsOf(report)).toContain("127.90.1.0/24");
+  expect(report).toMatchObject({ verdict: "healthy", pairsTried: 6 });
+  expect(printedCheck(report)).toMatch(/Not checked: .*--cidr 127.90.1.0\/24/);
 });
 
 it.each<Fault>([
@@ -412,7 +413,8 @@ it("waits for the slower answers of a WAN pool", () => {
   const scene = new Scene(0, { product: "consul", datacenters });
   scene.after({ kind: "delay", delayMs: 400, jitterMs: 0, from: ["dc1"], to: ["dc2"], isOneWay });
   const wan = { seeds: [{ ...scene.address("dc1-server-1"), port: 8302 }], plane: "wan" } as const;
-  expect(scene.check([], wan)).toMatchObject({ verdict: "healthy", pairsTried: 30 });
+  // Simulated servers name no leader.
+  expect(scene.check([], wan)).toMatchObject({ verdict: "unknown", findings: [], gaps: [], pairsTried: 30 });
   scene.after({ kind: "partition", from: ["dc1-server-2"], to: ["dc2-server-3"], isOneWay });
   expect(causes(scene.check([], wan))).toEqual(["linkCut dc1-server-2.dc1 dc2-server-3.dc2"]);
 });

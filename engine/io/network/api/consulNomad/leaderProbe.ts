@@ -48,9 +48,9 @@ export class LeaderProbe {
   }
 
   /** Waits for the attempt, if there is no earlier result to show in its place. */
-  async firstResult(isOneLook = false): Promise<void> {
+  async firstResult(now: Instant, isOneLook: boolean): Promise<void> {
     if (!this.hasDecided) await this.pending;
-    if (isOneLook) this.path.takeTimeoutAsBroken();
+    if (isOneLook) this.path.decideEarly(now);
   }
 
   /** Ends the wait for a first result. Attempts go on, and show when the path works again. */

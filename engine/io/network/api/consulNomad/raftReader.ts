@@ -302,7 +302,7 @@ export class RaftReader {
   /** Tests whether a request gets through to the leader of the agent's own cluster. */
   private async prove(now: Instant, status: Answer<RaftStatus>): Promise<LeaderProof> {
     await this.ownLeader.send(now, status);
-    await this.ownLeader.firstResult(this.isOneLook);
+    await this.ownLeader.firstResult(now, this.isOneLook);
     return { ...this.ownLeader.proofFor(status), ...this.path };
   }
 
@@ -434,7 +434,7 @@ export class RaftReader {
       const probe = this.otherLeaders.get(name);
       if (probe?.hasDecided === false) probe.giveUp();
     }
-    await Promise.all(undecided.map((probe) => probe.firstResult(this.isOneLook)));
+    await Promise.all(undecided.map((probe) => probe.firstResult(now, this.isOneLook)));
 
     const reports: RaftReport[] = [];
     const problems = names?.ok === false && isFailure(names.error) ? [datacentersUnknown(names.error)] : [];

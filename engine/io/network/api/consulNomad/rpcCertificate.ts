@@ -14,7 +14,7 @@ import type { Instant } from "../../../../base/time.ts";
 import type { ServerCertificate } from "../../../../view/pool/raft.ts";
 import type { TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
 import { tlsOptions } from "../../http/agentClient.ts";
-import type { Tunnel } from "../../transport/tunnel.ts";
+import { TunnelError, type Tunnel } from "../../transport/tunnel.ts";
 import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
 import type { ListedServer } from "./otherServers.ts";
 import type { ServerPermit } from "./serverPermit.ts";
@@ -92,7 +92,9 @@ async function certificateAt(
     const socket = opened(
       tunnel ? await tunnel.connect(to, signal) : createConnection({ host: to.ip, port: to.port, signal }),
     );
-    await new Promise((resolve) => socket.write(Uint8Array.of(TLS_START[kind]), resolve));
+    const failure = await new Promise((resolve) => socket.write(Uint8Array.of(TLS_START[kind]), resolve));
+    if (failure) return "unreached";
+
     const secure = opened(connectTls({ ...tlsOptions(tls), host: to.ip, socket }));
     await once(secure, "secureConnect", { signal });
 
@@ -100,9 +102,8 @@ async function certificateAt(
     await once(secure.end(), "finish", { signal }).catch(() => undefined);
     return "valid";
   } catch (error) {
-    const { code, syscall } = error as NodeJS.ErrnoException;
-    if (code === "CERT_HAS_EXPIRED") return "expired";
-    return syscall === "connect" || signal.aborted ? "unreached" : "untested";
+    if ((error as NodeJS.ErrnoException).code === "CERT_HAS_EXPIRED") return "expired";
+    return error instanceof TunnelError || signal.aborted ? "unreached" : "untested";
   } finally {
     for (const stream of streams) stream.destroy();
   }

@@ -58,3 +58,21 @@ it.each([
   const attempt = answered(status, text);
   expect(outcomes([attempt, attempt, attempt])).toBe("failed failed failed");
 });
+
+it.each<[string, LeaderAttempt, string]>([
+  ["a timeout at once", TIMEOUT, "broken broken broken broken"],
+  [
+    "a datacenter after four of its servers",
+    { ...REJECTED, leader: undefined },
+    "failed failed failed broken",
+  ],
+  ["no leader that may have just died", REJECTED, "failed failed failed failed"],
+])("a single check gives up on %s", (_, attempt, expected) => {
+  const path = new LeaderPath();
+  const each = [0, 1_000, 3_000, 6_000].map((now) => {
+    path.update(now, attempt);
+    path.decideEarly(now);
+    return path.proof?.outcome;
+  });
+  expect(each.join(" ")).toBe(expected);
+});

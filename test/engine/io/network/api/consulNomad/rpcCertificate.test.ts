@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { TLSSocket } from "node:tls";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { CertificateReader } from "../../../../../../engine/io/network/api/consulNomad/rpcCertificate.ts";
 import { ServerPermit } from "../../../../../../engine/io/network/api/consulNomad/serverPermit.ts";
 import { agentFacts } from "../../../../../../engine/protocol/products/agentFacts.ts";
@@ -89,4 +89,12 @@ it("looks again only after a while, and takes no closed port for a renewal", asy
 
   server.close();
   expect(await read(60_000)).toEqual([{ name: "srv-2", state: "expired" }]);
+});
+
+it("needs no timeout to pass over a closed port, since nothing would keep a check alive until then", async () => {
+  const { read, server } = await stateFor({ port: "server" });
+  server.close();
+  const never = vi.spyOn(AbortSignal, "timeout").mockReturnValue(new AbortController().signal);
+  onTestFinished(() => never.mockRestore());
+  expect(await read(Infinity)).toEqual([{ name: "srv-2", state: "valid" }]);
 });
