@@ -13,7 +13,7 @@ export function alarmFailures({ alarms, json, observe, statusBar }: Outputs): st
     "an error pages nobody": isError && onTrouble.length === 0,
     "a page without an error": !isError && !isMerge && onTrouble.length > 0,
     "several incidents": incidentsIn(onMerge) > 1 || incidentsIn(onTrouble) - incidentsIn(onMerge) > 1,
-    "the default isn't merges only": isMerge !== onMerge.length > 0,
+    "--alarm-on merge isn't merges only": isMerge !== onMerge.length > 0,
     "the editor disagrees": (isMerge || isRed) !== notifications.length > 0,
   };
   const texts = onTrouble.map(({ text }) => text).join(" + ");

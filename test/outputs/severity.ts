@@ -21,7 +21,7 @@ const ALLOWED: Record<Scale, Record<Level, readonly (string | number)[]>> = {
     error: ["error"],
     warning: ["warning"],
     gap: ["unchecked"],
-    well: ["ok", "unchecked"],
+    well: ["ok"],
   },
   outcome: {
     merge: ["merged"],
@@ -31,24 +31,23 @@ const ALLOWED: Record<Scale, Record<Level, readonly (string | number)[]>> = {
     well: ["well"],
   },
   check: { merge: [1], error: [1], warning: [1, 2], gap: [2], well: [0] },
-  failOnError: { merge: [1], error: [1], warning: [0, 2], gap: [0, 2], well: [0, 2] },
-  observe: { merge: [3], error: [0], warning: [0], gap: [0], well: [0] },
+  failOnError: { merge: [1], error: [1], warning: [0, 2], gap: [2], well: [0] },
+  observe: { merge: [3], error: [4], warning: [0], gap: [0], well: [0] },
   alarmOnTrouble: { merge: [3], error: [4], warning: [4, 5], gap: [5], well: [0] },
   mixed: { merge: [1], error: [0], warning: [0], gap: [0], well: [0] },
-  // Screens are grey if the source can't see the leader, which is no gap.
   page: {
     merge: ["merge", "red"],
     error: ["amber", "red"],
     warning: ["amber", "grey"],
     gap: ["grey"],
-    well: ["green", "grey"],
+    well: ["green"],
   },
   bar: {
     merge: ["merge", "red"],
     error: ["amber", "red"],
     warning: ["amber", "grey"],
     gap: ["grey"],
-    well: ["green", "grey"],
+    well: ["green"],
   },
 };
 
@@ -85,20 +84,20 @@ export function severityFailures(outputs: Outputs, truth: Truth): string[] {
 
   const screens = answers.filter(([, scale]) => scale === "page" || scale === "bar");
   if (new Set(screens.map(([, , color]) => color)).size > 1) failures.push(`color: ${listed(screens)}`);
-  if (outputs.json.cluster.assessment.status === "ok" && colorOf(outputs.page) !== "green")
-    failures.push(`color: ok, but ${listed(screens)}`);
 
-  if (level === "well" && partsOf(outputs).some(isAlarming))
-    failures.push("severity: well, but a dot, row or link is marked");
+  const isNothingFound =
+    ["well", "gap"].includes(level) && outputs.json.cluster.assessment.reasons.length === 0;
+  if (isNothingFound && partsOf(outputs).some(isAlarming))
+    failures.push("severity: nothing is found, but a dot, row or link is marked");
   return [...failures, ...redFailures(outputs, truth)];
 }
 
 /** The level that the others are held to: the status in JSON, unless `observe` has seen a merge. */
 function levelOf({ json, observe }: Outputs): Level {
-  const { status, reasons } = json.cluster.assessment;
+  const { status } = json.cluster.assessment;
   if (observe.code === 3) return "merge";
   if (status === "error" || status === "warning") return status;
-  return reasons.length > 0 ? "gap" : "well";
+  return status === "ok" ? "well" : "gap";
 }
 
 type Answer = readonly [output: string, scale: Scale, value: string | number];

@@ -82,7 +82,9 @@ export class StandInCluster {
     if ((needsToken && token !== this.token) || this.refused?.test(pathname))
       return void response.writeHead(403).end("Permission denied");
 
-    const page = this.pageAt(pathname, self, searchParams.has("wan"));
+    // No other datacenter shares its service mesh.
+    const isOtherMesh = searchParams.has("dc") && pathname === "/v1/connect/ca/roots";
+    const page = isOtherMesh ? undefined : this.pageAt(pathname, self, searchParams.has("wan"));
     response.writeHead(page === undefined ? 404 : 200).end(JSON.stringify(page));
   }
 

@@ -90,8 +90,8 @@ const SCENES: Readonly<Record<string, Scene>> = {
         ...[4, 5].map((host) => agent(`fra-${host}`, host, { raft: "voter" })),
         agent("fra-6", 6, { raft: "removed", status: "left" }),
       ),
-    code: 0,
-    says: "This assumes that fra-6 was replaced on purpose.",
+    code: 2,
+    says: "If you have replaced it, prune the old name, or add --one-pool.",
   },
   "beside a rebuilt server": {
     change: ({ agents }) => agents.push(agent("fra-0", 3, { raft: "removed", status: "failed" })),

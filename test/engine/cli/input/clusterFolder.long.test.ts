@@ -28,7 +28,9 @@ it.for(["with room", "full"])("its folder opens after each kill, on a disk %s", 
 
   const first = watch();
   const files = (): string[] => readdirSync(state, { recursive: true, encoding: "utf8" });
-  await expect.poll(() => files().join(), { timeout: 60_000 }).toContain("stories.json");
+  await expect
+    .poll(() => files().map((file) => path.basename(file)), { timeout: 60_000 })
+    .toContain("stories.json");
   await killed(first);
 
   const random = new SeededRandom(1);
