@@ -1,6 +1,6 @@
 /** A stand-in for the API of a Consul datacenter with ACLs. A test changes its servers while it answers. */
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 
@@ -36,6 +36,7 @@ export class StandInCluster {
   hasForeignPeers = false;
   readonly agents: StandInAgent[];
   private renewals = 0;
+  private readonly servers = new Map<string, Server>();
 
   /** Its servers are `fra-1` at `NETWORK.1`, and so on. The first one leads. */
   constructor(
@@ -66,8 +67,14 @@ export class StandInCluster {
   async serve(name: string, ip = this.agent(name).ip, port = 0): Promise<string> {
     const server = createServer((request, response) => this.answer(this.agent(name), request, response));
     onTestFinished(() => void server.close());
+    this.servers.set(name, server);
     await once(server.listen(port, ip), "listening");
     return `http://${ip}:${(server.address() as AddressInfo).port}`;
+  }
+
+  kill(name: string): void {
+    this.agent(name).status = "failed";
+    this.servers.get(name)?.close().closeAllConnections();
   }
 
   private answer(self: StandInAgent, { url = "", headers }: IncomingMessage, response: ServerResponse): void {

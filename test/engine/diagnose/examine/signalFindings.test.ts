@@ -131,6 +131,13 @@ describe("the detectors of a pool's signals", () => {
     expect(causes(starts(150_000))).toEqual([]);
   });
 
+  it("sees no crash loop in a member that kept pausing, and then died", () => {
+    const pauses = [1, 2, 3].map((at): Signal => ({ kind: "returned", member: "c", atMs: -at }));
+    const death = probes("c", "u+ tx tx").map((probe) => ({ ...probe, atMs: 0 }));
+    expect(causes(pauses, death)).not.toContain("crashLoop:c");
+    expect(causes(pauses, death, { kind: "returned", member: "c", atMs: 1 })).toContain("crashLoop:c");
+  });
+
   it("hides a symptom only for the member whose cause is known", () => {
     const flaps = (member: string): Signal[] => [1, 2, 3].map(() => ({ kind: "returned", member }));
     expect(causes(flaps("c"), flaps("e"))).toEqual(["flapping:c", "flapping:e"]);

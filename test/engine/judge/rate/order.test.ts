@@ -50,3 +50,10 @@ it.each(["failed", "suspect"])("puts a %s client before a hint about this machin
   const hinted = withFinding(view, "thisMachine", /^$/, { certainty: "likely" });
   expect(newsOf(hinted).kinds).toEqual([state, "thisMachine"]);
 });
+
+it("puts trouble on the WAN before an error of one client", () => {
+  const lan = withFinding(poolOf("lan", { fra: MEMBERS }), "crashLoop", /fra-c1/, { certainty: "certain" });
+  const wan = poolOf("wan", { fra: "fra-s1", ams: "ams-s1 ams-s2 ams-s3" });
+  const { kinds } = newsOf(lan, withFinding(wan, "udpBlocked", /ams-s1/, { certainty: "certain" }));
+  expect(kinds).toEqual(["udpBlocked", "crashLoop"]);
+});

@@ -1,0 +1,28 @@
+import { expect, it, onTestFinished } from "vitest";
+import { printed, User } from "../../../promises/user.ts";
+import { LOOPBACK } from "../../../support/agents/loopback.ts";
+import { StandInCluster } from "../../../support/standInCluster.ts";
+
+it("a watch whose server goes reads another, and gives the token to no stranger at a peer's address", async () => {
+  const user = new User();
+  onTestFinished(() => user.leave());
+  const [fra, ams] = [new StandInCluster("fra", `${LOOPBACK}.1`), new StandInCluster("ams", `${LOOPBACK}.2`)];
+  fra.meshId = "aaaaaaaa-2222-3333-4444-555555555555.consul";
+  ams.meshId = "bbbbbbbb-2222-3333-4444-555555555555.consul";
+
+  const url = await fra.serve("fra-3");
+  const port = Number(new URL(url).port);
+  await ams.serve("ams-1", fra.agent("fra-1").ip, port);
+  const spare = await fra.serve("fra-2", undefined, port);
+
+  const watcher = user.start("exec lanekeeper observe", {
+    CONSUL_HTTP_ADDR: url,
+    CONSUL_HTTP_TOKEN: fra.token,
+  });
+  await printed(watcher, /Merges/);
+  fra.kill("fra-3");
+
+  expect(await printed(watcher, /so this watch reads (\S+)/)).toBe(spare);
+  expect(ams.paths).not.toEqual([]);
+  expect([...ams.tokens]).toEqual([]);
+});
