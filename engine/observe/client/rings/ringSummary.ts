@@ -117,6 +117,10 @@ export function matchRings(store: RingStore, members: ReadonlyMap<string, Runnin
 
   for (const each of instances) if (each.state === "left") addTo(byKey, each.key, asEntry(each, 0));
 
+  // Queries of Mimir need a store-gateway, so that ring counts even if none runs.
+  if (mayRun("mimir", members))
+    for (const key of store.keys) if (ringRoles(ringBit(key)) === "store-gateway") usedKeys.add(key);
+
   const used = strays.filter(({ key }) => usedKeys.has(key)).slice(0, STRAYS_MAX);
   const owned = partitions.slice(0, STRAYS_MAX).map(({ key, number, owners }) => ({
     key,
@@ -147,18 +151,22 @@ function queriedPartitions(
   members: RingSummary["members"],
   running: ReadonlyMap<string, unknown>,
 ): RingSummary["queried"] {
-  const systems = [...members].map(([name, { rings }]) => systemOfRings(rings, name) || systemOfName(name));
   const queried = new Map<string, KafkaPartition[]>();
   for (const [key, all] of groupBy(partitions, (each) => each.key)) {
     const ring = ownersOfKey(key);
     const ringKey = keys.find((each) => ringRoles(ringBit(each)) === ring?.role);
     const isOwn =
       all.some(({ owners }) => owners.some((id) => running.has(id))) ||
-      systems.some((system) => system === ring?.partitions?.system) ||
-      systems.every((system) => system === "");
+      mayRun(ring?.partitions?.system, members);
     if (ringKey !== undefined && isOwn) queried.set(ringKey, all);
   }
   return queried;
+}
+
+/** Whether a member is of this product, or none shows which it is. */
+function mayRun(system: string | undefined, members: RingSummary["members"]): boolean {
+  const systems = [...members].map(([name, { rings }]) => systemOfRings(rings, name) || systemOfName(name));
+  return systems.some((each) => each === system) || systems.every((each) => each === "");
 }
 
 function runningIn(rows: PushPullColumns, rings: number): Map<string, RunningMember> {

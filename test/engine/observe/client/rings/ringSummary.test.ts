@@ -102,6 +102,25 @@ it("keeps a ring whose running instances have all been silent for minutes", () =
   ]);
 });
 
+it.each([
+  ["querier", ["strayInstance certain"]],
+  ["index-gateway", []],
+])("misses the last store-gateway only in a Mimir: beside a %s, %j", (role, findings) => {
+  const [rows, store] = captured("healthy-loki-0");
+  const running = (store?.instances ?? []).filter(({ key }) => key === "collectors/distributor");
+  const dead = running.slice(0, 1).map((each) => ({
+    ...each,
+    key: "store-gateway",
+    id: "store-gateway-0",
+    address: "10.1.0.9:9095",
+    heartbeatMs: each.heartbeatMs - 110_000,
+  }));
+  const instances = [...running.map((each) => ({ ...each, key: role })), ...dead];
+  expect(found(viewOf([rows, store && { ...store, keys: [role, "store-gateway"], instances }]))).toEqual(
+    findings,
+  );
+});
+
 it("finds Tempo's partition without an owner, although no live-store is left", () => {
   const [rows, store] = captured("healthy-tempo-live-store-0");
   const instances = (store?.instances ?? []).filter(({ key }) => !key.endsWith("live-store"));
