@@ -222,19 +222,8 @@ export class LiveSignals {
     const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, isWide ? WAN_SETTLED_MS : SETTLED_MS)];
     const { last, outages, ranDuringLag } = this;
     const restarting = this.departures.recent(nowMs);
-    const goneAgain = this.goneAgain(listed);
-    const input = JSON.stringify([
-      goneAgain,
-      info,
-      signals,
-      raft,
-      isComplete,
-      pods,
-      age,
-      outages,
-      ranDuringLag,
-      [...restarting],
-    ]);
+    const states = { isComplete, raft, outages, ranDuringLag, goneAgain: this.goneAgain(listed) };
+    const input = JSON.stringify([info, signals, states, pods, age, [...restarting]]);
 
     // A new array would have the pool examined again.
     if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
@@ -245,23 +234,9 @@ export class LiveSignals {
     const all: Signal[] = [
       ...recorded,
       ...signals,
-      {
-        kind: "states",
-        members,
-        isComplete,
-        raft,
-        outages,
-        ranDuringLag,
-        goneAgain,
-        nonVoters: this.nonVoters,
-      },
+      { kind: "states", members, ...states, nonVoters: this.nonVoters },
     ];
-    this.last = {
-      listed,
-      recorded,
-      input,
-      pools: [{ kind, plane: info.plane, members, signals: all }],
-    };
+    this.last = { listed, recorded, input, pools: [{ kind, plane: info.plane, members, signals: all }] };
   }
 
   private goneAgain(listed: readonly Member[]): readonly string[] {
