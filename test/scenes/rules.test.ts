@@ -28,6 +28,8 @@ describe("the rules of a scene", () => {
   it.each<[Trouble[], Source, Partial<Assessment>, string[]]>([
     [[], "check", { outcome: "well" }, []],
     [[], "check", { outcome: "unknown" }, ["notNamed"]],
+    [[], "members", { outcome: "unknown", unchecked: ["raft"] }, []],
+    [[], "url", { outcome: "unknown", unchecked: ["raft"] }, ["notNamed"]],
     [[], "log", { outcome: "unknown" }, []],
     [[], "log", { outcome: "trouble" }, ["falseAlarm"]],
     [["noLeader"], "api", { outcome: "trouble", reasons: ["noLeader"] }, []],

@@ -151,13 +151,14 @@ function brokenRule({ scene, troubles }: Truth, answer: Answer): Failure["rule"]
   if (isBlaming && troubles.length > 0 && blamesBystander(scene, said.headline ?? "")) return "wrongPlace";
   const okRows = (said.checks ?? []).filter(({ status }) => status === "ok").map(({ check }) => check);
   if (troubles.some((trouble) => overlap(okRows, ROWS[trouble]))) return "wrongRow";
-  if (troubles.length === 0 && isAmong(LISTS) && said.outcome !== "well") return "notNamed";
+  const isCalm = isAmong(API_CHECKS) ? said.outcome === "well" : findsNothing(said);
+  if (troubles.length === 0 && isAmong(LISTS) && !isCalm) return "notNamed";
   for (const trouble of troubles) {
     // A trouble that is named may hide the lesser ones.
     if (names(said, trouble)) break;
     const { shownBy, excuses } = TROUBLES[trouble];
     if (isAmong(shownBy)) return "notNamed";
-    if (said.outcome === "well" && !overlap(said.unchecked, excuses)) return "silentAllClear";
+    if (findsNothing(said) && !overlap(said.unchecked, excuses)) return "silentAllClear";
   }
   return fitsExitCode(answer, said) ? undefined : "exitCode";
 }
@@ -185,15 +186,22 @@ function names(said: Assessment, trouble: Trouble | undefined): boolean {
   return isHeard && overlap(said.reasons, TROUBLES[trouble].names);
 }
 
+/** It says "well", or only that something wasn't read. */
+function findsNothing({ outcome, reasons, unchecked }: Assessment): boolean {
+  return outcome === "well" || (outcome === "unknown" && reasons.length === 0 && unchecked.length > 0);
+}
+
 function isAlarm({ outcome }: Assessment): boolean {
   return outcome === "merged" || outcome === "trouble";
 }
 
-/** 0 means well. As released, `diagnose` also exits with 0 if members have merely failed. */
-function fitsExitCode({ code }: Answer, { outcome, reasons }: Assessment): boolean {
+/** 0 means well. `diagnose` also exits with 0 if it finds nothing, or members have merely failed. */
+function fitsExitCode({ code, sources }: Answer, { outcome, reasons }: Assessment): boolean {
+  const isPasted = overlap(sources, ["members", "detailed", "peers", "log", "clientLog", "targetLog"]);
   return (
     code === undefined ||
-    (reasons.length > 0 && reasons.every((kind) => kind === "failed" || kind === "leftovers")) ||
+    ((isPasted || reasons.length > 0) &&
+      reasons.every((kind) => kind === "failed" || kind === "leftovers")) ||
     (code === 0) === (outcome === "well")
   );
 }
