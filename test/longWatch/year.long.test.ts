@@ -14,8 +14,9 @@ it("each outage pages once and ends once, no restart pages, and the last day's m
   const outageDays = Array.from({ length: DAYS }, (_, day) => day).filter((day) => day % 7 === 3);
   expect(year.posted).toEqual([
     ...outageDays.flatMap((day) => [
-      { day, text: expect.stringContaining("fra has lost its quorum") },
-      { day, text: "prod: Over: Quorum lost in fra" },
+      // If gossip is slow to notice the servers, the page is about the missing leader.
+      { day, text: expect.stringMatching(/writes (through it )?fail.*fra-srv-1.*fra-srv-3/) },
+      { day, text: expect.stringMatching(/^prod: Over: (Quorum lost in fra|fra-srv-2 knows no leader)$/) },
     ]),
     { day: DAYS, text: expect.stringContaining("5 members of stage are in the LAN pool of fra") },
   ]);

@@ -18,7 +18,7 @@ import { LargePool, SERVERS } from "./largePool.ts";
 
 export interface Year {
   readonly posted: readonly { readonly day: number; readonly text: string }[];
-  /** At the end of each week, from day 7 on. */
+  /** Each week's mean, since a single day's size depends on what is being read at that moment. */
   readonly sizes: readonly {
     readonly day: number;
     readonly heapBytes: number;
@@ -79,14 +79,18 @@ function bytesIn(folder: string): number {
 const year = await watch(pool, "fra-srv-2", async (stage): Promise<Year> => {
   const posted = [];
   const sizes = [];
+  let week = { heapBytes: 0, stateBytes: 0 };
   await stage.run(10);
 
   for (let day = 1; day <= days; day += 1) {
     await playDay(day, stage);
     posted.push(...stage.posted.splice(0).map(({ text }) => ({ day, text })));
+    week.heapBytes += Math.round(heapBytes() / 7);
+    week.stateBytes += Math.round(bytesIn(stage.stateFolder) / 7);
     if (day % 7 !== 0) continue;
 
-    sizes.push({ day, heapBytes: heapBytes(), stateBytes: bytesIn(stage.stateFolder) });
+    sizes.push({ day, ...week });
+    week = { heapBytes: 0, stateBytes: 0 };
     console.log(JSON.stringify({ ...sizes.at(-1), posted: posted.length }));
   }
   return { posted, sizes };
