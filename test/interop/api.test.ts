@@ -174,8 +174,8 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
     err?.mockRestore();
     rmSync(folder, { recursive: true });
     expect(code).toBe(0);
-    const [partial, , json = ""] = printed;
-    expect(partial).toMatch(ONE_OF_TWO);
+    const json = printed.find((text) => text.startsWith("{")) ?? "";
+    expect(printed.filter((text) => text !== json).join("")).toMatch(ONE_OF_TWO);
     expect(JSON.parse(json)).toMatchObject({ pool: { isWhole: false }, members: [{ name: "srv" }] });
     expect(printed.join("")).not.toContain(token);
   });

@@ -225,8 +225,11 @@ export class ClusterFolder {
     return Object.fromEntries(entries);
   }
 
-  private placeToKeep({ request, view }: LocalSession): string | undefined {
+  private placeToKeep({ request, view, movedTo }: LocalSession): string | undefined {
     const place = placeOf(request);
+    // A watch moves only from a listed server's own address, and its view is then another server's.
+    if (movedTo !== undefined) return place;
+
     const wasKept = this.earlier?.ways.flat().some((way) => way.place === place) === true;
     const isUnread = view?.reporters[0]?.member === undefined;
     return isLasting(request, view) || (isUnread && wasKept) ? place : undefined;

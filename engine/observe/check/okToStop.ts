@@ -137,7 +137,9 @@ function byCertificates(
   const reason = joinMessages([
     yes,
     mustElect ? msg`The links between the other voters, which the election needs, weren't tested.` : "",
-    count > 0 ? msg`The ${count}{certificate|certificates} of ${listed(untested)} couldn't be tested.` : "",
+    count > 0
+      ? msg`The ${count}{certificate|certificates} of ${listed(untested)} couldn't be tested. That needs the CA, and a way to the RPC port.`
+      : "",
   ]);
   return { verdict: "yes", reason };
 }

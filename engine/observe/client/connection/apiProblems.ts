@@ -222,7 +222,10 @@ const RPC_FAILURE =
 
 function faultIn(rpcError: string): PathFault {
   if (/\b(?:x509|tls): /.test(rpcError)) return "tls";
-  return /no server currently reachable|didn't get connection/.test(rpcError) ? "unstated" : "network";
+  // A server that misses the client's certificate just resets the connection.
+  return /no server currently reachable|didn't get connection|reset by peer/.test(rpcError)
+    ? "unstated"
+    : "network";
 }
 
 /** A fact that wasn't read is refused, absent, or failed. Only the last says that something may be wrong. */

@@ -1,3 +1,4 @@
+import { globSync, statSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
 import { printed, User } from "../../../promises/user.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
@@ -15,7 +16,7 @@ it("a watch whose server goes reads another, and gives the token to no stranger 
   await ams.serve("ams-1", fra.agent("fra-1").ip, port);
   const spare = await fra.serve("fra-2", undefined, port);
 
-  const watcher = user.start("exec lanekeeper observe", {
+  const watcher = user.start("exec lanekeeper observe --state-dir state", {
     CONSUL_HTTP_ADDR: url,
     CONSUL_HTTP_TOKEN: fra.token,
   });
@@ -25,4 +26,9 @@ it("a watch whose server goes reads another, and gives the token to no stranger 
   expect(await printed(watcher, /so this watch reads (\S+)/)).toBe(spare);
   expect(ams.paths).not.toEqual([]);
   expect([...ams.tokens]).toEqual([]);
+
+  // It goes on writing what it must remember, although its agent is no longer the one at its address.
+  const stories = globSync(`${user.folder}/state/clusters/*/stories.json`)[0] ?? "";
+  const movedAtMs = Date.now();
+  await expect.poll(() => statSync(stories).mtimeMs, { timeout: 60_000 }).toBeGreaterThan(movedAtMs + 2_000);
 });
