@@ -31,6 +31,7 @@ export const memberlistCannotForm: Rule = {
       yield* withPrivateRing(agent);
       yield* withTooFewIngesters(agent);
       yield* withOtherLabel(agent, fleet);
+      yield* withLoneLabel(agent, fleet);
     }
     for (const agent of fleet.index.filter(needsUdpFromOutside)) yield* withoutUdp(agent, fleet);
   },
@@ -113,6 +114,32 @@ function* withOtherLabel(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
       related: [{ at: other.at, message: t`the other label` }],
     };
   }
+}
+
+/** A member with a label joins one of its own system that has none. While a label is rolled out, neither verifies it. */
+function* withLoneLabel(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
+  const label = clusterLabel(agent);
+  if (label === undefined) return;
+
+  const verifies = ({ settings }: Agent): boolean => {
+    const isOff = switchSetting(settings, "cluster_label_verification_disabled");
+    return isOff === undefined || known(isOff) === false;
+  };
+  const unlabelled = agent.joins
+    .flatMap((join) => fleet.ownersOf(join, agent))
+    .find(
+      (other) =>
+        other.isClosed &&
+        other.settings.scalar("cluster_label") === undefined &&
+        configFolderOf(other) === configFolderOf(agent) &&
+        !areTwoSystems(other, agent) &&
+        [agent, other].some(verifies),
+    );
+  if (unlabelled === undefined) return;
+  yield {
+    at: label.at,
+    message: t`The label is "${label.value}" here, but this member joins ${fleet.describe(unlabelled.home)}, which has none. They reject each other, unless a flag sets it there. Give all members the same label.`,
+  };
 }
 
 /** Source: dskit kv/memberlist/node_zone_aware_routing.go, Validate. */
