@@ -440,6 +440,15 @@ export const CAUSES: readonly Cause[] = [
     source: "Go net package; EADDRINUSE",
   },
   {
+    id: "foreign-bind-address",
+    isLocal: true,
+    words: /bind: can(?:no|')t assign requested address/,
+    example: "listen tcp 10.1.0.3:8301: bind: cannot assign requested address",
+    means: "This host doesn't have the address that the agent is told to listen on.",
+    todo: "Listen on an address that `ip address` shows there.",
+    source: "Go net package; EADDRNOTAVAIL",
+  },
+  {
     id: "state-too-large",
     words: /: Remote node state is larger than limit(?: \((?<size>\d+)\))?/,
     example: "failed to receive: Remote node state is larger than limit (21400512)",

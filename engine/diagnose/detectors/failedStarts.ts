@@ -30,14 +30,10 @@ export const failedStarts: Detector = {
   },
 };
 
-/** The frames that follow an error: a function, and its file on an indented line. A log may keep the escapes. */
-const GO_STACK = /:?(?:\\n|\s)\S+\.\S+(?:\\n\\t|\s+)\/\S+\.go:\d.*/s;
-
 /** Strips what agents and their loggers put around an error. */
 function withoutWrapping(line: string): string {
   return line
     .replace(/^(?:==> )?(?:agent: )?(?:(?:[Ee]rror starting agent|startup error): )?/, "")
-    .replace(GO_STACK, "")
     .replace(/(?<=^|: )error="?(.*?)"?$/, "$1")
     .replace(/^module failed\b.*(?:expected: Running, failure: (?:service \S+ failed: )?)/, "")
     .replace(/ component=\S+$/, "")

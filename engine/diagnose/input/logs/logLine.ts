@@ -287,6 +287,9 @@ function withLineBreaks(value: string): string {
   return value.replaceAll("\\n", "\n").replaceAll("\\t", "\t");
 }
 
+/** A frame of the stack that dskit adds to an error: a function, and its file on an indented line. */
+const GO_FRAME = /\n\S+\n\t\S+\.(?:go|s):\d+/g;
+
 /** Alertmanager relays memberlist's lines with their date and level, MetalLB with their source file. */
 const INNER_START = new RegExp(String.raw`^(?:${GO_TIME} )?(?:\w+\.go:\d+: )?(?:\[\w+\] )?`);
 /** The `caller` of lines that dskit and go-kit relay from memberlist. They drop the `memberlist: ` prefix on the way. */
@@ -324,7 +327,7 @@ function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLi
     lostPrefix ? "memberlist: " : "",
     message,
     fields && `:${fields}`,
-    error && `\n${withLineBreaks(error)}`,
+    error && `\n${withLineBreaks(error).replaceAll(GO_FRAME, "")}`,
     error && component && ` component=${component}`,
   ].join("");
 
