@@ -41,7 +41,7 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
     rmSync(folder, { recursive: true });
   });
 
-  it("says that it depends on that server, until the others' range is allowed", async () => {
+  it("doesn't depend on that server, since it asks the others", async () => {
     const token = await makeConsulToken(security, { ip: ipOf(1) }, 'node_prefix "" { policy = "read" }');
     await workbench.showViews();
     await workbench.run(OBSERVE);
@@ -50,18 +50,12 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
     await workbench.answer();
 
     page = await workbench.webview(".drawing");
-    const note = page.getByText("This watch depends on one agent");
-    await openChecks(page);
-    await note.waitFor();
-    await workbench.screenshot("api-outage-healthy");
-    await closeDrawer(page);
-    await page.getByRole("button", { name: /^Contact Members in/ }).click();
-    await page.getByRole("button", { name: /^Contact Members in/ }).waitFor({ state: "detached" });
     await page.locator(".group-counts", { hasText: "3 of 3 servers" }).waitFor();
     await workbench.row(/^dc1members may be missing$/).waitFor();
     await openChecks(page);
     await page.getByRole("heading", { name: "Leader: passed" }).waitFor();
-    await note.waitFor({ state: "detached" });
+    expect(await page.getByText("This watch depends on one agent").count()).toBe(0);
+    await workbench.screenshot("api-outage-healthy");
     await closeDrawer(page);
   });
 

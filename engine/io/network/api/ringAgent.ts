@@ -22,7 +22,12 @@ import {
   type RingPageRead,
 } from "../../../observe/client/rings/membersPage.ts";
 import { readPartitions } from "../../../observe/client/rings/partitionsPage.ts";
-import { readStoredRing, storedRingPath, gossipedRings } from "../../../observe/client/rings/storedRing.ts";
+import {
+  readStoredRing,
+  storedRingPath,
+  gossipedRings,
+  type GossipedRings,
+} from "../../../observe/client/rings/storedRing.ts";
 import type { ApiAccess } from "../../../view/requests/poolProtocol.ts";
 import { ALERTMANAGER, ringOfRole, ringsOfKeys } from "../../../view/members/ringRoles.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
@@ -106,7 +111,7 @@ export class RingAgent implements ApiAgent {
    * Adds the hash rings to the result of a poll. Some components serve no ring page; the report then says that no ring was
    * read.
    */
-  private async readRings(reading: AgentReading, ringKeys: readonly string[]): Promise<AgentReading> {
+  private async readRings(reading: AgentReading, gossiped: GossipedRings): Promise<AgentReading> {
     const { stores = [], members = [], problems } = reading;
     const keys = stores.flatMap((store) => store.keys);
 
@@ -137,7 +142,7 @@ export class RingAgent implements ApiAgent {
       if (shownAt !== undefined) failures.push(ringFailed(shownAt));
     }
 
-    const stored = await this.readStoredRings(reading, ringKeys, pages);
+    const stored = await this.readStoredRings(reading, gossiped, pages);
     pages.push(...stored.pages);
     unreadRings.push(...stored.unread);
 
@@ -155,7 +160,7 @@ export class RingAgent implements ApiAgent {
   /** Reads from the gossiped store what `shown` lacks. The owners of partitions are left out: they need their own pages. */
   private async readStoredRings(
     { rings: summary }: AgentReading,
-    keys: readonly string[],
+    { keys, nowMs }: GossipedRings,
     shown: readonly RingPageRead[],
   ): Promise<{ pages: RingPageRead[]; unread: UnreadRing[] }> {
     const pages: RingPageRead[] = [];
@@ -165,7 +170,7 @@ export class RingAgent implements ApiAgent {
       if (known?.partitions !== undefined || shown.some(({ ring }) => ring.role === known?.role)) continue;
 
       const body = await this.readPage(storedRingPath(key));
-      const rings = readStoredRing(this.reporter, key, body, summary?.members ?? new Map());
+      const rings = readStoredRing(this.reporter, key, body, summary?.members ?? new Map(), nowMs);
       if (rings === undefined && known === undefined) unread.push({ role: key, isLost: false });
       pages.push(...(rings ?? []).map((ring) => ({ ring, ages: new Map<string, number>() })));
     }

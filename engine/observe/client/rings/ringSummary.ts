@@ -66,8 +66,12 @@ export function summarizeRings(store: RingStore, rows: PushPullColumns): RingSum
   return matchRings(store, runningIn(rows, store.of === "alertmanager" ? ringBit("sil") : 0));
 }
 
-/** It adds each member's rings and age to `members`. */
-export function matchRings(store: RingStore, members: ReadonlyMap<string, RunningMember>): RingSummary {
+/** It adds each member's rings and age to `members`. `clockMs` stands in if no running member has a heartbeat. */
+export function matchRings(
+  store: RingStore,
+  members: ReadonlyMap<string, RunningMember>,
+  clockMs = 0,
+): RingSummary {
   const { instances, partitions } = store;
   const namesAtIp = groupBy([...members.keys()], (name) => members.get(name)?.ip);
   const namesOnHost = groupBy([...members.keys()], hostOf);
@@ -82,7 +86,7 @@ export function matchRings(store: RingStore, members: ReadonlyMap<string, Runnin
 
   // Take the current time from the upper quartile of the heartbeats, because any single clock may be wrong.
   const beats = located.flatMap((each) => (ownersOf(each).length > 0 ? [each.heartbeatMs] : []));
-  const nowMs = beats.sort((a, b) => a - b)[Math.floor(beats.length * 0.75)] ?? 0;
+  const nowMs = beats.sort((a, b) => a - b)[Math.floor(beats.length * 0.75)] ?? clockMs;
 
   const keys = new Set<string>();
   const usedKeys = new Set<string>();

@@ -3,6 +3,7 @@
  * Source: dskit kv/memberlist/http_status_handler.go, viewKey.
  */
 import { asRecord, asText, asUint, field, parseJson } from "../../../base/foreignJson.ts";
+import { isoMs } from "../../../base/time.ts";
 import { INSTANCE_STATES, type RingInstance } from "../../../protocol/wire/ringStore.ts";
 import type { CopiedRing } from "../../../view/pool/ringCopy.ts";
 import { copyOf, matchRings, type RingSummary } from "./ringSummary.ts";
@@ -10,26 +11,33 @@ import { copyOf, matchRings, type RingSummary } from "./ringSummary.ts";
 /** Each costs a request in every poll. */
 const RINGS_MAX = 30;
 
-/** The keys of all rings, from the JSON of /memberlist. */
-export function gossipedRings(membersPage: string): string[] {
+export interface GossipedRings {
+  readonly keys: readonly string[];
+  /** The member's clock, ms since 1970; 0 if the page doesn't have it. */
+  readonly nowMs: number;
+}
+
+/** Reads the JSON of /memberlist. */
+export function gossipedRings(membersPage: string): GossipedRings {
   const json = parseJson(membersPage);
-  const store = json.ok ? asRecord(field(asRecord(json.value), "Store")) : undefined;
-  return Object.entries(store ?? {})
+  const page = json.ok ? asRecord(json.value) : undefined;
+  const keys = Object.entries(asRecord(field(page, "Store")) ?? {})
     .filter(([, value]) => field(asRecord(value), "CodecID") === "ringDesc")
-    .map(([key]) => key)
-    .slice(0, RINGS_MAX);
+    .map(([key]) => key);
+  return { keys: keys.slice(0, RINGS_MAX), nowMs: isoMs(asText(field(page, "Now")) ?? "") ?? 0 };
 }
 
 export function storedRingPath(key: string): string {
   return `/memberlist?format=json&viewKey=${encodeURIComponent(key)}`;
 }
 
-/** Judges it as gossip does. Empty if no running member is in that ring, and undefined if the page wasn't understood. */
+/** Judges it as gossip does. Empty if gossip would pass over that ring, and undefined if the page wasn't understood. */
 export function readStoredRing(
   from: string,
   key: string,
   body: string,
   members: RingSummary["members"],
+  nowMs: number,
 ): readonly CopiedRing[] | undefined {
   const json = parseJson(body);
   const entries = json.ok ? asRecord(field(asRecord(json.value), "ingesters")) : undefined;
@@ -51,6 +59,6 @@ export function readStoredRing(
     };
   });
   const store = { of: "ring", keys: [key], instances, partitions: [] } as const;
-  return copyOf(from, "", matchRings(store, new Map([...members].map(([name, each]) => [name, { ...each }]))))
-    .rings;
+  const running = new Map([...members].map(([name, each]) => [name, { ...each }]));
+  return copyOf(from, "", matchRings(store, running, nowMs)).rings;
 }
