@@ -171,14 +171,17 @@ function usualUrl(
   id: string,
   role: string,
   members: readonly RingMember[],
-  instances: readonly Named[],
+  instances: readonly Member[],
 ): string {
   const ring = role === "" ? ringOfInstance(id) : ringOfRole(role);
   if (ring === undefined) return "";
 
-  // A member that runs several components has none of them in its name, but is an instance itself.
+  // Only a ring's own component serves its page, unless the table names another.
   const { shownBy = ring.role } = ring;
-  const running = members.filter(({ ip }) => ip !== "");
+  const isUnserved = role !== "" && shownBy === role && instances.every(({ state }) => state === "failed");
+  const running = isUnserved ? [] : members.filter(({ ip }) => ip !== "");
+
+  // A member that runs several components has none of them in its name, but is an instance itself.
   const hosts = new Set(instances.map(({ name }) => name));
   const host =
     running.find(({ name, roles = "" }) => roles.split(",").includes(shownBy) || name.includes(shownBy)) ??

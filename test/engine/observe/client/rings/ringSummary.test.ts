@@ -116,8 +116,11 @@ it.each([
     heartbeatMs: each.heartbeatMs - 110_000,
   }));
   const instances = [...running.map((each) => ({ ...each, key: role })), ...dead];
-  expect(found(viewOf([rows, store && { ...store, keys: [role, "store-gateway"], instances }]))).toEqual(
-    findings,
+  const view = viewOf([rows, store && { ...store, keys: [role, "store-gateway"], instances }]);
+  expect(found(view)).toEqual(findings);
+  // No member that is left serves that ring's page.
+  expect(view.deadInstances?.map(({ url }) => url)).toEqual(
+    findings.map(() => "http://MEMBER:8080/store-gateway/ring"),
   );
 });
 
