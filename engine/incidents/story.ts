@@ -118,7 +118,7 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
       earlier.flatMap(({ tracking }) => tracking.open),
     ),
     doubts: inherit(
-      startTracking(`${watch} doubt`),
+      startTracking(`${watch}/doubt`),
       earlier.flatMap(({ doubts }) => doubts?.open ?? []),
     ),
     // Another release may have stored other kinds.
@@ -192,7 +192,7 @@ function withDoubts(
     incidents.find((incident) => symptoms.some((symptom) => belongsTo(incident, symptom)));
   const isDoubt = (problem: Problem): boolean => isPossibleCut(problem) && !heirOf([symptomOf(problem)]);
 
-  const before = story.doubts ?? startTracking(`${watch} doubt`);
+  const before = story.doubts ?? startTracking(`${watch}/doubt`);
   const heirs = new Map(before.open.map((doubt) => [doubt.id, heirOf(doubt.symptoms)?.id]));
   const lasting = before.open.filter(({ id }) => heirs.get(id) === undefined);
   const doubts = { ...track({ ...before, open: lasting }, report, nowMs, isDoubt).tracking, merges: [] };

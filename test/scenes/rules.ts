@@ -177,9 +177,9 @@ function isWorseWithMore(troubles: readonly Trouble[], whole: Answer, answers: r
   return !isRight(whole) && parts.some(isRight);
 }
 
-/** Without a trouble, whether it says "well". */
+/** Without a trouble, whether it finds nothing. */
 function names(said: Assessment, trouble: Trouble | undefined): boolean {
-  if (trouble === undefined) return said.outcome === "well";
+  if (trouble === undefined) return findsNothing(said);
   // Only its owner knows whether an Alertmanager is meant to be alone, so that needs no alarm.
   // Pings between datacenters test only UDP, so a warning will do.
   const isHeard = trouble === "alone" || trouble === "wanCut" ? said.outcome !== "well" : isAlarm(said);

@@ -32,6 +32,7 @@ const OTHERS_FLAGS = /--(cluster\.|extra-vars|now|confirm-within|backup)/g;
 const FOR_TERMINAL = [
   "engine/diagnose/explain/explainText.ts --all",
   "engine/diagnose/answer/diagnosisText.ts --verbose",
+  "engine/observe/check/okToStop.ts --one-pool",
   "engine/observe/client/connection/problems.ts --via",
   "engine/remediate/runbook/commands/practiceCommands.ts --name",
   "engine/remediate/runbook/screens/stepText.ts --why",

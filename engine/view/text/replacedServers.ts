@@ -18,6 +18,7 @@ export function ifReplaced(left: readonly string[], kind: PoolKind): Step {
     },
     {
       text: msg`If all are, and you have replaced ${listed(left)}, remove the old ${count}{name|names}:`,
+      // Stays English, since a shell command must not be translated.
       commands: left.map(
         (name) => `${forceLeave} -prune ${name.startsWith("-") ? "-- " : ""}${quoteIfNeeded(name)}`,
       ),
