@@ -289,8 +289,10 @@ export class ConsulAgent implements ApiAgent {
 
     // Other servers only add what this agent has never shown us. If it forgets a dead datacenter while we watch, that
     // incident stays open anyway, and another server's later restart must not look like the datacenter's removal.
+    // A single check has no incident, and a client may turn to a server that never knew the datacenter between two rounds.
     for (const name of answer.value) this.everListed.add(name);
-    const all = [...answer.value, ...ofServers.filter((name) => !this.everListed.has(name))];
+    const listed = this.raft.isOneLook ? this.everListed : answer.value;
+    const all = [...listed, ...ofServers.filter((name) => !this.everListed.has(name))];
     if (all.length < 2) return ok([]);
 
     const ofLan = this.plane === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;

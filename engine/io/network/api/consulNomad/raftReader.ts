@@ -285,7 +285,7 @@ export class RaftReader {
     return this.ids?.datacenters.some((name) => name !== own && !this.otherLeaders.has(name)) === true;
   }
 
-  private get isOneLook(): boolean {
+  get isOneLook(): boolean {
     return this.permit?.request.isOneLook === true;
   }
 
