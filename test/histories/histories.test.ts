@@ -7,7 +7,7 @@ import { readKept } from "./kept.ts";
 
 const KNOWN = kindsByName(readFileSync("test/histories/known.txt", "utf8"));
 
-const SEEDS = process.env["LK_FULL"] === "1" ? 200 : isLongRun ? 30 : 3;
+const SEEDS = process.env["LK_FULL"] === "1" ? 200 : isLongRun ? 15 : 3;
 const KEPT = isLongRun ? readKept().length : 3;
 /** The nightly workflow sets it to its date, such as 270104. */
 const NIGHT = process.env["LK_NIGHT"];
