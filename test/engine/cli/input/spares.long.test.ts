@@ -1,4 +1,4 @@
-import { globSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
 import { printed, User } from "../../../promises/user.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
@@ -28,7 +28,8 @@ it("a watch whose server goes reads another, and gives the token to no stranger 
   expect([...ams.tokens]).toEqual([]);
 
   // It goes on writing what it must remember, although its agent is no longer the one at its address.
-  const stories = globSync(`${user.folder}/state/clusters/*/stories.json`)[0] ?? "";
+  const clusters = `${user.folder}/state/clusters`;
+  const stories = `${clusters}/${readdirSync(clusters).join()}/stories.json`;
   const movedAtMs = Date.now();
   await expect.poll(() => statSync(stories).mtimeMs, { timeout: 60_000 }).toBeGreaterThan(movedAtMs + 2_000);
 });
