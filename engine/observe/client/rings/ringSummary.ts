@@ -72,7 +72,7 @@ export function matchRings(
   members: ReadonlyMap<string, RunningMember>,
   clockMs = 0,
 ): RingSummary {
-  const { instances, partitions } = store;
+  const { instances } = store;
   const namesAtIp = groupBy([...members.keys()], (name) => members.get(name)?.ip);
   const namesOnHost = groupBy([...members.keys()], hostOf);
 
@@ -121,17 +121,8 @@ export function matchRings(
 
   for (const each of instances) if (each.state === "left") addTo(byKey, each.key, asEntry(each, 0));
 
-  // Queries of Mimir need a store-gateway, so that ring counts even if none runs.
-  if (mayRun("mimir", members))
-    for (const key of store.keys) if (ringRoles(ringBit(key)) === "store-gateway") usedKeys.add(key);
-
+  for (const key of neededKeys(store, members)) usedKeys.add(key);
   const used = strays.filter(({ key }) => usedKeys.has(key)).slice(0, STRAYS_MAX);
-  const owned = partitions.slice(0, STRAYS_MAX).map(({ key, number, owners }) => ({
-    key,
-    number,
-    members: owners.flatMap((id) => running.get(id) ?? []),
-  }));
-
   const queried = queriedPartitions(store, members, running);
   // Distributors need the ingesters' ring even if no ingester runs.
   const isUsed = (key: string): boolean =>
@@ -143,10 +134,27 @@ export function matchRings(
     members,
     keys: [...keys].sort(),
     strays: used,
-    partitions: owned,
+    partitions: ownedPartitions(store, running),
     instances: new Map([...byKey].filter(([key]) => isUsed(key))),
     queried,
   };
+}
+
+/** Queries of Mimir need a store-gateway, so that ring counts even if none runs. */
+function neededKeys({ keys }: RingStore, members: RingSummary["members"]): string[] {
+  return mayRun("mimir", members) ? keys.filter((key) => ringRoles(ringBit(key)) === "store-gateway") : [];
+}
+
+/** `running` has the members that run each instance. */
+function ownedPartitions(
+  { partitions }: RingStore,
+  running: ReadonlyMap<string, readonly string[]>,
+): OwnedPartition[] {
+  return partitions.slice(0, STRAYS_MAX).map(({ key, number, owners }) => ({
+    key,
+    number,
+    members: owners.flatMap((id) => running.get(id) ?? []),
+  }));
 }
 
 /** Leaves out what a merge with another product has left behind: no owner runs, and the members are of other products. */
