@@ -182,6 +182,9 @@ describe.skipIf(isSkipped).concurrent.each([
     );
     await agents.get("srv-1")?.command("join", `${other}.1`);
     await untilListed(false, true, "stage-1", "stage-2", "stage-3");
+    await eventually("the client to hear of it", async () =>
+      (await agents.get("web-1")?.members())?.some(({ name }) => name === "stage-1"),
+    );
     await expectTrouble("a merge");
   });
 });

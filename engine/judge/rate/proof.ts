@@ -5,7 +5,7 @@
 import { hasWanPool } from "../../base/products.ts";
 import { leadershipOf, ownServers, type Survey } from "../../view/cluster/survey.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
-import { isLeaderRead, type Leadership } from "../../view/pool/raft.ts";
+import { isLeaderRead } from "../../view/pool/raft.ts";
 import type { CheckRow } from "../../view/report/report.ts";
 
 /** The rows that lack their proof. */
@@ -20,7 +20,11 @@ export function unprovedRows(
       case "members":
         return isListRead && status !== "unchecked";
       case "leader":
-        return status !== "unchecked" && ownServers(survey).every(isLeaderProved);
+        return (
+          status !== "unchecked" &&
+          ownServers(survey).every(isLeaderRead) &&
+          unlistedLeader(survey) === undefined
+        );
       case "wan":
         return isWanOff || areOtherDatacentersRead(survey);
       case "merges":
@@ -35,9 +39,9 @@ export function unprovedRows(
 }
 
 /** A leader goes by its address if no listed server has that. So it is just after a merge, until the agent hears of that. */
-function isLeaderProved(servers: Leadership): boolean {
-  const { leader = "", running = 0 } = servers;
-  return isLeaderRead(servers) && !(running > 0 && /:\d+$/.test(leader));
+export function unlistedLeader(survey: Survey): string | undefined {
+  return ownServers(survey).find(({ leader = "", running = 0 }) => running > 0 && /:\d+$/.test(leader))
+    ?.leader;
 }
 
 /** Each must have its servers listed or, where no list can be read, a leader that answers. Nomad's pool lists all regions. */

@@ -27,6 +27,7 @@ import {
 } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { isUnsteady } from "../rate/order.ts";
+import { unlistedLeader } from "../rate/proof.ts";
 import { isAbout, isMergeInDoubt } from "../reason.ts";
 import { located, question, serversDown, trouble } from "./troubleWords.ts";
 
@@ -229,6 +230,8 @@ function whyUnproved({ problems, survey, unproved }: Rated): Message | undefined
 
   const hasFailed = survey.servers.some(({ failure }) => failure !== undefined);
   if (survey.alive === 0 || hasFailed || problems.some(({ check }) => check !== "leader")) return cannotTell;
+  const stranger = unlistedLeader(survey);
+  if (stranger !== undefined) return msg`${cannotTell}: its leader, ${stranger}, isn't a listed member`;
   if (unproved.includes("leader") || problems.length > 0)
     return msg`Gossip in ${place} is healthy; the leader wasn't checked`;
   if (unproved.length === 0) return undefined;

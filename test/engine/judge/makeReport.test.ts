@@ -55,6 +55,14 @@ it("says that votes weren't checked, instead of how many servers may fail", () =
   );
 });
 
+it("gives no all-clear under a leader that no listed server is", () => {
+  const led = (leader: string): Report => report({ servers: [{ ...PROVED, leader }] });
+  expect([outcomeOf(led("srv-2")), outcomeOf(led("10.9.0.1:8300"))]).toEqual(["well", "unknown"]);
+  expect(printed(led("10.9.0.1:8300"))).toContain(
+    "Can't tell whether fra is healthy: its leader, 10.9.0.1:8300, isn't a",
+  );
+});
+
 it("takes a few failed clients for a warning", () => {
   expect(printed(report({ down: failed(2) }))).toMatchInlineSnapshot(`
     "[WARN] fra is healthy, apart from 2 failed clients
