@@ -434,7 +434,7 @@ export class RaftReader {
       const probe = this.otherLeaders.get(name);
       if (probe?.hasDecided === false) probe.giveUp();
     }
-    await Promise.all(undecided.map((probe) => probe.firstResult(now, this.isOneLook)));
+    await Promise.all(probes.map((probe) => probe.firstResult(now, this.isOneLook)));
 
     const reports: RaftReport[] = [];
     const problems = names?.ok === false && isFailure(names.error) ? [datacentersUnknown(names.error)] : [];
