@@ -67,7 +67,7 @@ describe.skipIf(isSkipped).concurrent.each([
           listed.some((each) => each.name === name && (each.status === "alive") === isAlive),
         );
       },
-      400_000,
+      200_000,
     );
   const untilLeaderless = () =>
     eventually(
@@ -159,16 +159,13 @@ describe.skipIf(isSkipped).concurrent.each([
 
     nft(`ip saddr ${far}.0/24 ip daddr ${home}.0/24 drop`);
     nft(`ip saddr ${home}.0/24 ip daddr ${far}.0/24 drop`);
-    // The URLs show a cut at once, and gossip once the WAN pool has noticed.
+    // Only the URLs show this cut: on loopback, the WAN pool's pings over TCP come from 127.0.0.1, and get through.
     const [ofServer, ofClient] = await checkAll();
     for (const { code, said } of [ofServer, ofClient]) expect.soft(code, said).toBe(1);
     rows.push(
       `| a link that was just cut | ${[ofServer, ofClient].map((each) => `${each.code} in ${each.seconds} s`).join(" | ")} | |`,
     );
-    await untilListed(true, false, "far-1.dc2", "far-2.dc2", "far-3.dc2");
-    await expectTrouble("a cut link");
     unblock();
-    await agents.get("far-1")?.command("join", "-wan", `${home}.1`);
 
     await start({ ...serversAt(home, 3)[0], name: "srv-4", ip: `${home}.4`, datacenter: "dc1" });
     await untilListed(false, true, "srv-4");
