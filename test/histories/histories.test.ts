@@ -44,11 +44,10 @@ it.runIf(NIGHT)("tonight's histories have no new kind of failure", { timeout: LI
 });
 
 itInLongRun("a failure is cut down to the acts that it needs", async () => {
-  const printed = await histories("k68", "--kind=needlessPage blind");
-  expect(printed.match(/(?<=> ).*/g)).toEqual(
-    ["crash", "start", "crash", "start"].map((act) => `${act} fra-srv-2`),
-  );
-  expect(printed).toMatch(/\+ sourceLost.*- sourceLost.*page 1: .*\^\^\^ needlessPage blind/s);
+  const printed = await histories("k96", "--kind=missedPage sourceLost");
+  expect(printed).toContain("with 1 of its 5 acts");
+  expect(printed.match(/(?<=> ).*/g)).toEqual(["crash fra-srv-2"]);
+  expect(printed).toMatch(/\+ sourceLost.*\^\^\^ missedPage sourceLost/s);
 });
 
 itInLongRun("a restart breaks the rules if the watcher forgets", async () => {
