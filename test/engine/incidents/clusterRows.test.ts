@@ -1,0 +1,25 @@
+import { expect, it } from "vitest";
+import { clusterRow, rowFacts, unreadRow, worstFirst } from "../../../engine/incidents/clusterRows.ts";
+import { askedAt, poolOf } from "../../webview/overview/scenes.ts";
+import { SAMPLE_MS } from "../../webview/samplePool.ts";
+import { reportOn } from "../view/judged.ts";
+
+function rowOf(name: string, members: string, sinceMs?: number) {
+  return clusterRow(name, reportOn(askedAt(poolOf("lan", { fra: members }), "fra-s1")), sinceMs);
+}
+
+it("puts the worst cluster first, and one that can't be read before a failed client", () => {
+  const rows = [
+    rowOf("b", "fra-s1 fra-c1"),
+    rowOf("staging", "fra-s1 fra-c1:failed"),
+    rowOf("a", "fra-s1 fra-c1"),
+    unreadRow("typo", "line 3 has no address."),
+  ];
+  expect(worstFirst(rows).map(({ name }) => name)).toEqual(["typo", "staging", "a", "b"]);
+});
+
+it("says since when, how many members, and how old the reading is", () => {
+  const row = rowOf("prod", "fra-s1 fra-c1:failed fra-c2:left", SAMPLE_MS - 238_000);
+  expect(rowFacts(row, SAMPLE_MS + 2_000)).toEqual(["for 4 min", "2 members", "read 2 s ago"]);
+  expect(rowFacts(unreadRow("typo", "no address."), SAMPLE_MS)).toEqual(["", "", ""]);
+});
