@@ -240,6 +240,13 @@ export function stateDirOption(): Option {
   );
 }
 
+export function clustersFileOption(): Option {
+  return new Option(
+    "--clusters-file <file>",
+    "file with the named clusters (default: lanekeeper/clusters.yaml in XDG_CONFIG_HOME, or in ~/.config)",
+  );
+}
+
 function readCondition(text: string): Condition {
   const condition = parseCondition(text.trim());
   if (!condition.ok) throw new InvalidArgumentError(condition.error);

@@ -13,15 +13,22 @@ import { reasonOf } from "./fileReason.ts";
 
 const VERSION = 1;
 
-/** A relative path in the environment is ignored, because it could lead into a cloned folder. */
 export function usualStateFolder(): string {
-  const named = [process.env["XDG_STATE_HOME"], process.env["LOCALAPPDATA"]];
-  const base = named.find((folder) => folder !== undefined && path.isAbsolute(folder));
-  return path.join(base ?? path.join(homeFolder(), ".local", "state"), "lanekeeper");
+  return usualFolder(["XDG_STATE_HOME", "LOCALAPPDATA"], ".local/state");
+}
+
+export function usualConfigFolder(): string {
+  return usualFolder(["XDG_CONFIG_HOME", "APPDATA"], ".config");
+}
+
+/** A relative path in the environment is ignored, because it could lead into a cloned folder. */
+function usualFolder(variables: readonly string[], inHome: string): string {
+  const base = variables.map((name) => process.env[name] ?? "").find((folder) => path.isAbsolute(folder));
+  return path.join(base ?? path.join(homeFolder(), inHome), "lanekeeper");
 }
 
 /** A service's user may have none. It can't write to the root either, and is told so. */
-function homeFolder(): string {
+export function homeFolder(): string {
   try {
     return homedir();
   } catch {

@@ -19,6 +19,7 @@ import { splitMember } from "../../../observe/client/connection/tunnels.ts";
 import { NO_VIA, parseVia, type Via } from "../../../base/via.ts";
 import { kubeTarget } from "../../kubernetes/kubeFlags.ts";
 import { readKeyFile } from "../../files/secretFiles.ts";
+import type { ClusterId } from "../../../view/pool/clusterIds.ts";
 import type { Plane, PoolInfo, PoolView } from "../../../view/pool/poolView.ts";
 import type { AttachRequest, HomeApi } from "../../../view/requests/poolProtocol.ts";
 import { apiOf, hasApi, resolveApiTarget, type ApiFlags, type ApiTarget } from "./apiAccess.ts";
@@ -44,6 +45,17 @@ export interface PoolAccess extends ApiFlags {
   readonly environment?: PoolInfo["environment"];
   /** All addresses in the command of an MCP server. Its URLs are the spare APIs, in place of those in the variables. */
   readonly mcpPools?: readonly string[];
+  /** Set if the addresses and options are those of an entry in `clusters.yaml`. No variable applies then. */
+  readonly named?: NamedAccess;
+}
+
+export interface NamedAccess {
+  readonly name: string;
+  /** How a printed command reaches this cluster: its name, and the options that were typed beside it. */
+  readonly words: string;
+  /** For each address that is read, those that may stand in for it. */
+  readonly spares: ReadonlyMap<string, readonly string[]>;
+  readonly clusterId: ClusterId | undefined;
 }
 
 export interface ClusterAccess {
@@ -92,8 +104,9 @@ export type AgentLocation = string | ApiFlags;
 export async function parseClusterAccess(
   places: readonly AgentLocation[],
   options: PoolAccess,
-  variables: Environment = process.env,
+  environment: Environment = process.env,
 ): Promise<Result<ClusterAccess, string>> {
+  const variables = options.named === undefined ? environment : {};
   const { http: _http, rpc: _rpc, kube: _kube, ...rest } = options;
   const all = hasApi(options) ? [...places, options] : places;
   const shared = { ...rest, commandApis: await apisAmong(options.mcpPools ?? all, rest, variables) };
