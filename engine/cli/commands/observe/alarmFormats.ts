@@ -1,6 +1,7 @@
 /** The body of an alarm, for each kind of receiver. */
 import { jsonText } from "../../../base/json.ts";
-import { msg } from "../../../base/message.ts";
+import { listed, msg, t } from "../../../base/message.ts";
+import { utcText } from "../../../base/time.ts";
 import { isMerge } from "../../../view/kinds/findingKinds.ts";
 import { type Incident, type Tracked } from "../../../incidents/incident.ts";
 import { sentenceOf, stepOf } from "../../../incidents/words.ts";
@@ -25,6 +26,17 @@ export interface Alarm {
   readonly endsAtMs: number;
   /** Set on the message that ends an incident. */
   readonly isEnd?: boolean;
+  /** Set on the message that a browser has accepted these conditions, or has stopped accepting them. */
+  readonly acceptance?: Acceptance;
+  /** The incident on the dashboard, without a login. */
+  readonly link?: string | undefined;
+}
+
+export interface Acceptance {
+  readonly conditions: readonly string[];
+  readonly why?: string;
+  /** Absent if they are no longer accepted. */
+  readonly untilMs?: number;
 }
 
 export interface AlarmFormat {
@@ -41,8 +53,9 @@ export interface AlarmFormat {
 export const ALARM_FORMATS = {
   json: {
     ends: "marked",
-    body: ({ text, pool, labels, finding, incident, isEnd }) => {
-      const about = { version: 1, text, pool, cluster: labels["cluster"], incident: incident?.id };
+    body: ({ text, pool, labels, finding, incident, isEnd, acceptance, link }) => {
+      const about = { version: 1, text, pool, cluster: labels["cluster"], incident: incident?.id, url: link };
+      if (acceptance !== undefined) return { ...about, acceptance };
       if (isEnd === true) return { ...about, ended: true };
       return finding === undefined ? { version: 1, text, test: true } : { ...about, finding };
     },
@@ -51,7 +64,7 @@ export const ALARM_FORMATS = {
   alertmanager: {
     ends: "resolved",
     path: "/api/v2/alerts",
-    body: ({ text, labels, finding, incident, owner, startsAtMs, endsAtMs }) => [
+    body: ({ text, labels, finding, incident, owner, startsAtMs, endsAtMs, link }) => [
       {
         labels,
         // The default templates print these by name, so `about` puts the words first.
@@ -62,6 +75,7 @@ export const ALARM_FORMATS = {
           summary: text,
           watcher_state: incident && storedText(incident, owner),
         },
+        generatorURL: link,
         startsAt: new Date(startsAtMs).toISOString(),
         endsAt: new Date(endsAtMs).toISOString(),
       },
@@ -70,15 +84,18 @@ export const ALARM_FORMATS = {
   // Members choose their names, and `<!channel>` would notify a whole channel. With markup, `web_1_a` would be in italics.
   slack: {
     ends: "posted",
-    body: ({ text }) => ({
-      text: text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;"),
+    body: ({ text, link }) => ({
+      text: (link ? `${text}\n${link}` : text)
+        .replaceAll("&", "&amp;")
+        .replaceAll("<", "&lt;")
+        .replaceAll(">", "&gt;"),
       mrkdwn: false,
     }),
   },
   // A workflow of Teams takes an Adaptive Card. Unlike a TextBlock, a TextRun doesn't read Markdown.
   teams: {
     ends: "posted",
-    body: ({ text }) => ({
+    body: ({ text, link }) => ({
       type: "message",
       attachments: [
         {
@@ -87,6 +104,7 @@ export const ALARM_FORMATS = {
             type: "AdaptiveCard",
             version: "1.2",
             body: [{ type: "RichTextBlock", inlines: [{ type: "TextRun", text }] }],
+            ...(link && { actions: [{ type: "Action.OpenUrl", title: "Open the Dashboard", url: link }] }),
           },
         },
       ],
@@ -116,6 +134,26 @@ export const ALERT_NAMES = { merge: "GossipPoolsMixed", trouble: "GossipPoolTrou
 export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFinding): Alarm["labels"] {
   const alertname = isMerge({ kind: fromPublicKind(kind) }) ? ALERT_NAMES.merge : ALERT_NAMES.trouble;
   return { alertname, severity: "critical", cluster, pool, finding: id };
+}
+
+/** Long enough for Alertmanager to notify, and too short for it to repeat that. */
+const ACCEPTANCE_LASTS_MS = 15 * 60_000;
+
+export function acceptanceAlarm(acceptance: Acceptance, cluster: string, pool: string, nowMs: number): Alarm {
+  const { conditions, why = "", untilMs } = acceptance;
+  const what = listed(conditions, 10);
+  return {
+    pool,
+    acceptance,
+    text:
+      untilMs === undefined
+        ? t`No longer accepted, by a click on the dashboard: ${what}.`
+        : t`Accepted on the dashboard until ${utcText(untilMs)}: ${what}. Reason: ${why}`,
+    finding: undefined,
+    labels: { alertname: "LanekeeperAccepted", severity: "info", cluster, accepted: conditions.join(",") },
+    startsAtMs: nowMs,
+    endsAtMs: untilMs === undefined ? nowMs : nowMs + ACCEPTANCE_LASTS_MS,
+  };
 }
 
 /**

@@ -6,6 +6,7 @@ import { mergesIn } from "../../../view/report/report.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { warn } from "../../terminal.ts";
+import { acceptanceAlarm, type Acceptance } from "./alarmFormats.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterIdentity } from "./clusterIdentity.ts";
 import type { ClusterReports } from "./clusterReports.ts";
@@ -61,6 +62,15 @@ export class IncidentOutputs {
       clusters.map(({ main, parts }) => [main, ...parts].filter((each) => cluster.named.includes(each))),
     );
     webhooks.flush();
+  }
+
+  /** Whoever has a dashboard's login can silence alarms, so their receivers hear of it. */
+  announce(main: LocalSession, acceptance: Acceptance): void {
+    const pool = this.naming.nameOf(main);
+    const alarm = acceptanceAlarm(acceptance, this.identityOf(main).owner.label, pool, Date.now());
+    const text = `${this.options.clusterName ?? pool}: ${alarm.text}`;
+    warn(text);
+    this.webhooks.announce({ ...alarm, text });
   }
 
   end(): void {

@@ -17,10 +17,8 @@ import type { StateOptions } from "../../input/clusterFolder.ts";
 import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, warn } from "../../terminal.ts";
-import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterReports } from "./clusterReports.ts";
 import { summaryDocument } from "./healthSummary.ts";
-import type { PoolMetrics } from "./poolMetrics.ts";
 import {
   ComparisonPrinter,
   PoolPrinter,
@@ -30,8 +28,9 @@ import {
   type PrintedPool,
 } from "./poolPrinter.ts";
 import { IncidentOutputs } from "./incidentOutputs.ts";
+import type { ReceiverOptions, Receivers } from "./receivers.ts";
 
-export interface ObserveOptions extends PoolAccess, StateOptions, WebhookOptions, PoolPrintOptions {
+export interface ObserveOptions extends PoolAccess, StateOptions, ReceiverOptions, PoolPrintOptions {
   readonly attach?: "shadow" | "member";
   /** The name to join under; giving it is the user's consent. */
   readonly yesJoin?: string;
@@ -40,12 +39,10 @@ export interface ObserveOptions extends PoolAccess, StateOptions, WebhookOptions
   /** File to write a recording to; with pseudonyms unless `redact` is false. */
   readonly record?: string;
   readonly redact?: boolean;
-  /** Address to serve metrics at, as `parseMetricsAddress` reads it. */
-  readonly metrics?: string;
   readonly onePool?: boolean;
   readonly accept?: readonly Condition[];
-  /** Whether to serve series for each member too. */
-  readonly metricsMembers?: boolean;
+  /** A dashboard's page shows the members, so only the incidents are printed. */
+  readonly hasPage?: boolean;
 }
 
 /** A pool as the user typed it. */
@@ -53,11 +50,6 @@ export interface RequestedPool {
   readonly name: string;
   readonly address?: string;
   readonly api?: ApiFlags;
-}
-
-export interface Receivers {
-  readonly metrics: PoolMetrics | undefined;
-  readonly webhooks: readonly AlarmReceiver[];
 }
 
 /** 2 is wrong use. */
@@ -72,10 +64,10 @@ const WORST_FIRST = [
 export class ObserveRun {
   private readonly followed = new WeakSet<LocalSession>();
   private readonly warned = new Set<string>();
-  private readonly reports: ClusterReports;
+  readonly reports: ClusterReports;
   private readonly comparisons: ComparisonPrinter;
   private readonly printers: PoolPrinter[] = [];
-  private readonly incidents: IncidentOutputs | undefined;
+  readonly incidents: IncidentOutputs | undefined;
   private recording: RunningRecording | undefined;
   private readonly codes: number[] = [];
 
@@ -119,7 +111,7 @@ export class ObserveRun {
 
   /** Returns the worst exit code of all pools. */
   end(): number {
-    for (const session of this.cluster.named) this.printSummary(session);
+    if (this.options.hasPage !== true) for (const session of this.cluster.named) this.printSummary(session);
     this.incidents?.end();
     this.recording?.stop();
 
@@ -160,13 +152,14 @@ export class ObserveRun {
     if (meter !== undefined) session.subscribe(meter);
 
     const isMain = this.reports.mainOf(session) === session;
-    if (isMain && !this.showTable(session, pool)) return;
+    if (isMain && options.hasPage !== true && !this.showTable(session, pool)) return;
     if (options.once === true) return;
 
     // A merge is told at once, and before the command that separates it.
     session.subscribe({
       handle: (update) => update.kind === "delta" && update.delta.findings && this.incidents?.renew(),
     });
+    if (options.hasPage === true) return;
 
     // The guest of its cluster reports the same members and the same Raft.
     const printer = new PoolPrinter(pool, options);
@@ -224,7 +217,7 @@ export class ObserveRun {
       : "";
   }
 
-  private wordsOf(session: LocalSession): PoolWords {
+  wordsOf(session: LocalSession): PoolWords {
     const typed = this.given[this.cluster.named.indexOf(session)];
     const isApi = session.pool.api !== undefined;
     const api = isApi ? (typed ?? this.given.find((each) => each.api))?.api : undefined;

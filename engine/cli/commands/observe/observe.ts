@@ -13,11 +13,11 @@ import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { exitWith, streams, warn } from "../../terminal.ts";
-import { alarmReceivers, sendTestAlarm } from "./alarmReceiver.ts";
+import { sendTestAlarm } from "./alarmReceiver.ts";
 import { joinPool } from "./joining.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
-import { ObserveRun, type RequestedPool, type ObserveOptions, type Receivers } from "./observation.ts";
-import { parseMetricsAddress, PoolMetrics } from "./poolMetrics.ts";
+import { ObserveRun, type RequestedPool, type ObserveOptions } from "./observation.ts";
+import { openReceivers, wrongReceivers, type Receivers } from "./receivers.ts";
 
 /** The options as they are typed, for all pools. */
 export interface GivenOptions extends Omit<ObserveOptions, "http" | "rpc" | "kube">, RepeatedApis {
@@ -42,20 +42,17 @@ export async function runObserve(
   if (!apis.ok) return exitWith(apis.error.code, apis.error.text);
 
   const given = [...addresses.map(namedPool), ...apis.value.map((api) => ({ name: apiName(api), api }))];
-  const misuse = wrongUse(given, options) ?? wrongFederation(options);
+  const misuse = wrongReceivers(options) ?? wrongUse(given, options) ?? wrongFederation(options);
   if (misuse !== undefined) return exitWith(2, misuse);
   if (options.webhookTest === true) return sendTestAlarm(options);
 
-  const webhooks = alarmReceivers(options);
-  if (!webhooks.ok) return exitWith(2, webhooks.error);
-  const metrics =
-    options.metrics === undefined ? undefined : new PoolMetrics(options.metricsMembers === true);
-  const problem = await serve(metrics, options.metrics);
-  if (problem !== undefined) return exitWith(2, problem);
+  const receivers = await openReceivers(options);
+  if (!receivers.ok) return exitWith(2, receivers.error);
 
+  const { metrics } = receivers.value;
   for (const { name } of given) metrics?.add(name);
   try {
-    return await observe(given, options, { metrics, webhooks: webhooks.value }, stopped);
+    return await observe(given, options, receivers.value, stopped);
   } finally {
     await metrics?.end();
   }
@@ -121,15 +118,12 @@ async function observe(
 function wrongUse(given: readonly RequestedPool[], options: ObserveOptions): string | undefined {
   if (new Set(given.map(({ name }) => name)).size < given.length) return "the same address is given twice";
   if (options.attach !== "member" && options.yesJoin !== undefined) return "--yes-join needs --attach member";
-  if (options.metricsMembers === true && options.metrics === undefined)
-    return "--metrics-members needs --metrics";
   if (options.metrics !== undefined && options.once === true)
     return "--metrics needs a pool that is observed continuously; leave out --once";
   if (options.webhook !== undefined && options.once === true)
     return "--webhook is called while a pool is observed; with --once, use the exit code";
   if (options.alarmOn !== undefined && options.once !== true && options.webhook === undefined)
     return "--alarm-on needs --once or --webhook";
-  if (options.clusterName?.trim() === "") return "--cluster-name is empty";
   if (options.clusterName !== undefined && (options.webhook ?? options.webhookTest) === undefined)
     return "--cluster-name needs --webhook; for --metrics, give the target a label in Prometheus";
 
@@ -148,19 +142,7 @@ function wrongFederation(options: ObserveOptions): string | undefined {
   return undefined;
 }
 
-async function serve(metrics: PoolMetrics | undefined, text = ""): Promise<string | undefined> {
-  if (metrics === undefined) return undefined;
-  const address = parseMetricsAddress(text);
-  if (!address.ok) return `--metrics: ${address.error}`;
-  const url = await metrics.serve(address.value);
-  if (!url.ok) return url.error;
-  warn(`metrics at ${url.value}`);
-  if (address.value.isOpen)
-    warn("anyone who can reach that address can read the names of pools and datacenters, without a login");
-  return undefined;
-}
-
-function namedPool(address: string): RequestedPool {
+export function namedPool(address: string): RequestedPool {
   const api = apiOf(address);
   return api === undefined ? { name: address, address } : { name: apiName(api), api };
 }

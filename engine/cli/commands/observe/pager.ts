@@ -124,6 +124,13 @@ export class Pager {
     this.save();
   }
 
+  /** Sends a message that belongs to no incident, once. */
+  announce(alarm: Alarm): void {
+    if (!this.receiver.wantsTrouble) return;
+    this.ends = [...this.ends, { alarm, dueAtMs: 0, repeatsLeft: 0 }].slice(-ENDS_MAX);
+    this.save();
+  }
+
   /** Takes over an alert that an earlier process has left with any of the receivers. */
   inherit(alarm: EarlierAlert): void {
     const { incident } = alarm;

@@ -19,12 +19,12 @@ export interface MetricsAddress {
 }
 
 /** Reads `9461`, `127.0.0.1:9461` or `[::1]:9461`. Only an address that is written out lets other machines in. */
-export function parseMetricsAddress(text: string): Result<MetricsAddress, string> {
+export function parseMetricsAddress(text: string, usualPort = PORT): Result<MetricsAddress, string> {
   const given = /^:?\d{1,5}$/.test(text) ? `${HOST}:${text.replace(":", "")}` : text;
-  const address = parseHostPort(given, PORT);
+  const address = parseHostPort(given, usualPort);
   if (!address.ok) return address;
   const ip = parseIp(address.value.host === "localhost" ? HOST : address.value.host);
-  if (!ip.ok) return fail(`"${text}": name the address itself, such as ${HOST}:${PORT}`);
+  if (!ip.ok) return fail(`"${text}": name the address itself, such as ${HOST}:${usualPort}`);
   return ok({ host: ip.value, port: address.value.port, isOpen: addressRange(ip.value) !== "loopback" });
 }
 

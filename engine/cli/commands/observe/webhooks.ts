@@ -3,6 +3,7 @@ import type { Incident, IncidentEvent } from "../../../incidents/incident.ts";
 import type { Store } from "../../../observe/monitor/store.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { warn } from "../../terminal.ts";
+import type { Alarm } from "./alarmFormats.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
 import { parseEarlierAlerts, poolsWithOldAlerts, type EarlierAlert } from "./earlierAlerts.ts";
 import { isSameAlert, Pager, type EventOrigin, type KeptPages } from "./pager.ts";
@@ -36,6 +37,10 @@ export class Webhooks {
 
   handle(event: IncidentEvent, report: Report, origin: EventOrigin): void {
     for (const pager of this.pagers) pager.handle(event, report, origin);
+  }
+
+  announce(alarm: Alarm): void {
+    for (const pager of this.pagers) pager.announce(alarm);
   }
 
   /** Keeps each receiver up to date on an open incident. */
