@@ -11,6 +11,7 @@ import type { EventLog } from "../engine/view/pool/event.ts";
 import type { KeyringAnswer } from "../engine/view/requests/keyring.ts";
 import type { Playback } from "../engine/view/requests/playback.ts";
 import type { PoolUpdate } from "../engine/view/pool/poolMirror.ts";
+import type { ClusterHistory } from "../engine/incidents/history.ts";
 import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/incidents/poolStatus.ts";
 import type { Remediation } from "../engine/view/separation/runbookPage.ts";
 import { RULE_SCOPES, type RulesView } from "../engine/view/separation/firewallRules.ts";
@@ -215,6 +216,8 @@ export function requestSchemas() {
     showLog: nothing,
     /** Reads an agent's own metrics. The page asks only while it shows them. */
     agentMetrics: nothing,
+    /** The cluster's last seven days. Null where they aren't kept. */
+    history: nothing,
     /** Queries every member for its gossip keys, so it is sent only after a click. */
     keyring: nothing,
     /**
@@ -365,6 +368,7 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
 /** The other requests have no result: the answer only says that it was done. */
 interface Results {
   agentMetrics: AgentMetricsAnswer;
+  history: ClusterHistory | null;
   keyring: KeyringAnswer;
   wireMessages: WireAnswer;
   whoChanged: string;

@@ -25,6 +25,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
     observe: ["show the members of a pool without joining it", () => import("./commands/observe/index.ts")],
     dashboard: ["show a pool in a browser", () => import("./commands/dashboard/index.ts")],
     accept: ["tell a cluster's watcher what you already know", () => import("./commands/accept.ts")],
+    history: ["list what a cluster's watcher has seen", () => import("./commands/history.ts")],
   },
   "check configs and joins": {
     lint: ["check that agents will start and join the right pool", () => import("./commands/lint/index.ts")],

@@ -21,6 +21,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper accept https://10.1.0.4:8501 new-id",
     "lanekeeper accept prod",
   ],
+  history: ["lanekeeper history prod --since 12h", "lanekeeper history prod --verbose --format json"],
   "check-pool": [
     "lanekeeper check-pool http://127.0.0.1:8500",
     "lanekeeper check-pool https://10.1.0.1:8501 --ok-to-stop --wait 5m",

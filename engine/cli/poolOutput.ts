@@ -197,27 +197,34 @@ export function eventText(
   pool = "",
   finding?: NamedFinding,
 ): string {
-  const time = new Date(event.atMs).toISOString();
-  const { kind } = event;
-  const member = escapeControlChars(event.member);
-  const by = escapeControlChars(event.by);
-  const detail = escapeControlChars(textOf(event.detail));
-  const byRole = byRoleOf(event);
-
+  const shown = eventJson(event);
   if (format === "json")
     return jsonText({
       version: 1,
       ...(pool === "" ? {} : { pool: escapeControlChars(pool) }),
-      event: { time, kind, member, by, byRole, incarnation: knownIncarnation(event), detail },
+      event: shown,
       ...(finding === undefined ? {} : { finding }),
     });
 
+  const { time, kind, member, by, byRole, detail } = shown;
   const where = pool === "" ? "" : `${escapeControlChars(pool)}  `;
   if (finding !== undefined) return `${time}  ${where}${kind}  ${findingText(finding)}`;
   // Without a member or a witness, the detail is a whole sentence.
   if (member === "" || by === "")
     return `${time}  ${where}${[kind, member, detail].filter((part) => part !== "").join("  ")}`;
   return `${time}  ${where}${kind}  ${member}  ${byRole === "accuser" ? "suspected" : "reported"} by ${by}${detail === "" ? "" : ` (${detail})`}`;
+}
+
+export function eventJson(event: PoolEvent) {
+  return {
+    time: new Date(event.atMs).toISOString(),
+    kind: event.kind,
+    member: escapeControlChars(event.member),
+    by: escapeControlChars(event.by),
+    byRole: byRoleOf(event),
+    incarnation: knownIncarnation(event),
+    detail: escapeControlChars(textOf(event.detail)),
+  };
 }
 
 export function byRoleOf({ by, isAccusation }: PoolEvent): "accuser" | "reporter" | "" {

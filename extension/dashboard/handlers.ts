@@ -93,6 +93,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     closeResult: () => Promise.resolve(panel.closeResult()),
     noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),
     agentMetrics: () => panel.agentMetrics(),
+    history: () => Promise.resolve(null),
     keyring: async () => panel.apiSession?.keyring() ?? NOT_OBSERVED,
     wireMessages: async (request) => panel.session?.wireMessages(request) ?? NOT_OBSERVED,
     poolCommand: ({ command, pool = poolId }) =>
@@ -123,6 +124,7 @@ const READ_ONLY: ReadonlySet<string> = new Set<RequestName>([
   "noteSelected",
   "showLog",
   "agentMetrics",
+  "history",
   "moveTo",
   "goLive",
   "step",

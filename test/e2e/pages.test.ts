@@ -68,6 +68,7 @@ async function open(
     poolOf: () => ({ view, words }),
     readers: () => [],
     acceptCommand: () => undefined,
+    history: () => Promise.resolve(null),
     cluster: () => ({ whole: wholeOf(view), report: reportOn(view) }),
     sendSnapshot: () => undefined,
   });

@@ -1,5 +1,7 @@
 <script lang="ts">
   /** The Timeline page: what happened first, and who suspects whom? */
+  import { onMount } from "svelte";
+  import type { ClusterHistory } from "../../engine/incidents/history.ts";
   import type { PoolEvent } from "../../engine/view/pool/event.ts";
   import { idsByName, shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
@@ -11,6 +13,7 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Suspicions from "../suspicion/Suspicions.svelte";
+  import EarlierEvents from "../timeline/EarlierEvents.svelte";
   import EventTable from "../timeline/EventTable.svelte";
   import Incidents from "../timeline/Incidents.svelte";
   import Swimlanes from "../timeline/Swimlanes.svelte";
@@ -35,6 +38,7 @@
   const isTable = $derived(dashboard.picture.isTable);
   let zoom = $state.raw<Zoom>(LIVE);
   let lanesMax = $state(LANES_MAX);
+  let history = $state.raw<ClusterHistory | null>(null);
   const { filter, moment, pool } = dashboard;
   /** The moment at which all pages stand still; undefined while they are live. */
   const atMs = $derived(moment.atMs);
@@ -64,6 +68,10 @@
     return filter.text === ""
       ? t`${count} since ${since}, of ${members}.`
       : t`${count} since ${since}, of ${members} that match the filter.`;
+  });
+
+  onMount(() => {
+    dashboard.ask("history", {}).then((told) => (history = told), dashboard.showError);
   });
 
   /** The filter selects members; events about the whole pool are always shown. */
@@ -98,7 +106,7 @@
 </script>
 
 {#if log.events.length === 0}
-  <div class="timeline-page"><Incidents /><Suspicions {view} /></div>
+  <div class="timeline-page"><Incidents {history} /><Suspicions {view} /></div>
   <div class="notice">
     <p>{t`No events since ${clockText(log.fromMs || view.atMs)}, when observing began.`}</p>
     <p class="quiet">
@@ -107,9 +115,10 @@
         : t`Members that join, are suspected, refute, fail, or leave appear here, and so do the faults of a test cluster.`}
     </p>
   </div>
+  <div class="timeline-page"><EarlierEvents {history} {isMatching} {titleOf} /></div>
 {:else}
   <div class="timeline-page">
-    <Incidents most={10} />
+    <Incidents {history} />
     <div class="verdict">
       <p>
         {summary}
@@ -215,5 +224,6 @@
         <EventTable {events} {atMs} {titleOf} onmember={openMember} onmoment={showMoment} />
       {/if}
     </section>
+    <EarlierEvents {history} {isMatching} {titleOf} />
   </div>
 {/if}

@@ -1,21 +1,23 @@
 <script lang="ts">
   /** The events as a table, newest first. */
   import type { PoolEvent } from "../../engine/view/pool/event.ts";
-  import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
+  import { momentText, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
   import { millisText } from "../words.ts";
   import { eventWords } from "../../engine/view/text/eventWords.ts";
 
   interface Props {
     /** Oldest first. */
     events: readonly PoolEvent[];
-    /** The moment at which all pages stand still. */
-    atMs: number | undefined;
     titleOf: (member: string) => string;
-    onmember: (member: string) => void;
-    onmoment: (atMs: number) => void;
+    /** The moment at which all pages stand still. */
+    atMs?: number | undefined;
+    /** Without these two, members and times aren't links. */
+    onmember?: (member: string) => void;
+    onmoment?: (atMs: number) => void;
   }
   let { events, atMs, titleOf, onmember, onmoment }: Props = $props();
 
@@ -26,6 +28,10 @@
   const rows = $derived(events.slice(-most).reverse());
 </script>
 
+{#snippet time(ms: number)}
+  {momentText(ms, dashboard.nowMs)}<span class="quiet">{millisText(ms)}</span>
+{/snippet}
+
 <Table
   class="event-table"
   caption={t`Events, newest first`}
@@ -34,13 +40,19 @@
   {#each rows as event, index (events.length - index)}
     <tr class:is-current={event.atMs === atMs}>
       <td>
-        <button type="button" class="link" onclick={() => onmoment(event.atMs)}>
-          {clockText(event.atMs)}<span class="quiet">{millisText(event.atMs)}</span>
-        </button>
+        {#if onmoment}
+          <button type="button" class="link" onclick={() => onmoment(event.atMs)}>
+            {@render time(event.atMs)}
+          </button>
+        {:else}
+          {@render time(event.atMs)}
+        {/if}
       </td>
       <td>
-        {#if event.member !== ""}
+        {#if onmember && event.member !== ""}
           <Button label={titleOf(event.member)} look="link" onclick={() => onmember(event.member)} />
+        {:else}
+          {titleOf(event.member)}
         {/if}
       </td>
       <td>{SIGNS[event.kind] ?? ""}{eventWords(event)}</td>

@@ -1,23 +1,42 @@
 <script lang="ts">
-  /** The last incidents, newest first, with the times in which nobody watched. */
-  import { escapeControlChars, momentText } from "../../engine/view/text/formatting.ts";
+  /** The incidents, newest first, with the times in which nobody watched. */
+  import { distinctEntries, historySentence, type ClusterHistory } from "../../engine/incidents/history.ts";
+  import { escapeControlChars, momentText, wholeText } from "../../engine/view/text/formatting.ts";
   import { entryText, isOpen } from "../../engine/incidents/story.ts";
+  import Button from "../controls/Button.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
-  /** `most` of each kind are shown, and all that are open. */
-  let { most = Infinity }: { most?: number } = $props();
+  let { history }: { history: ClusterHistory | null } = $props();
 
+  /** This many of each kind are shown at first, and all that are open. */
+  let most = $state(10);
   const { story, nowMs } = $derived(dashboard);
-  const latest = $derived(
-    ["incident", "unwatched"].flatMap((wanted) => story.filter(({ kind }) => kind === wanted).slice(-most)),
+  const entries = $derived(
+    (history === null ? story : withStory(history)).filter(({ kind }) => kind !== "leader"),
   );
-  const shown = $derived(story.filter((entry) => isOpen(entry) || latest.includes(entry)).reverse());
+  const latest = $derived(
+    new Set(
+      ["incident", "unwatched"].flatMap((wanted) =>
+        entries.filter(({ kind }) => kind === wanted).slice(-most),
+      ),
+    ),
+  );
+  const shown = $derived(entries.filter((entry) => isOpen(entry) || latest.has(entry)).reverse());
+
+  /** The history was read when the page opened, and the story goes on. */
+  function withStory({ entries: kept, toMs }: ClusterHistory) {
+    const isNews = ({ kind, fromMs }: (typeof story)[number]) => kind === "incident" || fromMs >= toMs;
+    return distinctEntries([...kept.filter((entry) => !isOpen(entry)), ...story.filter(isNews)]);
+  }
 </script>
 
-{#if shown.length > 0}
+{#if shown.length > 0 || history !== null}
   <section class="incidents" aria-label={t`Incidents`}>
     <h2>{t`Incidents`}</h2>
+    {#if history !== null}
+      <p>{textOf(historySentence({ ...history, entries }))}</p>
+    {/if}
     <ol>
       {#each shown as entry, at (at)}
         <li class:is-open={isOpen(entry)} class:quiet={entry.kind === "unwatched"}>
@@ -28,5 +47,11 @@
         </li>
       {/each}
     </ol>
+    {#if entries.length > shown.length}
+      <Button
+        label={t`Show Older (${wholeText(entries.length - shown.length)})`}
+        onclick={() => (most += 100)}
+      />
+    {/if}
   </section>
 {/if}

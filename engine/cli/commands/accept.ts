@@ -4,21 +4,20 @@
  */
 import { userInfo } from "node:os";
 import path from "node:path";
-import { InvalidArgumentError, type Command } from "commander";
+import type { Command } from "commander";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { listed, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { parseGoDurationMs, utcText } from "../../base/time.ts";
+import { utcText } from "../../base/time.ts";
 import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
-import { attachRequest } from "../../io/network/access/clusterAccess.ts";
 import { closestName } from "../../lint/config/ruleNames.ts";
 import { ANSWER_WORDS, topicOf, wordOf, type Answer, type Statement } from "../../observe/monitor/answer.ts";
 import { Answers } from "../../observe/monitor/answers.ts";
 import { withShortNames } from "../../observe/monitor/knownNames.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { parseCondition, type Condition } from "../../view/report/background.ts";
-import { clustersFolder, keptCluster, keptNames, placeOf, type KeptCluster } from "../input/keptClusters.ts";
+import { findKept, parseDuration } from "../input/keptArguments.ts";
 import { stateDirOption } from "../options.ts";
 import { exitWith, streams, warn } from "../terminal.ts";
 
@@ -64,20 +63,13 @@ export function addCommand(program: Command): void {
     });
 }
 
-function parseDuration(text: string): number {
-  const durationMs = parseGoDurationMs(text);
-  if (durationMs === undefined || durationMs <= 0)
-    throw new InvalidArgumentError("Give a duration such as 30m or 4h.");
-  return durationMs;
-}
-
 /** Returns the lines to print. */
 async function accept(
   cluster: string,
   condition: string | undefined,
   options: AcceptOptions,
 ): Promise<Result<string[], string>> {
-  const kept = await find(cluster, clustersFolder(options.stateDir));
+  const kept = await findKept(cluster, options.stateDir);
   if (!kept.ok) return kept;
   const { folder } = kept.value;
   const store: Folder = new FolderStore(folder, { mayWrite: () => true, warn });
@@ -96,26 +88,6 @@ async function accept(
   return locked.ok && failure === undefined
     ? locked.value
     : fail(t`cannot write ${folder}: ${failure ?? ""}`);
-}
-
-async function find(cluster: string, root: string): Promise<Result<KeptCluster, string>> {
-  const named = keptCluster(root, cluster, []);
-  if (named.index !== undefined) return ok(named);
-
-  const request = await attachRequest(cluster, { plane: "lan", cidr: [] }, {});
-  const byPlace = keptCluster(
-    root,
-    undefined,
-    [cluster, ...(request.ok ? [placeOf(request.value)] : [])],
-    "anyMember",
-  );
-  if (byPlace.index !== undefined) return ok(byPlace);
-
-  const names = keptNames(root);
-  const others = names.length === 0 ? "" : t` It has ${listed(names, 10)}.`;
-  return fail(
-    t`${path.dirname(root)} has no cluster ${cluster}.${others} For a watcher with another folder, add its --state-dir, and run this as its user or as root.`,
-  );
 }
 
 function give(words: readonly string[], store: Folder, options: AcceptOptions): Result<string[], string> {

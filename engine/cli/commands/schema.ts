@@ -89,6 +89,7 @@ const eventKind = about(
 const byRole = about("whether `by` accused the member, or only reported the event", {
   enum: ["accuser", "reporter", ""],
 });
+const event = record({ time, kind: eventKind, member: text, by: text, byRole, incarnation, detail: text });
 const state = { enum: ["unknown", "alive", "suspect", "failed", "leaving", "left", "reaped"] };
 const member = record(
   {
@@ -226,7 +227,7 @@ export const OUTPUT_SCHEMA = {
         {
           version,
           pool: about("only if several are observed", text),
-          event: record({ time, kind: eventKind, member: text, by: text, byRole, incarnation, detail: text }),
+          event,
           finding: about("of a mixFound or healthFound", foundLive),
         },
         ["pool", "finding"],
@@ -311,6 +312,35 @@ export const OUTPUT_SCHEMA = {
           ),
         },
         ["otherDatacenters", "clusterId", "serverIds"],
+      ),
+    ),
+    history: about(
+      "history --format json; the events only with --verbose",
+      record(
+        {
+          version,
+          from: time,
+          to: time,
+          summary: text,
+          entries: list(
+            record(
+              {
+                kind: { enum: ["incident", "leader", "unwatched"] },
+                from: time,
+                to: time,
+                text,
+                incident: about("the same for an outage and the longer incident around it", text),
+                state: { enum: ["lasting", "unread", "recovering", "over"] },
+                isOutage: flag,
+                sentence: text,
+              },
+              ["to", "incident", "state", "isOutage", "sentence"],
+            ),
+          ),
+          eventsFrom: about("earlier events are no longer kept", time),
+          events: list(event),
+        },
+        ["eventsFrom", "events"],
       ),
     ),
     checkJoin: about(

@@ -1,7 +1,9 @@
 /** What one command remembers of its cluster. A watcher reads and writes the cluster's folder, and a single check only reads it. */
 import path from "node:path";
 import { listed, msg, t, type Message } from "../../base/message.ts";
+import { ok, type Result } from "../../base/result.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { HISTORY_MS, type ClusterHistory } from "../../incidents/history.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { WriterLock } from "../../io/files/writerLock.ts";
 import { wordOf } from "../../observe/monitor/answer.ts";
@@ -9,10 +11,12 @@ import { holdingAmong } from "../../observe/monitor/answers.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
+import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../view/pool/event.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { acceptWords } from "../../view/text/commandWords.ts";
 import { durationText } from "../../view/text/formatting.ts";
 import { setCommandWords } from "../terminal.ts";
+import { HistoryFolder } from "./historyFolder.ts";
 import {
   areKeptApart,
   clustersFolder,
@@ -43,6 +47,7 @@ export class ClusterFolder {
   readonly store: FolderStore<StoredParts & { index: ClusterIndex }>;
   /** Has each webhook's pages. Those have no single writer, since they belong to whoever has that webhook. */
   readonly pages: FolderStore<Record<string, unknown>>;
+  private readonly history: HistoryFolder;
   private readonly lock: WriterLock | undefined;
   private readonly earlier: ClusterIndex | undefined;
   /** False until an address has shown that it is worth remembering. */
@@ -82,6 +87,7 @@ export class ClusterFolder {
       shared: ["answers"],
     });
     this.pages = new FolderStore(folder, { mayWrite: () => this.isKept, warn: warnOnce });
+    this.history = new HistoryFolder(folder, this.store);
     this.taken = role === "check" ? this.whatIsKept() : undefined;
     this.adviseOnAnswers();
   }
@@ -129,6 +135,16 @@ export class ClusterFolder {
       this.store.write("index", { name, ways, memberPlaces: this.memberPlaces(sessions, ways), readAtMs });
     }
     this.flush();
+  }
+
+  /** Adds to the history, after the stories were stored. */
+  log(events: readonly PoolEvent[]): void {
+    if (this.isWriter()) this.history.add(events, Date.now());
+  }
+
+  /** For the Timeline. Null if nothing is kept of this cluster. */
+  historyToShow(): Result<ClusterHistory | null, string> {
+    return this.isKept ? this.history.read(HISTORY_MS, Date.now(), EVENTS_SHOWN_MAX) : ok(null);
   }
 
   end(): void {
@@ -180,7 +196,7 @@ export class ClusterFolder {
   private flush(): void {
     this.isWriter();
     for (const store of [this.store, this.pages]) store.flush();
-    const failure = this.store.failure ?? this.pages.failure;
+    const failure = this.store.failure ?? this.pages.failure ?? this.history.failure;
     if (failure !== undefined)
       warnOnce(
         t`cannot write ${this.store.folder}: ${failure}. Lanekeeper goes on, but will forget this cluster when it restarts. --state-dir names another folder.`,

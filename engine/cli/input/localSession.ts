@@ -5,6 +5,7 @@ import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import type { PoolAddress } from "../../observe/cluster/session.ts";
 import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
 import { PoolMirror } from "../../view/pool/poolMirror.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
@@ -39,6 +40,7 @@ export class LocalSession implements MonitoredSession {
   source: WatchedSource | undefined;
   /** Called after each change of the view. */
   onChange = (): void => undefined;
+  onEvents: ((events: readonly PoolEvent[]) => void) | undefined;
 
   /** Set once another server is read in place of the one in `request`. */
   movedTo: Way | undefined;
@@ -130,7 +132,8 @@ export class LocalSession implements MonitoredSession {
     source.onChange(() => {
       if (this.hasEnded) return;
       source.takeDelta();
-      source.takeEvents();
+      const events = source.takeEvents();
+      if (events.length > 0) this.onEvents?.(events);
       this.onChange();
     });
   }

@@ -13,6 +13,8 @@ import { isProvenApiOf, isServerHost, productThatMayNeedTls } from "../../observ
 import { Memory } from "../../observe/monitor/memory.ts";
 import { Monitor, type MonitorHost } from "../../observe/monitor/monitor.ts";
 import { storeInRam } from "../../observe/monitor/store.ts";
+import { isAnswering } from "../../view/members/poolFacts.ts";
+import type { PoolEvent } from "../../view/pool/event.ts";
 import type { Condition } from "../../view/report/background.ts";
 import type { AttachRequest, PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
@@ -67,6 +69,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   private readonly failedSpares: { guest: LocalSession; pool: PoolAddress; problem: PoolProblem }[] = [];
   private readonly mover = new ServerMover((session) => this.memoryToStart(session.request, session.pool.id));
   private started: readonly LocalSession[] = [];
+  private readonly unlogged: { session: LocalSession; events: readonly PoolEvent[] }[] = [];
   private phase: "opening" | "open" | "ended" = "opening";
   private timer: NodeJS.Timeout | undefined;
 
@@ -115,6 +118,13 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   save(clusters: readonly (readonly LocalSession[])[]): void {
     this.state?.save(clusters);
     this.monitor.save();
+
+    // The addresses of one pool have the same events.
+    const repeating = clusters.flatMap((all) => all.filter(({ view }) => view && isAnswering(view)).slice(1));
+    const shown = this.list().filter((session) => !repeating.includes(session));
+    this.state?.log(
+      this.unlogged.splice(0).flatMap(({ session, events }) => (shown.includes(session) ? events : [])),
+    );
   }
 
   /** The sessions that are shown as one with `named`: the rest of its federation and, for a guest, its APIs. */
@@ -232,6 +242,8 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     const request = { ...given, memory: this.memoryToStart(given, pool.id) };
     const session = new LocalSession(pool, request, options.attach ?? attachRemembered, options.keepsTrying);
     session.onChange = () => this.renewSoon();
+    if (this.state?.isWatcher === true)
+      session.onEvents = (events) => this.unlogged.push({ session, events });
     this.started = [...this.started.filter(({ hasEnded }) => !hasEnded), session];
     return session;
   }

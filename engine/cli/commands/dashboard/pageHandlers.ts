@@ -35,6 +35,7 @@ export interface PageHandlersOptions {
   readonly readers: () => readonly PoolSource[];
   readonly cluster: () => ReadCluster;
   readonly sendSnapshot: () => void;
+  readonly history: Handlers["history"];
   /** `lanekeeper accept` with the cluster's name. Undefined if nothing is remembered of it. */
   readonly acceptCommand: () => string | undefined;
 }
@@ -44,6 +45,7 @@ export function pageHandlers({
   readers,
   cluster: read,
   sendSnapshot,
+  history,
   acceptCommand,
 }: PageHandlersOptions): Handlers {
   const readerOf = (question: keyof PoolSource) => readers().find((reader) => question in reader);
@@ -51,6 +53,7 @@ export function pageHandlers({
 
   return {
     snapshot: () => Promise.resolve(sendSnapshot()),
+    history,
     agentMetrics: () =>
       readerOf("agentMetrics")?.agentMetrics?.() ??
       Promise.resolve({ kind: "unknown", reason: "No agent's API is read for this pool." }),

@@ -49,6 +49,10 @@ export class PoolPages {
       cluster: () => this.readCluster(),
       acceptCommand: () => cluster.state?.acceptCommand,
       sendSnapshot: () => this.sendSnapshot(),
+      history: () => {
+        const read = cluster.state?.historyToShow() ?? ok(null);
+        return read.ok ? Promise.resolve(read.value) : Promise.reject(new Error(read.error));
+      },
     });
     const served = await servePages(port, (this.statuses()[0] ?? this.info).name, async (message) =>
       typedJson(await answerRequest(handlers, message)),

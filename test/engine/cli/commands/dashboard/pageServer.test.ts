@@ -79,6 +79,7 @@ const handlers = pageHandlers({
   poolOf: (id) => (id === "WAN" ? wan : { view, words }),
   readers: () => [],
   acceptCommand: () => undefined,
+  history: () => Promise.resolve(null),
   cluster: () => expect.unreachable(),
   sendSnapshot: () => undefined,
 });

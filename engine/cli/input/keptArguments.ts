@@ -1,0 +1,40 @@
+/** What `accept` and `history` both take: a cluster that a watcher keeps, and a duration. */
+import path from "node:path";
+import { InvalidArgumentError } from "commander";
+import { listed, t } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { parseGoDurationMs } from "../../base/time.ts";
+import { attachRequest } from "../../io/network/access/clusterAccess.ts";
+import { clustersFolder, keptCluster, keptNames, placeOf, type KeptCluster } from "./keptClusters.ts";
+
+/** As Go writes a duration, or with days. In ms. */
+export function parseDuration(text: string): number {
+  const durationMs = parseGoDurationMs(text.replace(/^([\d.]+)d/, (_, days) => `${24 * Number(days)}h`));
+  if (durationMs === undefined || durationMs <= 0)
+    throw new InvalidArgumentError("Give a duration such as 30m, 4h or 2d.");
+  return durationMs;
+}
+
+export async function findKept(
+  cluster: string,
+  stateDir: string | undefined,
+): Promise<Result<KeptCluster, string>> {
+  const root = clustersFolder(stateDir);
+  const named = keptCluster(root, cluster, []);
+  if (named.index !== undefined) return ok(named);
+
+  const request = await attachRequest(cluster, { plane: "lan", cidr: [] }, {});
+  const byPlace = keptCluster(
+    root,
+    undefined,
+    [cluster, ...(request.ok ? [placeOf(request.value)] : [])],
+    "anyMember",
+  );
+  if (byPlace.index !== undefined) return ok(byPlace);
+
+  const names = keptNames(root);
+  const others = names.length === 0 ? "" : t` It has ${listed(names, 10)}.`;
+  return fail(
+    t`${path.dirname(root)} has no cluster ${cluster}.${others} For a watcher with another folder, add its --state-dir, and run this as its user or as root.`,
+  );
+}

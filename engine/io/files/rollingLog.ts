@@ -1,0 +1,100 @@
+/**
+ * A log of JSON lines that keeps only its newest part. It is a row of files, each named by the time at which it began, such
+ * as `events-1799424000000.jsonl`, so the oldest file tells from when on the log is complete.
+ */
+// eslint-disable-next-line no-restricted-imports -- Appending destroys nothing.
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import path from "node:path";
+import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
+
+const VERSION = 1;
+const DAY_MS = 86_400_000;
+/** A full log has this many files, so that dropping one loses little. */
+const FILES = 32;
+
+export interface LogLimits {
+  readonly keptMs: number;
+  readonly bytesMax: number;
+}
+
+export interface LogPart<Value> {
+  /** Oldest first. */
+  readonly values: readonly Value[];
+  /** All that was added from this time on is among them. Undefined if the log has not begun. */
+  readonly fromMs: number | undefined;
+  /** How many lines were damaged, or of a newer release. */
+  readonly unreadable: number;
+}
+
+interface LogFile {
+  readonly file: string;
+  readonly fromMs: number;
+  readonly size: number;
+}
+
+/** Both methods throw what the file system throws. */
+export class RollingLog<Value> {
+  /** A killed process or a full disk may have left half a line. */
+  private endsWithLine = false;
+
+  constructor(
+    private readonly folder: string,
+    private readonly name: string,
+    private readonly limits: LogLimits,
+  ) {}
+
+  /** Without values, this only begins the log. */
+  add(values: readonly Value[], nowMs: number): void {
+    mkdirSync(this.folder, { recursive: true, mode: 0o700 });
+    const files = this.files();
+    const last = files.at(-1);
+    const goesOn = last && nowMs - last.fromMs < DAY_MS && last.size < this.limits.bytesMax / FILES;
+    const fromMs = goesOn ? last.fromMs : Math.max(Math.round(nowMs), (last?.fromMs ?? 0) + 1);
+
+    const lines = values.map((value) => `${JSON.stringify({ version: VERSION, value })}\n`);
+    const text = (goesOn && !this.endsWithLine && lines.length > 0 ? "\n" : "") + lines.join("");
+    this.endsWithLine &&= lines.length === 0;
+    appendFileSync(path.join(this.folder, `${this.name}-${fromMs}.jsonl`), text, { mode: 0o600 });
+    this.endsWithLine ||= lines.length > 0;
+
+    let bytes = files.reduce((sum, { size }) => sum + size, Buffer.byteLength(text));
+    for (const [at, { file, size }] of files.entries()) {
+      const untilMs = files[at + 1]?.fromMs ?? (goesOn ? Infinity : fromMs);
+      if (untilMs === Infinity || (nowMs - untilMs <= this.limits.keptMs && bytes <= this.limits.bytesMax))
+        break;
+      rmSync(file);
+      bytes -= size;
+    }
+  }
+
+  /** Reads whole files, the newest first, until they reach back to `sinceMs` or have `enough` values. */
+  read(sinceMs: number, enough = Infinity): LogPart<Value> {
+    let part: LogPart<Value> = { values: [], fromMs: undefined, unreadable: 0 };
+    for (const { file, fromMs } of this.files().reverse()) {
+      const lines = readFileSync(file, "utf8").split("\n").filter(Boolean);
+      const values = lines.flatMap((line) => valueIn(line) as Value | []);
+      const unreadable = part.unreadable + lines.length - values.length;
+      part = { values: values.concat(part.values), fromMs, unreadable };
+      if (fromMs <= sinceMs || part.values.length >= enough) break;
+    }
+    return part;
+  }
+
+  /** Oldest first. */
+  private files(): LogFile[] {
+    const names = existsSync(this.folder) ? readdirSync(this.folder) : [];
+    return names
+      .flatMap((each) => {
+        const [, name, fromMs] = /^(\w+)-(\d+)\.jsonl$/.exec(each) ?? [];
+        const file = path.join(this.folder, each);
+        return name === this.name ? { file, fromMs: Number(fromMs), size: statSync(file).size } : [];
+      })
+      .sort((a, b) => a.fromMs - b.fromMs);
+  }
+}
+
+function valueIn(line: string): unknown {
+  const parsed = parseJson(line);
+  const stored = parsed.ok ? asRecord(parsed.value) : undefined;
+  return (field(stored, "version") === VERSION ? field(stored, "value") : undefined) ?? [];
+}
