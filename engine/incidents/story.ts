@@ -19,6 +19,7 @@ import { isProblemKind } from "../view/kinds/problemKinds.ts";
 import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { withoutDatacenter } from "../view/kinds/subject.ts";
+import { isLeaderNamed } from "../view/pool/raft.ts";
 import { stateOf } from "../view/pool/poolView.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { TRACES_MS, type Lead } from "./lead.ts";
@@ -405,7 +406,7 @@ function leadersIn({ survey }: Report): Story["leaders"] {
  * from `10.2.0.4:8300` to `ams-server-2` doesn't count.
  */
 function isAnother(known: string | undefined, leader: string): boolean {
-  return known !== undefined && known !== leader && known.includes(":") === leader.includes(":");
+  return known !== undefined && known !== leader && isLeaderNamed(known) === isLeaderNamed(leader);
 }
 
 function latest(entries: readonly StoryEntry[]): StoryEntry[] {

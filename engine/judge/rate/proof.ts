@@ -5,7 +5,7 @@
 import { hasWanPool } from "../../base/products.ts";
 import { leadershipOf, ownServers, type Survey } from "../../view/cluster/survey.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
-import { isLeaderRead } from "../../view/pool/raft.ts";
+import { isLeaderNamed, isLeaderRead } from "../../view/pool/raft.ts";
 import type { CheckRow } from "../../view/report/report.ts";
 
 /** The rows that lack their proof. */
@@ -38,9 +38,9 @@ export function unprovedRows(
   return rows.filter((row) => !isProved(row)).map(({ check }) => check);
 }
 
-/** A leader goes by its address if no listed server has that. So it is just after a merge, until the agent hears of that. */
+/** The address of a leader that no listed server has. So it is just after a merge, until the agent hears of that. */
 export function unlistedLeader(survey: Survey): string | undefined {
-  return ownServers(survey).find(({ leader = "", running = 0 }) => running > 0 && /:\d+$/.test(leader))
+  return ownServers(survey).find(({ leader = "", running = 0 }) => running > 0 && !isLeaderNamed(leader))
     ?.leader;
 }
 

@@ -8,6 +8,7 @@
  *
  * Fields named `cluster` hold the name of a Consul datacenter or a Nomad region.
  */
+import { portIn } from "../../base/hostPort.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -169,7 +170,7 @@ export interface ServerSummary {
   readonly running: number;
   /** The names of the servers that have failed or left. Gossip may have forgotten their tags. */
   readonly gone?: readonly string[];
-  /** The leader's name, or "" if no server that answered knows one. Undefined if no server has said. */
+  /** The leader's name or address, or "" if no server that answered knows one. Undefined if no server has said. */
   readonly leader: string | undefined;
   /** True if `leader` is "", but the servers that didn't answer us are enough to have elected a leader among themselves. */
   readonly mayHaveLeader?: boolean;
@@ -245,6 +246,11 @@ export type Leadership = Pick<ServerSummary, "cluster" | "leader" | "areFollower
 /** Whether the servers have said who leads, even if nobody does. */
 export function isLeaderRead({ leader }: Leadership): boolean {
   return leader !== undefined;
+}
+
+/** A leader goes by its address as long as no listed server has that. */
+export function isLeaderNamed(leader: string): boolean {
+  return portIn(leader) === undefined;
 }
 
 /** Whether the servers themselves, or Autopilot, have said who follows the leader. */
