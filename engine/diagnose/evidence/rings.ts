@@ -39,7 +39,9 @@ function liveRings(evidence: Evidence): SeenRing[] {
   const held = copies.flatMap((copy) => copy.rings.map((ring) => ({ ring, copy })));
 
   return [...groupBy(held, ({ ring }) => ring.role).values()].flatMap((all) => {
-    const [worst] = [...all].sort(worstFirst);
+    // In a split, one side may lack a whole component. That is news only if the component holds the data.
+    const inUse = all.filter((each) => ownsData(each.ring) || workingIn(each).length > 0);
+    const [worst] = [...(inUse.length > 0 ? inUse : all)].sort(worstFirst);
     if (worst === undefined) return [];
 
     const { ring, copy } = worst;
@@ -78,6 +80,10 @@ function unlistedIn({ ring, copy }: Held, { stores }: Evidence): Set<string> | u
   return canTell
     ? new Set(ring.instances.filter((each) => !isListed(each)).map(({ name }) => name))
     : undefined;
+}
+
+function ownsData({ role }: CopiedRing): boolean {
+  return ringOfRole(role)?.partitions !== undefined;
 }
 
 /** A copy with trouble comes first, and of those a distributor's. The dead of two copies never add up. */

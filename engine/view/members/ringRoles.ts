@@ -24,6 +24,8 @@ interface Ring {
   readonly role: string;
   /** The only product that has this key. */
   readonly system?: string;
+  /** The products that can't do without an instance of this ring, if they have it. */
+  readonly neededBy?: readonly string[];
   /** The HTTP pages on which the products show it. */
   readonly pages: readonly string[];
   /** The component that serves these pages, if its own instances don't. */
@@ -56,11 +58,17 @@ const RINGS: readonly Ring[] = [
     shownBy: "distributor",
     partitions: { key: "ingester-partitions", system: "mimir", page: "/ingester/partition-ring" },
   },
-  { key: "distributor", role: "distributor", pages: ["/distributor/ring"] },
-  { key: "compactor", role: "compactor", pages: ["/compactor/ring"] },
+  { key: "distributor", role: "distributor", neededBy: ["loki", "mimir"], pages: ["/distributor/ring"] },
+  { key: "compactor", role: "compactor", neededBy: ["loki", "mimir"], pages: ["/compactor/ring"] },
   { key: "rulers", role: "ruler", system: "loki", pages: ["/ruler/ring"] },
-  { key: "scheduler", role: "scheduler", system: "loki", pages: ["/scheduler/ring"] },
-  { key: "index-gateway", role: "index-gateway", system: "loki", pages: ["/indexgateway/ring"] },
+  { key: "scheduler", role: "scheduler", system: "loki", neededBy: ["loki"], pages: ["/scheduler/ring"] },
+  {
+    key: "index-gateway",
+    role: "index-gateway",
+    system: "loki",
+    neededBy: ["loki"],
+    pages: ["/indexgateway/ring"],
+  },
   { key: "pattern-ring", role: "pattern-ingester", system: "loki", pages: ["/pattern/ring"] },
   { key: "ingest-limits", role: "ingest-limits", system: "loki", pages: ["/ingest-limits/ring"] },
   {
@@ -77,11 +85,24 @@ const RINGS: readonly Ring[] = [
     pages: ["/metrics-generator/ring"],
   },
   { key: "backend-worker", role: "backend-worker", system: "tempo", pages: ["/backend-worker/ring"] },
-  { key: "store-gateway", role: "store-gateway", system: "mimir", pages: ["/store-gateway/ring"] },
-  { key: "query-scheduler", role: "scheduler", pages: ["/query-scheduler/ring"] },
+  {
+    key: "store-gateway",
+    role: "store-gateway",
+    system: "mimir",
+    neededBy: ["mimir"],
+    pages: ["/store-gateway/ring"],
+  },
+  { key: "query-scheduler", role: "scheduler", neededBy: ["mimir"], pages: ["/query-scheduler/ring"] },
   { key: "alertmanager", role: "alertmanager", system: "mimir", pages: ["/multitenant_alertmanager/ring"] },
   { key: "overrides-exporter", role: "overrides-exporter", pages: ["/overrides-exporter/ring"] },
-  { key: "querier", role: "querier", system: "mimir", pages: ["/querier/ring"], shownBy: "query-frontend" },
+  {
+    key: "querier",
+    role: "querier",
+    system: "mimir",
+    neededBy: ["mimir"],
+    pages: ["/querier/ring"],
+    shownBy: "query-frontend",
+  },
   {
     key: "usage-tracker-instances",
     role: "usage-tracker",
@@ -124,6 +145,11 @@ export function ringsOfKeys(keys: readonly string[]): KnownRing[] {
 /** The ring whose instances own the partitions under this key. */
 export function ownersOfKey(key: string): KnownRing | undefined {
   return RINGS.find(({ partitions }) => partitions !== undefined && endsIn(key, partitions.key));
+}
+
+/** The products that fail if no instance of the ring under this key runs. */
+export function systemsThatNeed(key: string): readonly string[] {
+  return ringsIn(ringBit(key)).flatMap(({ neededBy = [] }) => neededBy);
 }
 
 export function ringOfRole(role: string): KnownRing | undefined {

@@ -27,10 +27,7 @@ export interface RingCopy {
   readonly lacksPartitions?: true;
 }
 
-/**
- * A ring whose HTTP page couldn't be read. That is reported only for the ingesters' ring, and for rings that were read
- * before.
- */
+/** A ring that exists, but was read neither from its HTTP page nor from the gossiped store. */
 export interface UnreadRing {
   readonly role: string;
   /** Whether the member has shown this ring before. */

@@ -41,12 +41,16 @@ import type { Tunnel } from "../transport/tunnel.ts";
  * restarted in another role.
  */
 const RETRY_EVERY_READS = 12;
+/** The most rings that are read from the gossiped store. Each costs a request in every poll. */
+const STORED_MAX = 30;
 
 export class RingAgent implements ApiAgent {
   /** The paths of ring pages that recently gave 404, and are skipped for now. */
   private readonly absent = new Set<string>();
   /** By role, such as "compactor": the URL of each ring page that has been read at least once. */
   private readonly shown = new Map<string, string>();
+  /** The keys of the rings that have been read from the gossiped store at least once. */
+  private readonly stored = new Set<string>();
   private reads = 0;
   /** Set once /metrics has been read. `replicas` is the replication factor, which only a distributor shows there. */
   private factor: { readonly replicas: number | undefined } | undefined;
@@ -165,13 +169,14 @@ export class RingAgent implements ApiAgent {
   ): Promise<{ pages: RingPageRead[]; unread: UnreadRing[] }> {
     const pages: RingPageRead[] = [];
     const unread: UnreadRing[] = [];
-    for (const key of keys) {
+    for (const [at, key] of keys.entries()) {
       const known = ringOfRole(ringsOfKeys([key])[0]?.role ?? key);
       if (known?.partitions !== undefined || shown.some(({ ring }) => ring.role === known?.role)) continue;
 
-      const body = await this.readPage(storedRingPath(key));
+      const body = at < STORED_MAX ? await this.readPage(storedRingPath(key)) : "";
       const rings = readStoredRing(this.reporter, key, body, summary?.members ?? new Map(), nowMs);
-      if (rings === undefined && known === undefined) unread.push({ role: key, isLost: false });
+      if (rings === undefined) unread.push({ role: known?.role ?? key, isLost: this.stored.has(key) });
+      else this.stored.add(key);
       pages.push(...(rings ?? []).map((ring) => ({ ring, ages: new Map<string, number>() })));
     }
     return { pages, unread };

@@ -17,6 +17,7 @@ import {
   startOfPeer,
   systemOfName,
   systemOfRings,
+  systemsThatNeed,
   takesWrites,
 } from "../../../view/members/ringRoles.ts";
 import {
@@ -121,7 +122,7 @@ export function matchRings(
 
   for (const each of instances) if (each.state === "left") addTo(byKey, each.key, asEntry(each, 0));
 
-  for (const key of neededKeys(store, members)) usedKeys.add(key);
+  for (const key of neededKeys(store, members, usedKeys)) usedKeys.add(key);
   const used = strays.filter(({ key }) => usedKeys.has(key)).slice(0, STRAYS_MAX);
   const queried = queriedPartitions(store, members, running);
   // Distributors need the ingesters' ring even if no ingester runs.
@@ -140,9 +141,19 @@ export function matchRings(
   };
 }
 
-/** Queries of Mimir need a store-gateway, so that ring counts even if none runs. */
-function neededKeys({ keys }: RingStore, members: RingSummary["members"]): string[] {
-  return mayRun("mimir", members) ? keys.filter((key) => ringRoles(ringBit(key)) === "store-gateway") : [];
+/**
+ * A ring in which nothing runs may be what a merge has left behind. It still counts if this product needs it, and doesn't use
+ * it under another key.
+ */
+function neededKeys(
+  { keys }: RingStore,
+  members: RingSummary["members"],
+  used: ReadonlySet<string>,
+): string[] {
+  const usedBits = new Set([...used].map(ringBit));
+  return keys.filter(
+    (key) => !usedBits.has(ringBit(key)) && systemsThatNeed(key).some((system) => mayRun(system, members)),
+  );
 }
 
 /** `running` has the members that run each instance. */

@@ -8,9 +8,6 @@ import { INSTANCE_STATES, type RingInstance } from "../../../protocol/wire/ringS
 import type { CopiedRing } from "../../../view/pool/ringCopy.ts";
 import { copyOf, matchRings, type RingSummary } from "./ringSummary.ts";
 
-/** Each costs a request in every poll. */
-const RINGS_MAX = 30;
-
 export interface GossipedRings {
   readonly keys: readonly string[];
   /** The member's clock, ms since 1970; 0 if the page doesn't have it. */
@@ -24,7 +21,7 @@ export function gossipedRings(membersPage: string): GossipedRings {
   const keys = Object.entries(asRecord(field(page, "Store")) ?? {})
     .filter(([, value]) => field(asRecord(value), "CodecID") === "ringDesc")
     .map(([key]) => key);
-  return { keys: keys.slice(0, RINGS_MAX), nowMs: isoMs(asText(field(page, "Now")) ?? "") ?? 0 };
+  return { keys, nowMs: isoMs(asText(field(page, "Now")) ?? "") ?? 0 };
 }
 
 export function storedRingPath(key: string): string {
@@ -40,7 +37,8 @@ export function readStoredRing(
   nowMs: number,
 ): readonly CopiedRing[] | undefined {
   const json = parseJson(body);
-  const entries = json.ok ? asRecord(field(asRecord(json.value), "ingesters")) : undefined;
+  const listed = json.ok ? field(asRecord(json.value), "ingesters") : undefined;
+  const entries = listed === null ? {} : asRecord(listed);
   if (entries === undefined) return undefined;
 
   const instances = Object.entries(entries).map(([id, value]): RingInstance => {

@@ -122,6 +122,17 @@ it("judges a ring whose page this member doesn't serve, and forgets on a member 
   );
 });
 
+it("gives no all-clear if a gossiped ring can be read in neither way", async () => {
+  const [url = ""] = await serveRing("before-split", MIMIR.slice(0, 1), (pages) => ({
+    ...pages,
+    "/memberlist":
+      pages["/memberlist"]?.replace('"Store":{', '$&"store-gateway":{"CodecID":"ringDesc"},') ?? "",
+  }));
+  const { status, stdout } = await check(url);
+  expect(stdout).toContain("the store-gateway ring");
+  expect(status).toBe(2);
+});
+
 it("forgets the other cluster's instances in each ring after a separation", async () => {
   const [url = ""] = await serveRing("cut-apart", LOKI);
   const { stdout } = await runInProcess("force-leave", "loki-3", "--from", url);

@@ -124,6 +124,30 @@ it.each([
   );
 });
 
+it.each([
+  ["store-gateway", "collectors/querier", 1],
+  ["store-gateway", "collectors/distributor", 1],
+  ["index-gateway", "collectors/compactor", 1],
+  ["index-gateway", "collectors/querier", 0],
+  ["live-store", "collectors/distributor", 0],
+  ["store-gateway", "rulers/ring", 0],
+  ["store-gateway", "other/store-gateway", 0],
+])("beside a running %s, a dead last instance in %s makes %i findings", (runningKey, deadKey, count) => {
+  const [rows, store] = captured("healthy-loki-0");
+  const running = (store?.instances ?? []).filter(({ key }) => key === "collectors/distributor");
+  const dead = running.slice(0, 1).map((each) => ({
+    ...each,
+    key: deadKey,
+    id: "last-0",
+    address: "10.1.0.9:9095",
+    heartbeatMs: each.heartbeatMs - 110_000,
+  }));
+  const instances = [...running.map((each) => ({ ...each, key: runningKey })), ...dead];
+  expect(found(viewOf([rows, store && { ...store, keys: [runningKey, deadKey], instances }]))).toHaveLength(
+    count,
+  );
+});
+
 it("finds Tempo's partition without an owner, although no live-store is left", () => {
   const [rows, store] = captured("healthy-tempo-live-store-0");
   const instances = (store?.instances ?? []).filter(({ key }) => !key.endsWith("live-store"));
