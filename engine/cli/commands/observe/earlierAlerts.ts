@@ -39,19 +39,18 @@ const stored = v.object({
   owner: v.object({ label: v.string(), ofMesh: v.optional(v.string()), marks: texts }),
 });
 
-/** All labels of releases 0.1 and 0.2. An alert with labels that we never set is Prometheus's. */
-const releasedLabels = {
-  alertname: v.picklist(Object.values(ALERT_NAMES)),
-  severity: v.string(),
-  pool: v.string(),
-  finding: v.string(),
-};
-
 const state = v.pipe(v.string(), v.parseJson(), stored);
 
 /** Source: Alertmanager's api/v2/openapi.yaml, gettableAlert. */
 const alert = v.object({
-  labels: v.strictObject({ ...releasedLabels, cluster: v.string() }),
+  // An alert with labels that we never set is Prometheus's.
+  labels: v.strictObject({
+    alertname: v.picklist(Object.values(ALERT_NAMES)),
+    severity: v.string(),
+    cluster: v.string(),
+    pool: v.string(),
+    finding: v.string(),
+  }),
   annotations: v.union([
     v.object({ summary: v.string(), watcher_state: state }),
     // Release 0.3.
@@ -59,8 +58,6 @@ const alert = v.object({
   ]),
   startsAt: v.pipe(v.string(), v.transform(Date.parse), v.finite()),
 });
-
-const alertWithoutCluster = v.object({ labels: v.strictObject(releasedLabels) });
 
 /** The alerts among Alertmanager's that a watcher can take over. Those of a newer release are left alone. */
 export function parseEarlierAlerts(answer: unknown): EarlierAlert[] {
@@ -82,9 +79,4 @@ export function parseEarlierAlerts(answer: unknown): EarlierAlert[] {
       endsAtMs: 0,
     };
   });
-}
-
-/** The pools that have alerts of release 0.1 or 0.2. Nothing shows whose those are, so no watcher may end them. */
-export function poolsWithOldAlerts(answer: unknown): string[] {
-  return (asList(answer) ?? []).flatMap((each) => (v.is(alertWithoutCluster, each) ? each.labels.pool : []));
 }

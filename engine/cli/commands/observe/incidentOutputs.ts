@@ -42,8 +42,7 @@ export class IncidentOutputs {
     private readonly options: PoolPrintOptions & WebhookOptions,
     receivers: readonly AlarmReceiver[],
   ) {
-    const pools = cluster.named.map((session) => naming.nameOf(session));
-    this.webhooks = new Webhooks(receivers, pools, options.clusterName, cluster.state?.pages);
+    this.webhooks = new Webhooks(receivers, options.clusterName, cluster.state?.pages);
   }
 
   renew(): void {

@@ -5,7 +5,7 @@ import type { Report } from "../../../view/report/report.ts";
 import { warn } from "../../terminal.ts";
 import type { Alarm } from "./alarmFormats.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
-import { parseEarlierAlerts, poolsWithOldAlerts, type EarlierAlert } from "./earlierAlerts.ts";
+import { parseEarlierAlerts, type EarlierAlert } from "./earlierAlerts.ts";
 import { isSameAlert, Pager, type EventOrigin, type KeptPages } from "./pager.ts";
 
 /** Between two attempts to read the earlier alerts. */
@@ -18,10 +18,8 @@ export class Webhooks {
   private readonly listed: EarlierAlert[] = [];
   private unclaimed: readonly EarlierAlert[] = [];
 
-  /** `pools` are the names of the pools that the user gave. */
   constructor(
     receivers: readonly AlarmReceiver[],
-    private readonly pools: readonly string[],
     clusterName: string | undefined,
     store?: Store<Record<string, unknown>>,
   ) {
@@ -73,7 +71,7 @@ export class Webhooks {
 
   private async readEarlier(receiver: AlarmReceiver, isFirstTry: boolean): Promise<void> {
     const answer = await receiver.list();
-    if (answer.ok) return this.addEarlier(receiver, answer.value);
+    if (answer.ok) return this.addEarlier(answer.value);
 
     if (isFirstTry)
       warn(
@@ -82,7 +80,7 @@ export class Webhooks {
     setTimeout(() => void this.readEarlier(receiver, false), LIST_AGAIN_MS).unref();
   }
 
-  private addEarlier({ name }: AlarmReceiver, answer: unknown): void {
+  private addEarlier(answer: unknown): void {
     // A receiver that answers late may still have alerts that this process has ended.
     const news = parseEarlierAlerts(answer).filter(
       ({ labels, startsAtMs }) =>
@@ -90,10 +88,5 @@ export class Webhooks {
     );
     this.listed.push(...news);
     this.unclaimed = [...this.unclaimed, ...news];
-
-    if (poolsWithOldAlerts(answer).some((pool) => this.pools.includes(pool)))
-      warn(
-        `${name} has alerts of an older Lanekeeper for this address. They name no cluster, so this watcher won't end them. They expire 24 hours after their own watcher has stopped.`,
-      );
   }
 }

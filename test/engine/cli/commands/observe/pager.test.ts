@@ -2,10 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fail, ok } from "../../../../../engine/base/result.ts";
 import { ALARM_FORMATS, type Alarm } from "../../../../../engine/cli/commands/observe/alarmFormats.ts";
-import {
-  parseEarlierAlerts,
-  poolsWithOldAlerts,
-} from "../../../../../engine/cli/commands/observe/earlierAlerts.ts";
+import { parseEarlierAlerts } from "../../../../../engine/cli/commands/observe/earlierAlerts.ts";
 import { Pager } from "../../../../../engine/cli/commands/observe/pager.ts";
 import { inherit } from "../../../../../engine/incidents/track.ts";
 import { MergedWatch, QUEUE } from "../../../judge/gather/mergedWatch.ts";
@@ -231,7 +228,6 @@ describe("a receiver that keeps alarms", () => {
       labels: { alertname: "GossipPoolsMixed", severity: "critical", cluster: "prod", pool: "dc1" },
     };
     const all = [...old, ...stored, ofPrometheus, null];
-    expect(poolsWithOldAlerts(all)).toHaveLength(old.length);
 
     const { see, takeOver, sent } = alarmWith("alertmanager");
     takeOver(all);

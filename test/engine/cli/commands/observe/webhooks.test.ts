@@ -25,11 +25,7 @@ it("ends an earlier alert at every receiver, whichever has listed it, while anot
   const hang = () => new Promise<never>(() => undefined);
   const dead = { ...holding("dead", []), list: hang, send: hang };
 
-  const webhooks = new Webhooks(
-    [dead, holding("a", stored), holding("b", stored), holding("c", [])],
-    [],
-    "prod",
-  );
+  const webhooks = new Webhooks([dead, holding("a", stored), holding("b", stored), holding("c", [])], "prod");
   await vi.advanceTimersByTimeAsync(1);
   expect(webhooks.takeOver(({ owner }) => owner.label === "staging")).toEqual([]);
 
