@@ -42,8 +42,8 @@ type Out = Outbox<PushPullEvent>;
 
 /** After this many answers that don't belong to the pool, an address is no longer asked. */
 const MISFITS_MAX = 2;
-/** Of their addresses, which in a cloud keep passing to other pools. */
-const MISFITS_KEPT = 1_000;
+/** How many addresses are remembered for an odd answer. In a cloud, they keep passing to other pools. */
+const ADDRESSES_KEPT = 1_000;
 /** By this time, ms, TCP has tried twice to connect. */
 const OPEN_MS_MAX = 2_500;
 
@@ -125,6 +125,7 @@ export class GuestPushPulls {
     const isRepeatedError = isError && this.keyFollowed.has(endpoint.text);
     const hasSwitchedKey = !isRepeatedError && this.followKey(framing);
     if (isError && hasSwitchedKey) {
+      if (this.keyFollowed.size >= ADDRESSES_KEPT) this.keyFollowed.clear();
       this.keyFollowed.add(endpoint.text);
       return;
     }
@@ -204,7 +205,7 @@ export class GuestPushPulls {
   private misfit(now: Instant, read: Read, out: Out): void {
     const { text } = read.endpoint;
     const count = (this.misfits.get(text) ?? 0) + 1;
-    if (this.misfits.size >= MISFITS_KEPT) this.misfits.clear();
+    if (this.misfits.size >= ADDRESSES_KEPT) this.misfits.clear();
     this.misfits.set(text, count);
 
     // An agent that has just started under a new name lists only itself, until it has joined.

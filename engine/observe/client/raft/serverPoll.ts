@@ -38,6 +38,9 @@ export interface HeardSuspicion {
   readonly suspect: string;
 }
 
+/** Beyond this many, the addresses of servers that are no longer listed are forgotten. */
+const ADDRESSES_KEPT = 100;
+
 interface Connection {
   readonly server: Member;
   state: "opening" | "open" | "called" | "hasAnswered";
@@ -104,6 +107,7 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
     this.startedAt = now;
     this.nextRoundAt = now + ROUND_MS;
 
+    this.forgetUnlisted();
     const servers = this.serversToAsk(now, out);
     this.serverNames = servers.map(({ name }) => name);
 
@@ -182,6 +186,14 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
       [...latest.values()].sort((a, b) => compareNames(a.reporter, b.reporter)),
       now,
     );
+  }
+
+  /** Servers may be replaced at ever new addresses. */
+  private forgetUnlisted(): void {
+    if (this.refusing.size + this.frozen.size < ADDRESSES_KEPT) return;
+    const listed = new Set(this.listMembers().filter(isServer).map(rpcAddressOf));
+    for (const addresses of [this.refusing, this.frozen])
+      for (const address of addresses) if (!listed.has(address)) addresses.delete(address);
   }
 
   private mayAsk(member: Member): boolean {

@@ -27,6 +27,11 @@ function refusal(of: Roster, sides = SIDES): unknown {
     : { kind: policy.error.kind, members: policy.error.members.map(({ name }) => name) };
 }
 
+it("writes no rules from a list that was cut at our limit", () => {
+  const exceededLimit = { kind: "tooLarge", message: "The limit is 4 members.", advice: "" } as const;
+  expect(refusal({ ...mergedRoster(), exceededLimit })).toEqual({ kind: "cutList", members: [] });
+});
+
 describe("a cut between two datacenters", () => {
   it("drops on each side what the other side's addresses send to this side's own gossip ports", () => {
     const shown = policyOf(mergedRoster()).statements.map(({ on, from, traffic }) => ({

@@ -203,6 +203,12 @@ describe("what was read", () => {
     const stateIn = (partial: object): unknown =>
       observeView(view, some, 0, [{ ...asked, states: without, ...partial }]).lists[0]?.stateOf(1);
     expect([stateIn({}), stateIn({ partial: "ACLs hide others" })]).toEqual([undefined, "unknown"]);
+    const cut = {
+      ...view,
+      problems: [{ kind: "tooLarge", message: "The limit is 4.", advice: "" }],
+    } as const;
+    expect(observeView(cut, some, 0, [{ ...asked, states: without }]).lists[0]?.stateOf(1)).toBe("unknown");
+    expect(rosterOfView(cut).exceededLimit).toBe(cut.problems[0]);
     const later = observeView(view, some, 3_600_000);
     expect(later.lists.map(({ atMs }) => atMs + 3_600_000)).toEqual(seen.lists.map(({ atMs }) => atMs));
   });
