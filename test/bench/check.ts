@@ -1,5 +1,6 @@
 /** `check-pool URL` against the three commands of Consul that it stands for, on an idle and healthy cluster. */
 import { execFile, spawnSync } from "node:child_process";
+import { createServer, request, type Server } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { findAgent } from "../support/agents/agents.ts";
@@ -10,6 +11,9 @@ import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
 const PAIRS = 15;
+const WAN_MS = 80;
+/** Asking the servers and other datacenters may cost this much. */
+const RATIO_MAX = 1.25;
 const CONSUL = findAgent("consul") ?? "consul";
 const ipOf = (agent: number): string => `${LOOPBACK}.1.${agent}`;
 const url = `http://${ipOf(1)}:8500`;
@@ -21,8 +25,21 @@ async function millisecondsOf(program: string, words: readonly string[]): Promis
   return performance.now() - startedAt;
 }
 
-function checkWith(dist: string): Promise<number> {
-  return millisecondsOf(process.execPath, [`${dist}/lanekeeper.cjs`, "check-pool", url]);
+function checkWith(dist: string, address = url): Promise<number> {
+  return millisecondsOf(process.execPath, [`${dist}/lanekeeper.cjs`, "check-pool", address]);
+}
+
+/** Stands before an agent's API, at port 8599, and delays each request that the agent forwards to another datacenter. */
+function slowWan(ip: string): Server {
+  return createServer((asked, answer) => {
+    const pass = (): void => {
+      const onward = request({ host: ip, port: 8500, path: asked.url, headers: asked.headers }, (got) =>
+        got.pipe(answer.writeHead(got.statusCode ?? 502, got.headers)),
+      );
+      asked.pipe(onward.on("error", () => answer.destroy()));
+    };
+    setTimeout(pass, /[?&]dc=dc[23]/.test(asked.url ?? "") ? WAN_MS : 0);
+  }).listen(8599, ip);
 }
 
 const version = /v([\d.]+)/.exec(spawnSync(CONSUL, ["version"], { encoding: "utf8" }).stdout)?.[1] ?? "";
@@ -31,6 +48,7 @@ const autopilot = version.startsWith("1.8.") ? "get-config" : "state";
 const commands = ["members", "operator raft list-peers", `operator autopilot ${autopilot}`];
 
 const agents: RunningAgent[] = [];
+const proxies = [1, 2, 3].map(ipOf).map(slowWan);
 try {
   for (const at of [1, 2, 3, 4, 5]) {
     const role = at <= 3 && { server: true, bootstrapExpect: 3 };
@@ -64,7 +82,16 @@ try {
     beside: `${(ours / theirs).toFixed(2)} × three commands of Consul ${version} (${theirs.toFixed(0)} ms)`,
   });
 
-  await compareWithEarlierBuild("the same", checkWith);
+  await compareWithEarlierBuild("the same", checkWith, RATIO_MAX);
+
+  for (const at of [2, 3]) {
+    const place = { name: `far-${at}`, ip: `${LOOPBACK}.${at}.1`, datacenter: `dc${at}` };
+    agents.push(await startAgent("consul", { ...place, server: true, bootstrapExpect: 1, joinWan: ipOf(1) }));
+  }
+  await sleep(30_000);
+  const checkFar = (dist: string): Promise<number> => checkWith(dist, `http://${ipOf(1)}:8599`);
+  await compareWithEarlierBuild(`with three datacenters at ${WAN_MS} ms`, checkFar, RATIO_MAX);
 } finally {
+  for (const proxy of proxies) proxy.close();
   await Promise.all(agents.map((agent) => agent.stop()));
 }

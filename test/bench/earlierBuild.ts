@@ -1,14 +1,14 @@
-/** With BENCH_BEFORE, the `dist` folder of an earlier build, a benchmark fails if this build takes over a tenth longer. */
+/** With BENCH_BEFORE, the `dist` folder of an earlier build, a benchmark fails if this build takes longer than it may. */
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
 const PAIRS = 41;
-const RATIO_MAX = 1.1;
 
 /** `timeWith` runs the command of a `dist` folder, and returns its ms. The builds take turns in going first. */
 export async function compareWithEarlierBuild(
   what: string,
   timeWith: (dist: string) => number | Promise<number>,
+  ratioMax = 1.1,
 ): Promise<void> {
   const earlier = process.env["BENCH_BEFORE"];
   if (earlier === undefined) return;
@@ -24,5 +24,5 @@ export async function compareWithEarlierBuild(
     measured: `${now.toFixed(0)} ms`,
     beside: `${(now / before).toFixed(2)} × its ${before.toFixed(0)} ms`,
   });
-  if (now > RATIO_MAX * before) process.exitCode = 1;
+  if (now > ratioMax * before) process.exitCode = 1;
 }

@@ -23,6 +23,7 @@ const PROGRAMS = [
   "suspicions",
   "dashboard",
   "memory",
+  "history",
   "text",
   "health",
   "links",
