@@ -112,7 +112,7 @@ export const CAUSES: readonly Cause[] = [
     example: "Node name web-3 is reserved by node c5dc5b48 with name web-3 (10.1.0.3)",
     means:
       "The catalog has {member} under another node ID ({id}) and considers it healthy. Either the host was rebuilt under its old name, or two agents have the same name.",
-    todo: "If it is the same host, deregister the old node in the catalog. The agent then registers again. If there are two hosts, rename one.",
+    todo: "{deregisterOld}",
     source: "consul agent/consul/state/catalog.go, ensureNoNodeWithSimilarNameTxn",
   },
   {

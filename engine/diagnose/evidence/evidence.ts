@@ -84,6 +84,14 @@ export interface NameClaim {
   readonly sinceMs: number | undefined;
 }
 
+/** A living member whose name Consul's catalog has under another node ID. */
+export interface ReservedName {
+  readonly name: string;
+  /** The member's `id` tag. */
+  readonly id: string;
+  readonly catalogId: string;
+}
+
 /** A name of a failed or left member that lists had dropped and now contain again. */
 export interface Return {
   readonly name: string;
@@ -186,6 +194,7 @@ export interface Evidence extends RingReadings {
   readonly pods: readonly PodList[];
   readonly oneSided: readonly OneSided[];
   readonly claims: readonly NameClaim[];
+  readonly reservedNames: readonly ReservedName[];
   readonly returns: readonly Return[];
   /** How a watched pool differs from the clusters that were seen earlier. */
   readonly surprises: readonly Surprise[];
@@ -210,6 +219,7 @@ export const NO_EVIDENCE: Evidence = {
   pods: [],
   oneSided: [],
   claims: [],
+  reservedNames: [],
   returns: [],
   surprises: [],
   signals: [],

@@ -21,6 +21,7 @@ import { raftInLogs } from "../detectors/raftInLogs.ts";
 import { mixedPeerIds, sharedRaft, strayRaftPeer } from "../detectors/raftPeers.ts";
 import { refusedJoins } from "../detectors/refusedJoins.ts";
 import { reusedAddress, stuckPods, twoReleases } from "../detectors/releases.ts";
+import { reservedName } from "../detectors/reservedName.ts";
 import { ringInstances } from "../detectors/ringInstances.ts";
 import { ringLogs } from "../detectors/ringLogs.ts";
 import { ringMembers } from "../detectors/ringMembers.ts";
@@ -76,6 +77,7 @@ export const DETECTORS: readonly Detector[] = [
   ringInstances,
   nameConflict,
   sharedNodeId,
+  reservedName,
   reusedAddress,
   joinService,
   sharedAddress,

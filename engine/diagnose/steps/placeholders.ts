@@ -23,7 +23,9 @@ import type { FailureError } from "../evidence/failure.ts";
 import { listPeers } from "../model/checks.ts";
 import { stepForMergedRaft } from "./firstStep.ts";
 import { replaceKey } from "./healthSteps.ts";
+import { deregisterOld } from "./identitySteps.ts";
 import { ingestersPage, ownAddress, ringAddress, setting } from "./layerSteps.ts";
+import { inFull } from "./stepParts.ts";
 import { copyIfSo } from "./steps.ts";
 
 /**
@@ -60,7 +62,7 @@ export function usuallyOfError(error: FailureError | undefined, kind: ProductId)
 
 /** Fills in a text that has only placeholders of `OF_PRODUCT`. */
 export function inWordsOf(kind: ProductId, text: string): Message {
-  return sentenceOf(text, (name) => OF_PRODUCT[name]?.(kind, "") ?? "");
+  return sentenceOf(text, (name) => OF_PRODUCT[name]?.(kind, "", "") ?? "");
 }
 
 /**
@@ -72,8 +74,11 @@ function ofRaft(words: (product: RaftProduct) => string | number): (kind: Produc
     hasRaft(kind) ? String(words(raftProductOf(kind))) : msg`${words(CONSUL)} (Nomad: ${words(NOMAD)})`;
 }
 
-/** The placeholders that depend on the product, by name. `line` is the text of the log message, or "". */
-export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line: string) => Message>>> = {
+/** `line` is the text of the log message, and `member` the member that it names. Both can be "". */
+type Placeholder = (kind: ProductId, line: string, member: string) => Message;
+
+/** The placeholders that depend on the product, by name. */
+export const OF_PRODUCT: Readonly<Partial<Record<string, Placeholder>>> = {
   /**
    * `saveRaft` is the whole first step for two clusters that share one Raft. `copyRaft` is only its first part, worded
    * to follow a condition: "In that case, copy Raft's folder on every server, now: …".
@@ -101,6 +106,7 @@ export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line:
   replaceData: (kind) =>
     msg`Only if \`${listPeers(kind)}\` shows that the other servers have a leader while this one is stopped, move its data directory aside and start it. Let it become a voter before you touch the next.`,
   ownAddress: (kind) => ownAddress(kind),
+  deregisterOld: (_kind, _line, member) => inFull(deregisterOld([member])),
   replaceKey,
   planRing: () => CLI.planRing,
   listPeers,

@@ -24,6 +24,7 @@ import { isRaftAtRisk, type StepSituation } from "../model/finding.ts";
 import { raftBetween } from "../model/raftGroups.ts";
 import { namesOf } from "../model/words.ts";
 import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
+import { deregisterOld } from "./identitySteps.ts";
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
 import { correctStart } from "./startStep.ts";
 import { isRing, type Pool } from "../model/pools.ts";
@@ -33,6 +34,7 @@ import {
   inFull,
   pointer,
   say,
+  targetOf,
   whereToRun,
   type ScopedStepPart,
   type Parts,
@@ -268,6 +270,8 @@ export const FIRST = {
     ),
     caution(msg`A cloned server needs an empty data directory.`),
   ],
+  deregisterOld: (situation) =>
+    deregisterOld(situation.members?.map(({ name }) => name) ?? [], targetOf(situation)),
   stopTogether: [
     caution(
       msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft.`,

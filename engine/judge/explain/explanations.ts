@@ -67,6 +67,7 @@ const IDENTITIES = [
   "sharedAddress",
   "renamed",
   "sharedNodeId",
+  "reservedName",
   "strayInstance",
 ] as const;
 /** A ring's writes or queries fail. */
@@ -107,6 +108,10 @@ export const EXPLANATIONS: readonly Explanation[] = [
     share: "datacenter",
     evenIfPossible: true,
   },
+
+  // The catalog's node is then the other agent's, and must not be deregistered.
+  { causes: WERE_MERGED, effects: ["reservedName"], share: "datacenter" },
+  { causes: ["nameConflict"], effects: ["reservedName"], share: "members" },
 
   // To undo a merge, a runbook cuts the sides apart on purpose, and gives them different keys. That looks like a split,
   // or like members that are down.

@@ -286,6 +286,17 @@ export function readFailedNodes(text: string): Result<readonly string[], string>
   return ok(ofAgents.flatMap((check) => asText(field(check, "Node")) || []).sort());
 }
 
+/** `/v1/catalog/nodes`: the ID of each node by its name, both in lower case, since Consul ignores the case. */
+export function readNodeIds(text: string): Result<ReadonlyMap<string, string>, string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const nodes = asList(json.value)?.map(asRecord);
+  if (nodes === undefined) return fail(t`the body is no list of nodes`);
+
+  const lower = (value: unknown): string => (asText(value) ?? "").toLowerCase();
+  return ok(new Map(nodes.map((node) => [lower(field(node, "Node")), lower(field(node, "ID"))])));
+}
+
 /** `/v1/coordinate/nodes`: by node name, seconds. Entries that are no coordinates are left out. */
 export function readCoordinates(
   text: string,

@@ -222,6 +222,13 @@ export const KINDS = {
     nature: "fault",
     step: "renewNodeId",
   },
+  reservedName: {
+    title: msg`Refused by the catalog`,
+    check: "members",
+    nature: "fault",
+    endsAtOnce: true,
+    step: "deregisterOld",
+  },
   foreignEndpoint: {
     title: msg`A Service leads to another pool`,
     check: "merges",

@@ -119,6 +119,11 @@ export const autopilot: Route = (model, server) => {
   return json({ Healthy, FailureTolerance: Math.max(0, spare), Servers }, Healthy ? 200 : 429);
 };
 
+export const nodes: Route = (model, server) => {
+  const { catalog } = model.datacenterOf(server).raft.stateOf(server).replica;
+  return json([...catalog.keys()].map((node) => ({ ID: idOf(node), Node: node.name })));
+};
+
 export const criticalChecks: Route = (model, server) => {
   const { catalog } = model.datacenterOf(server).raft.stateOf(server).replica;
   const checks = [...catalog].map(([node, Status]) => ({ Node: node.name, CheckID: "serfHealth", Status }));

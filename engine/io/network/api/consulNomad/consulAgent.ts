@@ -1,6 +1,6 @@
 /**
  * Reads one Consul agent for `ApiPool`, which calls `read` for each poll (a "round"). A round reads the member list and
- * the agent's description of itself (`self`). `RaftReader`, `MeshReader` and `CatalogReader` add the rest.
+ * the agent's description of itself (`self`). The `…Reader` classes beside it add the rest.
  *
  * It also works out whether the list is complete, since ACLs hide members silently. For example, if the list has 3
  * members and the agent's own statistics count 40, `partial` in the result says so.
@@ -38,6 +38,7 @@ import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import type { ApiAgent } from "../apiPool.ts";
 import { FailedRequests } from "./failedRequests.ts";
 import { MeshReader } from "./meshReader.ts";
+import { NodeIdReader } from "./nodeIdReader.ts";
 import { OtherServers } from "./otherServers.ts";
 import { RaftReader, type RaftFacts } from "./raftReader.ts";
 import { ServerPermit } from "./serverPermit.ts";
@@ -52,6 +53,7 @@ export class ConsulAgent implements ApiAgent {
   private readonly raft: RaftReader;
   private readonly mesh: MeshReader;
   private readonly catalog: CatalogReader | undefined;
+  private readonly nodeIds: NodeIdReader | undefined;
   private coordinatesDueAt: Instant = -Infinity;
   private metricsDueAt: Instant = -Infinity;
   private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
@@ -86,6 +88,7 @@ export class ConsulAgent implements ApiAgent {
     this.mesh = new MeshReader(http, this.failed);
     this.raft = new RaftReader(http, this.failed, "consul", servers, otherClients && this.mesh, permit);
     this.catalog = servers && plane === "lan" ? new CatalogReader(http, this.failed) : undefined;
+    this.nodeIds = this.catalog && new NodeIdReader(http);
   }
 
   get reporter(): string {
@@ -103,6 +106,9 @@ export class ConsulAgent implements ApiAgent {
       return this.raft.readWithoutList(now, status, first.error);
     }
 
+    // A large catalog takes long to read, so that goes on beside the other requests.
+    const hasLeader = status.ok && status.value.leader !== "";
+    const idsRead = hasLeader && this.nodeIds?.read(now, first.value.members);
     const self = await this.failed.ask("self", now, () => this.http.self());
     const coordinates = self.ok && self.value.disabled.coordinates ? [] : await this.coordinates(now);
     const counted = this.counted(self);
@@ -128,7 +134,7 @@ export class ConsulAgent implements ApiAgent {
             await this.raft.read({ now, status, members, self: name, federated, lost, ...own }),
             now,
           );
-    const catalog = await this.catalog?.read(now, raft);
+    const [catalog] = await Promise.all([this.catalog?.read(now, raft), idsRead]);
 
     const partial = this.partial(list.value, self, counted);
     const reading: AgentReading = {
@@ -139,6 +145,7 @@ export class ConsulAgent implements ApiAgent {
       hasAgentRun: first.value.hasAgentRun && list.value.hasAgentRun,
       agentDatacenters: this.datacenters,
       catalog,
+      reservedNames: this.nodeIds?.reserved,
       partial,
       // Pass on Serf's Lamport clock only if it covers the same members as the list: not for a partial list, and not
       // with network segments, where it covers just one segment.
@@ -149,6 +156,7 @@ export class ConsulAgent implements ApiAgent {
       isEncrypted: self.ok ? this.stats(self.value)?.isEncrypted : undefined,
       hasMeshGateways: self.ok && self.value.hasMeshGateways,
       ...raft,
+      ...(this.nodeIds?.isUndecided && { isUndecided: true }),
       problems: [...raft.problems, ...this.aboutPrimary(self)],
       coordinates,
     };

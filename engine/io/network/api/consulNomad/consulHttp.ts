@@ -26,6 +26,7 @@ import {
   readIsServer,
   readLeader,
   readNodeId,
+  readNodeIds,
   readNomadMembers,
   readNomadStats,
   readPeers,
@@ -426,6 +427,12 @@ export class ConsulHttp {
 
   failedNodes(): Promise<Result<FailedNodes, PoolProblem>> {
     return this.readFailedNodes(this.inPartition(FAILED_NODES_PATH), ASIDE_TIMEOUT_MS, this.loginHeaders());
+  }
+
+  /** The node IDs in the catalog, by name. The query changes with the members, so the last answer has its own key. */
+  async nodeIds(query: string): Promise<Result<ReadonlyMap<string, string>, PoolProblem>> {
+    const answer = await this.ask(this.inPartition(`/v1/catalog/nodes?${query}&`), ASIDE_TIMEOUT_MS);
+    return answer.ok ? this.parse("nodeIds", answer.value, readNodeIds) : answer;
   }
 
   failedNodesIn(datacenter: string, withToken: boolean): Promise<Result<FailedNodes, PoolProblem>> {

@@ -47,6 +47,7 @@ class StandIn {
   strangers: string[] = [];
   /** The status and text for requests that contain the key. */
   errors: Record<string, [number, string]> = {};
+  catalog: { Node: string; ID: string }[] = [];
   readonly requests: string[] = [];
 
   page({ pathname, searchParams }: URL): unknown {
@@ -93,6 +94,7 @@ class StandIn {
       "/v1/connect/ca/roots": {
         TrustDomain: (this.strangers.includes(searchParams.get("dc") ?? "") ? "b" : "a").repeat(36),
       },
+      "/v1/catalog/nodes": this.catalog,
       "/v1/peerings": this.peerings,
       ...Object.fromEntries(this.peerings.map((each) => [`/v1/peering/${each.Name}`, each])),
       "/v1/status/leader": Servers[0]?.Address,
@@ -169,6 +171,51 @@ it.each([
 ])("doesn't wait for %s", async (_, size, change) => {
   const { after } = await watch({ size });
   expect(await after(5, change)).toBe("");
+});
+
+const OLD_NODE = { Node: "SRV-3", ID: "99999999-4a4a-5b5b-6c6c-000000000002" };
+const REFUSED = "error: The catalog has srv-3 under another node ID, so it can't register its services.";
+
+it("names a member that the catalog has under another ID, until that node is deregistered", async () => {
+  const { api, read, after, report } = await watch({ catalog: [OLD_NODE] });
+  expect((await read()).isUndecided).toBe(true);
+  expect(report().problems).toEqual([]);
+  expect(await after(5)).toBe(REFUSED);
+
+  api.errors = { "/v1/catalog/nodes": [500, "rpc error"] };
+  expect(await after(60)).toBe(REFUSED);
+
+  api.errors = {};
+  api.catalog = [];
+  expect(await after(60)).toBe("");
+});
+
+it("reads the catalog once a minute, and lets the leader confirm a difference", async () => {
+  const { api, after } = await watch();
+  await after(5);
+  api.catalog = [OLD_NODE];
+  expect(await after(115)).toBe("");
+  expect(await after(5)).toBe(REFUSED);
+  expect(api.requests.flatMap((url) => /catalog\/nodes\?(\w+)/.exec(url)?.[1] ?? [])).toEqual([
+    "stale",
+    "stale",
+    "consistent",
+  ]);
+});
+
+it.each([
+  ["has no ID", { ...OLD_NODE, ID: "" }],
+  ["has its ID in capitals", { ...OLD_NODE, ID: "00000000-4A4A-5B5B-6C6C-000000000002" }],
+  ["is missing", { ...OLD_NODE, Node: "database" }],
+])("has nothing against a member whose node in the catalog %s", async (_, node) => {
+  const { after } = await watch({ catalog: [node] });
+  expect(await after(130)).toBe("");
+});
+
+it("doesn't blame the catalog for a member that has stopped since", async () => {
+  const { after } = await watch({ catalog: [OLD_NODE] });
+  expect(await after(10)).toBe(REFUSED);
+  expect(await after(5, { lan: FAILED })).not.toContain("catalog");
 });
 
 it.each(["lan", "wan"] as const)("gives a server that leaves the %s pool five minutes", async (plane) => {
