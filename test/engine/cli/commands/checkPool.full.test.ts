@@ -27,9 +27,12 @@ async function startCluster(spec: Partial<ClusterSpec>) {
   return { cluster, address: cluster.agents[0]?.status.address ?? "", range };
 }
 
-async function startPool(fault?: Fault): Promise<[address: string, range: string]> {
+async function startPool(
+  fault?: Fault,
+  more: Partial<ClusterSpec> = {},
+): Promise<[address: string, range: string]> {
   const datacenters = [{ name: "dc1", servers: 0, clients: 5 }];
-  const { cluster, address, range } = await startCluster({ datacenters });
+  const { cluster, address, range } = await startCluster({ datacenters, ...more });
   if (fault !== undefined) cluster.inject({ fault });
   return [address, range];
 }
@@ -48,7 +51,7 @@ it.concurrent(
   "begins with its answer, says in its help what it sends, and exits with 0 for a healthy pool",
   { timeout: 150_000 },
   async () => {
-    const [address, range] = await startPool();
+    const [address, range] = await startPool(undefined, { product: "serf" });
     // On a busy machine, members answer late, and the check rightly can't tell.
     const { code, out, err } = await eventually(
       "a check that can tell",
@@ -65,10 +68,10 @@ it.concurrent(
   },
 );
 
-it.concurrent("without --cidr, asks only the given member, names the range, and exits with 2", async () => {
+it.concurrent("without --cidr, asks only the given member, names the range, and exits with 2 for want of a leader", async () => {
   const [address] = await startPool();
   const { code, out } = await checkPool(address, "--verbose");
-  expect(out).toMatch(/^.* Can't tell[^]*Checked 1 of 5 members/);
+  expect(out).toMatch(/^\[ \?\? \] .*the leader wasn't checked[^]*Checked 1 of 5 members/);
   expect(out).toContain(address.replace(/\d+:\d+$/, "0/24"));
   expect(code).toBe(2);
 });
