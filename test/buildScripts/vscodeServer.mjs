@@ -200,6 +200,7 @@ export async function bootServer(server, options) {
   const token =
     host === "127.0.0.1" ? ["--without-connection-token"] : ["--connection-token", crypto.randomUUID()];
   const words = [
+    path.join(import.meta.dirname, "serveWithKey.mjs"),
     main,
     ...places,
     "--host",
@@ -210,6 +211,8 @@ export async function bootServer(server, options) {
     "--accept-server-license-terms",
     "--telemetry-level",
     "off",
+    // Otherwise extensions get the PATH of a new login shell, not that of the caller.
+    "--force-disable-user-env",
     "--disable-update-check",
     "--disable-getting-started-override",
     ...(options.trusted === false ? [] : ["--disable-workspace-trust"]),

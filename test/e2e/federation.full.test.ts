@@ -112,9 +112,6 @@ beforeAll(async () => {
   await start("north", `${LOOPBACK}.3`, 1, 0);
   await eventually("the federation", async () => (await agents.get("east-s1")?.members(true))?.length === 5);
   workbench = await Workbench.open({ folder, extension: path.resolve(".") });
-  // In a browser, VS Code keeps secrets beyond a reload only if its host gives it this half of their key.
-  const body = randomBytes(32);
-  await workbench.page.route("**/mint-key", (route) => route.fulfill({ body }));
   workbench.setForMachine({ "lanekeeper.observe.bindAddress": HERE });
 }, 300_000);
 

@@ -1,5 +1,4 @@
 /** A secured Consul federation and a token that only reads, through an outage and a reload: each screen tells one story. */
-import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -133,9 +132,6 @@ beforeAll(async () => {
   );
 
   workbench = await Workbench.open({ folder, extension: path.resolve("."), env: security.variables(TYPED) });
-  // In a browser, VS Code keeps secrets beyond a reload only if its host gives it this half of their key.
-  const body = randomBytes(32);
-  await workbench.page.route("**/mint-key", (route) => route.fulfill({ body }));
 }, 300_000);
 
 afterAll(async () => {

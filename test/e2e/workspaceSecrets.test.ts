@@ -1,5 +1,4 @@
 /** One address leads to production in one folder and to staging in another, as a forwarded port does. */
-import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -30,9 +29,6 @@ it.skipIf(isSkipped)("sends each workspace's token only from there", { timeout: 
     await workbench.close();
     for (const folder of [production, staging]) rmSync(folder, { recursive: true });
   });
-  // In a browser, VS Code keeps secrets beyond a reload only if its host gives it this half of their key.
-  const body = randomBytes(32);
-  await workbench.page.route("**/mint-key", (route) => route.fulfill({ body }));
   const home = workbench.page.url();
 
   const open = async (name: string, query: Record<string, string>): Promise<void> => {
