@@ -28,7 +28,9 @@ export function registerDiagnostics(linting: Linting): vscode.Disposable {
       if (uri !== undefined) collection.set(uri, findings.map(toDiagnostic));
     }
   });
-  return vscode.Disposable.from(collection, listening);
+  // No path leads to a removed folder's files any more. The linter starts anew.
+  const folders = vscode.workspace.onDidChangeWorkspaceFolders(() => collection.clear());
+  return vscode.Disposable.from(collection, listening, folders);
 }
 
 export function toDiagnostic(finding: LintFinding): vscode.Diagnostic {

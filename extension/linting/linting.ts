@@ -68,7 +68,11 @@ export class Linting implements vscode.Disposable {
       ),
       vscode.workspace.onDidSaveTextDocument((document) => this.take(document)),
       vscode.workspace.onDidCloseTextDocument(({ uri }) => this.sendPath(uri, "read")),
-      vscode.workspace.onDidChangeWorkspaceFolders(() => this.restart()),
+      vscode.workspace.onDidChangeWorkspaceFolders(() => {
+        // The paths of all files depend on the folders.
+        this.stop();
+        this.start();
+      }),
       vscode.workspace.onDidGrantWorkspaceTrust(() => this.thread && this.restart()),
       vscode.workspace.onDidChangeConfiguration((event) => {
         if (event.affectsConfiguration("lanekeeper.lint")) this.restart();

@@ -44,10 +44,10 @@ class QuickFixes implements vscode.CodeActionProvider {
       about.flatMap(({ finding, diagnostic }) =>
         actionsOf(finding).map((action) => Object.assign(action, { diagnostics: [diagnostic] })),
       );
-    return [
+    return distinct([
       ...forEach((finding) => remedies(document, finding, fixes)),
       ...forEach((finding) => suppressions(document, finding)),
-    ];
+    ]);
   }
 
   /** Returns no fixes if a file that they edit has changed since it was linted. */
@@ -73,6 +73,13 @@ class QuickFixes implements vscode.CodeActionProvider {
     action.edit = workspaceEdit(edits, path, "");
     return [action];
   }
+}
+
+/** Several findings about one value offer the same commands. */
+function distinct(actions: readonly vscode.CodeAction[]): vscode.CodeAction[] {
+  const keyOf = (action: vscode.CodeAction): unknown =>
+    action.command ? JSON.stringify(action.command) : action;
+  return [...new Map(actions.map((action) => [keyOf(action), action])).values()];
 }
 
 function remedies(

@@ -185,7 +185,7 @@ it("reads every setting that it offers, and offers every one that it reads", () 
 });
 
 it("keeps what hardly anybody needs out of the palette", () => {
-  for (const id of [contributions.COMMANDS.lintWorkspace, contributions.REMEDY_COMMANDS.verifyIsolation])
+  for (const id of [contributions.COMMANDS.openWalkthrough, contributions.REMEDY_COMMANDS.verifyIsolation])
     expect([inPalette.includes(id), inMenus.includes(id)], id).toEqual([false, true]);
 });
 
