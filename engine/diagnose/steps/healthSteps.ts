@@ -102,7 +102,7 @@ function startUnlessRecovered(situation: StepSituation): ScopedStepPart {
   // A single server can't form a quorum of its own, so it needs no such condition.
   if (kind === "serversDown" && members.length === 1) return start(situation);
   return say(
-    msg`Start ${who} with ${whoCount}{its|their} data, unless you have already recovered with peers.json.`,
+    msg`Unless you have already recovered with peers.json, start ${who} with ${whoCount}{its|their} data.`,
   );
 }
 

@@ -64,5 +64,5 @@ it("mentions an earlier recovery only where the old servers could form a quorum"
     return textOf(inFull(inReport(parts)));
   };
   expect(shown("a")).not.toContain("peers.json");
-  expect(shown("a", "b")).toContain("unless you have already recovered with peers.json");
+  expect(shown("a", "b")).toContain("Unless you have already recovered with peers.json");
 });
