@@ -215,8 +215,10 @@ export class DashboardPanel {
   handle(update: RecordingUpdate): void {
     if (update.kind === "playback") return this.push(update);
     if (update.kind === "problem") return this.sendLack(problemPush(update.problem));
-    if (update.kind === "ended")
-      return this.sendLack({ kind: "detached", reason: update.reason ?? t`You detached from this pool.` });
+    if (update.kind === "ended") {
+      const usual = update.hasStopped ? t`The test cluster has stopped.` : t`You detached from this pool.`;
+      return this.sendLack({ kind: "detached", reason: update.reason ?? usual });
+    }
 
     if (update.kind === "view" && this.pastMs === undefined) this.sendSnapshot();
     // A live pool's changes wait for its next status, so that the page changes together with the side bar and the status bar.

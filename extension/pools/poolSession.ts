@@ -33,7 +33,7 @@ import type { KnownPool } from "./pool.ts";
 export type SessionUpdate =
   | PoolUpdate
   | { readonly kind: "problem"; readonly problem: PoolProblem }
-  | { readonly kind: "ended"; readonly reason: string | undefined };
+  | { readonly kind: "ended"; readonly reason: string | undefined; readonly hasStopped?: boolean };
 
 /** The part of a worker that a session needs. Test clusters and recordings have their own. */
 export interface WorkerPort {
@@ -204,14 +204,15 @@ export class PoolSession implements Session {
     return this.hasEnded ? undefined : this.worker.ask;
   }
 
-  ended(reason: string | undefined): void {
+  /** `hasStopped`: the pool itself is gone, with its test cluster. */
+  ended(reason: string | undefined, hasStopped = false): void {
     const message = t`Stopped observing ${this.pool.name}: ${reason ?? ""}.`;
     const advice = t`Observe the pool again. The log has the details.`;
     this.state = {
       kind: "ended",
       problem: reason === undefined ? this.problem : { kind: "internal", message, advice },
     };
-    this.emit({ kind: "ended", reason });
+    this.emit({ kind: "ended", reason, ...(hasStopped && { hasStopped }) });
   }
 
   private pass(received: PoolUpdate): void {

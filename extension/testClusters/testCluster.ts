@@ -261,7 +261,7 @@ export class TestCluster {
 
   private ended(): void {
     this.worker = undefined;
-    for (const session of this.sessions.values()) session.ended(undefined);
+    for (const session of this.sessions.values()) session.ended(undefined, true);
     this.sessions.clear();
     if (this.status !== undefined) this.status = { ...this.status, state: "stopped", faults: [] };
     this.onChange();

@@ -1,4 +1,5 @@
 /** Which members the table shows, and in which order. Works on the view's columns and returns ids. Pure. */
+import type { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
 import type { MemberFilter } from "../../engine/view/members/filter.ts";
 import { compareSortKeys, ranksOfNames, sortText } from "../../engine/view/text/nameOrder.ts";
 import { troubleOf } from "../../engine/view/members/role.ts";
@@ -19,11 +20,16 @@ export function sortedBy(sorts: readonly Sort[], key: ColumnKey, isAdded: boolea
 }
 
 /** Ids that pass the filter; reaped members only when the filter asks for them. */
-export function shownIds(view: PoolView, filter: MemberFilter, isReapedShown: boolean): MemberId[] {
+export function shownIds(
+  view: PoolView,
+  filter: MemberFilter,
+  isReapedShown: boolean,
+  whole?: WholeCluster,
+): MemberId[] {
   const ids: MemberId[] = [];
   for (let id = 0; id < view.count; id += 1) {
     if (!isReapedShown && stateOf(view.columns.state[id]) === "reaped") continue;
-    if (filter.isEmpty || filter.matches(view, id)) ids.push(id);
+    if (filter.isEmpty || filter.matches(view, id, whole?.placeOf(id))) ids.push(id);
   }
   return ids;
 }

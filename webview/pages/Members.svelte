@@ -36,7 +36,7 @@
   const fitted = $derived(fitColumns(view, columns, (innerWidth.current ?? 0) - SCROLLBAR_PX));
   const isReapedShown = $derived(filter.text.includes("reaped"));
   const findings = $derived(dashboard.findings.map(({ live }) => live.shown));
-  const shown = $derived(shownIds({ ...view, findings }, filter.filter, isReapedShown));
+  const shown = $derived(shownIds({ ...view, findings }, filter.filter, isReapedShown, dashboard.whole));
   const ids = $derived(sortIds(view, shown, sorts, dashboard.named));
   const selected = $derived([...selection.ids]);
   const places = $derived(selected.map((id) => dashboard.whole?.placeOf(id) ?? { view, id }));

@@ -31,6 +31,15 @@
 
   let { view }: { view: PoolView } = $props();
 
+  const KEY = [
+    ["alive", "━", t`alive`],
+    ["suspect", "▨", t`suspect`],
+    ["failed", "■", t`failed`],
+    ["left", "▭", t`leaving, left`],
+    ["unknown", "┄", t`unknown`],
+    ["plain", "▾", t`refuted`],
+    ["plain", "⚑", t`fault`],
+  ] as const;
   /** The most swimlanes and marks at once, so that they fit on a screen. */
   const LANES_MAX = 40;
   const MARKS_MAX = 8;
@@ -195,9 +204,9 @@
           </p>
         {/if}
         <p class="quiet key">
-          <span>{t`━ alive`}</span> <span>{t`▨ suspect`}</span> <span>{t`■ failed`}</span>
-          <span>{t`▭ leaving, left`}</span>
-          <span>{t`┄ unknown`}</span> <span>{t`▾ refuted`}</span> <span>{t`⚑ fault`}</span>
+          {#each KEY as [state, shape, word] (word)}
+            <span class="state-{state}"><span class="shape">{shape}</span> {word}</span>
+          {/each}
         </p>
         <HowToRead>
           {t`Each row is a member whose state changed. If many rows change at once, look for one cause: the

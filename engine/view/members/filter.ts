@@ -24,14 +24,15 @@ import {
 
 /** A parsed filter. Invalid terms are listed in `problems` and exclude nobody. */
 export interface MemberFilter {
-  matches(view: PoolView, id: MemberId): boolean;
+  readonly matches: Test;
   /** One sentence each: what is wrong and what to write instead. */
   readonly problems: readonly string[];
   /** Whether it lets everything through. */
   readonly isEmpty: boolean;
 }
 
-type Test = (view: PoolView, id: MemberId) => boolean;
+/** `place` is the member in the pool that knows it best, if `view` combines several. Only that pool has its Raft. */
+type Test = (view: PoolView, id: MemberId, place?: { view: PoolView; id: MemberId }) => boolean;
 
 /**
  * The possible values of `is:`, and the members that they match:
@@ -46,8 +47,8 @@ export const ODDITIES: Readonly<Record<string, Test>> = {
   found: isInFinding,
   disputed: isDisputed,
   accused: (view, id) => view.accusations.some(({ accused }) => accused === id),
-  leader: (view, id) => raftRoleOf(view, id) === "leader",
-  peer: (view, id) => raftRoleOf(view, id) !== undefined,
+  leader: (view, id, place = { view, id }) => raftRoleOf(place.view, place.id) === "leader",
+  peer: (view, id, place = { view, id }) => raftRoleOf(place.view, place.id) !== undefined,
 };
 
 /** Parses a filter; never throws. */
@@ -56,7 +57,8 @@ export function parseFilter(text: string): MemberFilter {
   const problems = [...misread];
   const tests = groups.map((terms) => terms.map((term) => termTest(term, problems)));
   return {
-    matches: (view, id) => tests.length === 0 || tests.some((group) => group.every((test) => test(view, id))),
+    matches: (view, id, place) =>
+      tests.length === 0 || tests.some((group) => group.every((test) => test(view, id, place))),
     problems,
     isEmpty: tests.length === 0,
   };
@@ -64,7 +66,7 @@ export function parseFilter(text: string): MemberFilter {
 
 function termTest(term: FilterTerm, problems: string[]): Test {
   const test = plainTest(term, problems);
-  return term.isNegated ? (view, id) => !test(view, id) : test;
+  return term.isNegated ? (view, id, place) => !test(view, id, place) : test;
 }
 
 function plainTest(term: FilterTerm, problems: string[]): Test {
@@ -114,7 +116,7 @@ function oddityTest(values: readonly string[], problems: string[]): Test {
       problems.push(t`"is:${value}" says nothing; write is:${Object.keys(ODDITIES).join("|")}`);
     return test ?? (() => true);
   });
-  return (view, id) => tests.some((test) => test(view, id));
+  return (view, id, place) => tests.some((test) => test(view, id, place));
 }
 
 /** Matches a part of a name in any letter case, or after `=` the exact name. */
