@@ -5,6 +5,7 @@
  * of that side. Its main function looks like this:
  *
  *     check_nothing_is_hidden
+ *     check_side
  *     wait_until_failed
  *     check_agent
  *     leave 'stage-1'
@@ -134,7 +135,7 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, format: LeaveFor
     mainFunction(plan, set),
     "# --- The steps.",
     CHECK_NOTHING_IS_HIDDEN,
-    ...(plan.isCleanUp ? [] : [waitUntilFailed(set, plan.plane)]),
+    ...(plan.isCleanUp ? [] : [checkSide(set), waitUntilFailed(set, plan.plane)]),
     checkAgent(set, plan.isCleanUp ? "its pool" : "its own side"),
     LEAVE,
     CHECK_RESULT,
@@ -150,7 +151,11 @@ function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, format: LeaveFor
 }
 
 function mainFunction({ isCleanUp, batchSize }: Omit<LeavePlan, "sets">, { targets }: LeaveSet): string {
-  const checks = ["check_nothing_is_hidden", ...(isCleanUp ? [] : ["wait_until_failed"]), "check_agent"];
+  const checks = [
+    "check_nothing_is_hidden",
+    ...(isCleanUp ? [] : ["check_side", "wait_until_failed"]),
+    "check_agent",
+  ];
   const batches = inBatches(targets, batchSize).map((batch) =>
     batch.map(({ name, prune }) => `leave ${shellWord(name)}${prune ? " prune" : ""}`).join("\n  "),
   );
@@ -172,6 +177,19 @@ check_nothing_is_hidden() {
     refuse "this agent does not show $culprit, which does not prove that it left: ACLs may hide it." \\
       "No member was force-left. This needs $needs"
 }`;
+
+function checkSide({ on, sideName }: LeaveSet): string {
+  const advice = `Run this on an agent of side ${on.toUpperCase()}, ${lineText(sideName, 40)}. No member was force-left.`;
+  return `# An agent lists itself as alive. If all that are alive here are to be removed, it is one of them.
+check_side() {
+  [ "$(count alive)" -gt 0 ] || return 0
+  staying=$(printf '%s\\n' "$listing" | sed -n 's/^alive //p')
+  all_are strike_out
+  [ -n "$staying" ] || refuse 'wrong side: this agent is one of those to remove.' \\
+    ${shellWord(advice)}
+}
+strike_out() { [ "$1" != alive ] || staying=$(printf '%s\\n' "$staying" | grep -vxF -e "$each") || :; }`;
+}
 
 function waitUntilFailed({ ownCount, otherCount }: LeaveSet, plane: Plane): string {
   const { toMs } = failureWindow(ownCount, otherCount, plane);

@@ -122,6 +122,7 @@ describe("a force-leave script", () => {
       `${OWN}a3  10.1.0.3:7946  leaving\nb1  10.2.0.1:7946  failed\n`,
       "nothing would be broadcast",
     ],
+    ["an agent of the other side", "a1  10.1.0.1:7946  failed\nb1  10.2.0.1:7946  alive\n", "wrong side"],
     ["an agent that does not answer", "", "does not answer"],
   ])("refuses %s", (_, list, reason) => {
     const { status, left, stderr } = run(["b1"], list);
