@@ -44,7 +44,7 @@ export { Redactor } from "./observe/recording/redact.ts";
 export { RECORDING_LENGTH_MAX, RecordingWriter } from "./observe/recording/writer.ts";
 export { sideWithoutLists } from "./remediate/runbook/readings/unreadSide.ts";
 export { runbookMerge } from "./remediate/runbook/screens/runbookMerge.ts";
-export { caseOfRules, isShortCure, openCase, wanCaseOf } from "./remediate/runbook/state/case.ts";
+export { allAgents, caseOfRules, isShortCure, openCase, wanCaseOf } from "./remediate/runbook/state/case.ts";
 export { planIsolation } from "./remediate/runbook/isolation/isolation.ts";
 export { hasRollbackTimer, rowsSoFar } from "./remediate/runbook/isolation/isolationReport.ts";
 export {

@@ -359,6 +359,8 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
       step: shortText,
       what: v.picklist(["done", "kept", "firewall", "unwanted", "unread"]),
     }),
+    /** Records which side another datacenter belongs to. */
+    saySide: v.strictObject({ runbook: shortText, datacenter: shortText, side: v.picklist(["a", "b"]) }),
     sayStopped: v.strictObject({ runbook: shortText }),
     /** Shows the whole record as a document. */
     openRunbook: v.strictObject({ runbook: shortText }),

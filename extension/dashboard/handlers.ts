@@ -171,6 +171,7 @@ function runbookHandlers(poolId: string, services: Services) {
     },
     openRunbookFile: ({ runbook, commands, file }) => on(runbook).openFile(runbook, commands, file),
     sayOfStep: ({ runbook, step, what }) => on(runbook).answer(runbook, step, what),
+    saySide: ({ runbook, datacenter, side }) => on(runbook).place(runbook, datacenter, side),
     sayStopped: ({ runbook }) => on(runbook).markStopped(runbook),
     openRunbook: ({ runbook }) => on(runbook).openRecord(runbook),
   } satisfies Partial<Handlers>;

@@ -68,8 +68,9 @@ export class RunbookActions {
 
   /** Adds pasted output as a current reading. It is attributed to `agent`, unless it names its servers itself. */
   async addOutput(id: string, agent: number | undefined, text: string): Promise<void> {
+    const { allAgents } = await loadTools();
     const added = await this.runbooks.change(id, (driver) => {
-      const name = driver.journal.case.members[agent ?? -1]?.name ?? "";
+      const name = allAgents(driver.journal.case)[agent ?? -1]?.name ?? "";
       return driver.paste({ text, name, agent: name, atMs: driver.nowMs });
     });
     if (!added.ok) throw new Error(added.error);
@@ -93,9 +94,15 @@ export class RunbookActions {
       throw new Error(outdatedText());
   }
 
+  async place(id: string, datacenter: string, side: "a" | "b"): Promise<void> {
+    if (!(await this.runbooks.change(id, (driver) => driver.place(datacenter, side))))
+      throw new Error(outdatedText());
+  }
+
   async markStopped(id: string): Promise<void> {
+    const { allAgents } = await loadTools();
     const { journal } = await this.find(id);
-    const items = journal.case.members.map(({ name, ip, id: member }) => ({
+    const items = allAgents(journal.case).map(({ name, ip, id: member }) => ({
       label: name,
       description: ip,
       member,

@@ -29,6 +29,8 @@ export interface Scene {
   readonly hasAcls?: boolean;
   /** Mutual TLS, HTTPS only, and for Consul Connect and `auto_encrypt`. With a CA each, only the pools merge. */
   readonly tls?: "oneCa" | "caEach";
+  /** With `caEach`: side B has neither TLS nor ACLs, and its hosts have no variables for them. */
+  readonly isStagingOpen?: boolean;
   /** With `tls`, another port than the usual one. */
   readonly apiPort?: number;
   readonly isPlaintext?: boolean;
@@ -117,7 +119,7 @@ export class MergedClusters {
         PATH: this.units.pathOf(host, `${path.dirname(this.binary)}:${process.env["PATH"] ?? ""}`),
         DATA_DIR: this.folder(host, "data"),
         CONFIG_DIR: this.folder(host, "config"),
-        ...(this.scene.tls &&
+        ...(this.security[siteOf(host)].has("tls") &&
           this.security[siteOf(host)].localVariables(this.isClient(host) ? "client" : "server")),
         ...this.exported.get(host),
       }),
@@ -224,7 +226,11 @@ export class MergedClusters {
 
   /** Asks a host's agent with the token of `site`. */
   api(site: Site, host: string, resource: string, ...words: string[]): Promise<Outcome> {
-    return this.lab.exec(host, "curl", [...this.curlWords(site), ...words, `${this.url}/${resource}`]);
+    return this.lab.exec(host, "curl", [
+      ...this.curlWords(site),
+      ...words,
+      `${this.urlOn(siteOf(host))}/${resource}`,
+    ]);
   }
 
   /** The keys on this very server; none if it refuses the token. */
@@ -314,8 +320,8 @@ export class MergedClusters {
     return findAgent(this.scene.product) ?? "";
   }
 
-  private get url(): string {
-    return `${this.security.a.url("127.0.0.1")}/v1`;
+  private urlOn(site: Site): string {
+    return `${this.security[site].url("127.0.0.1")}/v1`;
   }
 
   private folder(host: string, name: string): string {
@@ -333,8 +339,8 @@ export class MergedClusters {
   /** The words of curl that write `key`, whose value names the side. */
   private writeWords(site: Site, key: string): string[] {
     return this.isNomad
-      ? ["-XPUT", "-d", `{"Items":{"of":"${site}"}}`, `${this.url}/var/${key.replace(/\.$/, "~")}`]
-      : ["-XPUT", "-d", site, `${this.url}/kv/${key}`];
+      ? ["-XPUT", "-d", `{"Items":{"of":"${site}"}}`, `${this.urlOn(site)}/var/${key.replace(/\.$/, "~")}`]
+      : ["-XPUT", "-d", site, `${this.urlOn(site)}/kv/${key}`];
   }
 
   async put(site: Site, host: string, key: string, ...flags: string[]): Promise<boolean> {
@@ -344,7 +350,8 @@ export class MergedClusters {
 
   private securityOf(site: Site): Security {
     const { product, tls, apiPort, hasAcls = false, isPlaintext = false } = this.scene;
-    const lacks = { key: isPlaintext, tls: tls === undefined, acls: !hasAcls };
+    const isOpen = site === "b" && this.scene.isStagingOpen === true;
+    const lacks = { key: isPlaintext, tls: tls === undefined || isOpen, acls: !hasAcls || isOpen };
     return new Security({
       product,
       folder: path.join(this.lab.folder, tls === "caEach" ? `tls-${site}` : "tls"),

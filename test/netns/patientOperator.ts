@@ -15,9 +15,12 @@ export class PatientOperator extends Operator {
     private readonly clusters: MergedClusters,
     readonly user = new CureUser(clusters),
   ) {
-    const outsiders = clusters.scene.product === "nomad" ? ["a9", "b9"] : ["a20"];
+    const { scene, driven } = clusters;
+    // Only the rules for two Rafts cover the other datacenter.
+    const outsiders = scene.product === "nomad" ? ["a9", "b9"] : scene.tls === "caEach" ? [] : ["a20"];
     const hosts = clusters.hosts.filter((host) => !outsiders.includes(host));
-    super({ ...clusters.driven, hosts }, "rt", async (step) => {
+    const member = (host: string): string => (host === "a20" ? "a20.dc2" : driven.member(host));
+    super({ ...driven, hosts, member }, "rt", async (step) => {
       await user.read(step);
       if (step.includes("Wait 2 min,")) await pause(120_000);
     });
@@ -50,10 +53,10 @@ export class PatientOperator extends Operator {
     await this.follow(`lanekeeper unmix next unmix --from ${file}`, COMMANDS_MAX);
   }
 
-  async followCheck(flags = ""): Promise<void> {
+  async followCheck(flags = "", until?: string): Promise<void> {
     const { stdout, stderr } = await this.type(`lanekeeper check-pool ${flags}`);
     const [next] = /lanekeeper unmix plan .*/.exec(stdout) ?? [];
-    await this.follow(next ?? expect.fail(stdout + stderr), COMMANDS_MAX);
+    await this.follow(next ?? expect.fail(stdout + stderr), COMMANDS_MAX, until);
   }
 }
 

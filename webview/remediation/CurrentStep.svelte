@@ -95,6 +95,19 @@
       />
     </div>
   {/if}
+  {#each now.unplaced as { name: datacenter, question, sides } (datacenter)}
+    <div class="confirm">
+      <p><Sentence text={question} /></p>
+      <p class="offers-row">
+        {#each ["a", "b"] as const as side (side)}
+          <Button
+            label={t`It Belongs to ${sides[side]}`}
+            onclick={() => dashboard.send("saySide", { runbook: runbook.id, datacenter, side })}
+          />
+        {/each}
+      </p>
+    </div>
+  {/each}
   {#if now.needsOutput}<PasteOutput runbook={runbook.id} label={t`Paste all output:`} />{/if}
   {#each now.isStopped ? now.missing : [] as sentence (sentence)}
     <p class="alarm" role="alert"><strong>{t`✕ Stop.`}</strong> <Sentence text={sentence} /></p>

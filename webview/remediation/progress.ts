@@ -94,7 +94,7 @@ export function pairSentence(
 export interface WaitProgress {
   /** From 0 to 1; stays at 1 after the longest time. */
   readonly done: number;
-  /** `31 s; up to 63 s`. */
+  /** `31 s; usually up to 63 s`. */
   readonly text: string;
 }
 
@@ -114,7 +114,7 @@ export function waitOf(
   if (longestMs === 0) return undefined;
   const passed = durationText(passedMs);
   const longest = durationText(longestMs);
-  const text = shortestMs === longestMs ? t`${passed} of ${longest}` : t`${passed}; up to ${longest}`;
+  const text = shortestMs === longestMs ? t`${passed} of ${longest}` : t`${passed}; usually up to ${longest}`;
   return { done: Math.min(1, passedMs / longestMs), text };
 }
 

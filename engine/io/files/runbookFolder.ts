@@ -159,6 +159,7 @@ const runbookCase = v.object({
     v.array(member),
     v.check((members) => members.every(({ id }, at) => id === at), "each id must be its member's position"),
   ),
+  federated: v.exactOptional(v.array(member)),
   dialect: v.picklist(FIREWALL_FORMAT_IDS),
   findings: v.array(v.string()),
   openedAtMs: whole,
@@ -352,13 +353,15 @@ export function parseJournal(text: string): Result<Journal, string> {
   if (newer !== undefined) return fail(newer);
   const found = v.safeParse(journal, json);
   if (found.success)
-    return checkDecision(fromStoredJournal(found.output satisfies Whole<typeof found.output>));
+    return checkReferences(fromStoredJournal(found.output satisfies Whole<typeof found.output>));
   const [issue] = found.issues;
   return fail(`${v.getDotPath(issue) ?? "the whole"}: ${issue.message.replace(/ but received.*/s, "")}`);
 }
 
-function checkDecision(read: Journal): Result<Journal, string> {
+function checkReferences(read: Journal): Result<Journal, string> {
   const { decision: made, case: opened, verified } = read;
+  if (opened.federated?.some(({ id }, at) => id !== opened.members.length + at))
+    return fail("case.federated: its ids must follow those of the members");
   if (made === undefined)
     return isShortCure(opened) && opened.stray === undefined && verified.survivor !== undefined
       ? fail("decision: it is missing, although its step is done")

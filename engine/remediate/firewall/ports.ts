@@ -43,11 +43,14 @@ export function portGroups(
   if (choice.everything) return [{ purpose: "everything", traffic: "everything", isDefault: false }];
 
   const servers = members.filter(isServer);
+  // A server of another datacenter is known only by its WAN port.
+  const isWanOnly = ({ port, agent }: RosterMember): boolean =>
+    choice.wan && plane === "lan" && port === agent.wanJoinPort;
   const groups = [
     group(
       `${gossipWord(kind, plane)} gossip`,
       GOSSIP,
-      members.map(({ port }) => port),
+      members.filter((member) => !isWanOnly(member)).map(({ port }) => port),
     ),
   ];
 

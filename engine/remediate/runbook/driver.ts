@@ -16,6 +16,7 @@
 import { t, textOf } from "../../base/message.ts";
 import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
 import type { RunbookAnswer } from "../../view/separation/runbookPage.ts";
 import { isLabelRunbook, isShortCure, withKind, type RunbookCase } from "./state/case.ts";
@@ -40,11 +41,12 @@ import {
 } from "./runbook.ts";
 import { kindTitle } from "./screens/runbookText.ts";
 import { savedReports } from "./shortCure/members.ts";
-import { readReports } from "./state/serverReport.ts";
+import { readReports, reportedTables } from "./state/serverReport.ts";
 import { withReports } from "./shortCure/steps.ts";
 import { removableStray } from "./shortCure/stray.ts";
 import { judgeData } from "./shortCure/sideData.ts";
 import { actionKey, type Action, type RunbookContext } from "./state/step.ts";
+import { placeDatacenter, withOtherDatacenters } from "./steps/otherDatacenters.ts";
 import { hasOwnPeersOnly, noteOwnLeaders, secondReading } from "./twoRafts.ts";
 import { sideToGiveUp } from "./readings/unreadSide.ts";
 
@@ -101,7 +103,10 @@ export class RunbookDriver implements RunbookContext {
     const answers: RunbookAnswer[] = usefulStatements(journal, seen, nowMs);
     if (status.check.strayQuestion !== undefined) answers.push("unwanted");
     if (status.check.firewallReason !== undefined) answers.push("firewall");
-    const needsPerson = status.alarm !== "" || status.actions.length + answers.length > 0;
+    const needsPerson =
+      status.alarm !== "" ||
+      status.actions.length + answers.length > 0 ||
+      status.check.unplaced !== undefined;
     return { journal, seen, nowMs, status, answers, needsPerson };
   }
 
@@ -119,7 +124,7 @@ export class RunbookDriver implements RunbookContext {
       if (!reports.ok) return reports;
       const added = withReports(this.current, currentStep(this.current), reports.value, atMs);
       if (!added.ok) return added;
-      this.current = added.value;
+      this.current = withReportedTables(added.value, text, atMs);
       return ok([]);
     }
 
@@ -140,6 +145,8 @@ export class RunbookDriver implements RunbookContext {
 
   /** Closes the steps that are done, goes back where a reading disproves one, and corrects the kind of merge. */
   advance(): void {
+    const known = withOtherDatacenters(this);
+    if (known !== this.current.case) this.current = { ...this.current, case: known };
     this.current = noteOwnLeaders(this);
     const corrected = correctedCase(this);
     if (corrected !== undefined) this.continueAs(corrected);
@@ -171,6 +178,14 @@ export class RunbookDriver implements RunbookContext {
     else if (answer === "unwanted") this.continueWithStray();
     else this.record({ step: status.current.id, what: answer });
     return true;
+  }
+
+  /** Records which side another datacenter, or one of its servers, belongs to. Returns false if that isn't asked. */
+  place(name: string, side: SideKey): boolean {
+    const placed = placeDatacenter(this.current, name, side, this.nowMs);
+    this.current = placed ?? this.current;
+    this.isAnswered ||= placed !== undefined;
+    return placed !== undefined;
   }
 
   /** Records that an agent is stopped, and stays so. */
@@ -250,7 +265,7 @@ export class RunbookDriver implements RunbookContext {
     const verified = freeze === undefined || isShortCure(runbookCase) ? {} : { freeze };
 
     const text = t`This is now the runbook for ${kindTitle(runbookCase)}. It has its own steps.`;
-    const journal = this.withCase(runbookCase, verified);
+    const journal = { ...this.withCase(runbookCase, verified), ...carriedOver(this.current, runbookCase) };
     this.current = addToLog(journal, this.nowMs, text, { reopenedFor: text, isNewRunbook: true });
   }
 
@@ -288,6 +303,29 @@ export class RunbookDriver implements RunbookContext {
       stepSinceMs: this.nowMs,
     };
   }
+}
+
+/** Keeps the Raft peers and WAN lists of the servers' reports, so that the runbook for pools needn't ask for them again. */
+function withReportedTables(journal: Journal, text: string, atMs: number): Journal {
+  if (journal.verified.survivor !== undefined) return journal;
+
+  const forPools = withKind({ ...journal.case, hasForeignPeers: true }, "pools");
+  const seen = observeEvidence(reportedTables(text, journal.case), forPools, atMs);
+  const { federated } = withOtherDatacenters({ journal: { ...journal, case: forPools }, seen, nowMs: atMs });
+  const known = federated === undefined ? journal : { ...journal, case: { ...journal.case, federated } };
+  return rememberReadings(known, [{ source: "", seen }]);
+}
+
+/**
+ * What the runbook after the short cure gets of its reports. The one for pools takes them as readings, which
+ * `cure.sh save` hasn't outdated. The one for a shared Raft reads every server itself.
+ */
+function carriedOver({ case: before, offered }: Journal, next: RunbookCase): Partial<Journal> {
+  if (!isShortCure(before)) return {};
+  if (next.kind !== "pools") return { readings: undefined };
+
+  const saves = (["save", "saveAll"] as const).map((task) => actionKey({ kind: "cure", task }));
+  return { offered: offered.filter(({ action }) => !saves.includes(action)) };
 }
 
 function hasReadings({ lists, raft, rings = [], wan }: Observation): boolean {

@@ -14,8 +14,14 @@
 import { assert } from "../../base/assert.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
-import type { CaseMember } from "./state/case.ts";
-import { agentsToRead, missingAgents, memberNames, returnedMembers } from "./readings/listChecks.ts";
+import { allAgents, type CaseMember } from "./state/case.ts";
+import {
+  agentsToRead,
+  federatedToRead,
+  missingAgents,
+  memberNames,
+  returnedMembers,
+} from "./readings/listChecks.ts";
 import {
   lastChangeMs,
   addToLog,
@@ -139,7 +145,7 @@ export function reconsider(journal: Journal, remembered: Observation, nowMs: num
 /** Records a person's statement. `done` and `kept` count only for the step that is open now. */
 export function recordStatement(journal: Journal, said: Omit<UserStatement, "atMs">, nowMs: number): Journal {
   const known: UserStatement = { ...said, atMs: nowMs };
-  const who = said.member === undefined ? "" : ` (${journal.case.members[said.member]?.name ?? "?"})`;
+  const who = said.member === undefined ? "" : ` (${allAgents(journal.case)[said.member]?.name ?? "?"})`;
   return addToLog(
     { ...journal, said: [...journal.said, known].slice(-STATEMENTS_MAX) },
     nowMs,
@@ -351,15 +357,17 @@ export function neededReadings(
   step?.check({ journal, seen: watched, nowMs });
   step?.actions?.({ journal, seen: watched, nowMs });
 
-  const isNew = ({ atMs }: { readonly atMs: number }): boolean => atMs > journal.stepSinceMs;
+  const sinceMs = step?.readsSinceMs?.(journal) ?? journal.stepSinceMs;
+  const isNew = ({ atMs }: { readonly atMs: number }): boolean => atMs > sinceMs;
   const lists = new Set(seen.lists.filter(isNew).map(({ agent }) => agent));
   const raft = new Set(seen.raft.filter(isNew).map(({ server }) => server));
   const wan = new Set(seen.wan?.lists.filter(isNew).map(({ agent }) => agent));
   const agents = agentsToRead(journal);
+  const servers = agents.filter(isServer);
   return {
     lists: uses.lists ? agents.filter(({ id }) => !lists.has(id)) : [],
-    wan: uses.wan ? agents.filter((member) => isServer(member) && !wan.has(member.id)) : [],
-    raft: uses.raft ? agents.filter((member) => isServer(member) && !raft.has(member.id)) : [],
+    wan: uses.wan ? [...servers, ...federatedToRead(journal)].filter(({ id }) => !wan.has(id)) : [],
+    raft: uses.raft ? servers.filter(({ id }) => !raft.has(id)) : [],
   };
 }
 

@@ -48,7 +48,7 @@ export interface RunbookView {
   readonly isShortCure: boolean;
   /** Undefined in the short cure, and for a pool of Loki, Mimir or Tempo. */
   readonly readings: ReadingsView | undefined;
-  /** Whose Raft data each side held, such as `prod: its own; stage: mixed`. "" until the servers have reported that. */
+  /** Whose Raft data each side held, such as `prod: replaced; stage: mixed`. "" until the servers have reported that. */
   readonly data: string;
   /** Why the runbook has stopped, and the only safe action is to undo a step; "" if all is well. */
   readonly alarm: string;
@@ -124,6 +124,12 @@ export interface NowView {
   readonly commands: readonly CommandsView[];
   /** The answers that the user may give now. */
   readonly statements: readonly RunbookAnswer[];
+  /** The other datacenters to which the user has to give one of the two `sides`. */
+  readonly unplaced: readonly {
+    readonly name: string;
+    readonly question: string;
+    readonly sides: { readonly a: string; readonly b: string };
+  }[];
   /** Whether the step waits for the user to paste the output of its commands. */
   readonly needsOutput: boolean;
   /** Whether something in `missing` is so serious that the user must not go on. */

@@ -111,13 +111,14 @@ it("says how far a wait is: by the computed window, or until it may end", () => 
     actions: [],
     commands: [],
     statements: [],
+    unplaced: [],
     needsOutput: false,
     isStopped: false,
     canVerify: false,
     missingAccess: undefined,
     unreadSide: "",
   };
-  expect(waitOf(now, 31_000)).toEqual({ done: 0.5, text: "30 s; up to 60 s" });
+  expect(waitOf(now, 31_000)).toEqual({ done: 0.5, text: "30 s; usually up to 60 s" });
   expect(waitOf(now, 900_000)?.done).toBe(1);
   expect(waitOf({ ...now, untilMs: 41_000 }, 31_000)).toEqual({ done: 0.75, text: "10 s left" });
   expect(waitOf({ ...now, longestMs: 0 }, 31_000)).toBeUndefined();

@@ -80,6 +80,7 @@ export function pageHandlers({
     openRunbookFile: runbook,
     runbookCommands: runbook,
     sayOfStep: runbook,
+    saySide: runbook,
     sayStopped: runbook,
     typeCommand: runbook,
     saveRunbookFiles: runbook,

@@ -8,6 +8,7 @@ import { quoteIfNeeded } from "../../../base/shell.ts";
 import { listPeers } from "../../../diagnose/model/checks.ts";
 import { isTlsForced } from "../../../io/network/access/apiAccess.ts";
 import { splitLogin } from "../../../protocol/products/apiUrl.ts";
+import { lineText } from "../../../remediate/firewall/plainText.ts";
 import {
   accessArguments,
   hasAddress,
@@ -61,10 +62,22 @@ export function nextCommandText(folder: string, shown: ShownStep, options: NextC
   const lists = quoteIfNeeded(path.join(folder, "lists"));
   const paragraphs = isShortCure(shown.journal.case)
     ? withStrayOffer(dir, shown, shortContinuation(folder, dir, shown))
-    : continuation(dir, lists, shown, options.live);
+    : (sideQuestions(dir, shown) ?? continuation(dir, lists, shown, options.live));
   const others = alternatives(dir, shown, options);
   const toRun = paragraphs.flatMap(([text, ...lines]) => [paragraph(text), script(lines)]);
   return `\n${toTerminal([toRun, paragraph(...others.map(unbroken))], options.terminal)}`;
+}
+
+/** Each answer has a paragraph of its own, so that both are never copied together. */
+function sideQuestions(dir: string, { journal, status }: ShownStep): Paragraph[] | undefined {
+  const { names } = journal.case;
+  return status.check.unplaced?.flatMap(({ name, question }): Paragraph[] => {
+    const member = quoteIfNeeded(lineText(name, Infinity));
+    return [
+      [t`${question} If to ${names.a}:`, `lanekeeper unmix say ${dir} a --member ${member}`],
+      [t`If to ${names.b}:`, `lanekeeper unmix say ${dir} b --member ${member}`],
+    ];
+  });
 }
 
 function withStrayOffer(dir: string, { status }: ShownStep, usual: Paragraph): Paragraph[] {

@@ -9,7 +9,12 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { splitMember } from "../../../observe/client/connection/tunnels.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
-import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/state/case.ts";
+import {
+  allAgents,
+  isLabelRunbook,
+  isShortCure,
+  type RunbookCase,
+} from "../../../remediate/runbook/state/case.ts";
 import type { AgentOutput } from "../../../remediate/runbook/driver.ts";
 import { readWhole } from "../../input/rosterSource.ts";
 
@@ -64,7 +69,8 @@ function agentFiles(runbookCase: RunbookCase, source: string): Result<AgentFile[
 }
 
 /** An unknown name is an error, because that agent's list would otherwise be ignored silently. */
-function checkAgents({ members }: RunbookCase, files: AgentFile[]): Result<AgentFile[], string> {
+function checkAgents(runbookCase: RunbookCase, files: AgentFile[]): Result<AgentFile[], string> {
+  const members = allAgents(runbookCase);
   for (const { agent, file } of files) {
     const count = members.filter(({ name }) => name === agent).length;
     if (count === 0)

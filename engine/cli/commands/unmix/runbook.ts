@@ -6,10 +6,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { t, textOf } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
 import type { AgentReadings } from "../../../io/network/readAgents.ts";
 import { hasAddress } from "../../../remediate/runbook/readings/access.ts";
-import { isShortCure } from "../../../remediate/runbook/state/case.ts";
+import { allAgents, isShortCure } from "../../../remediate/runbook/state/case.ts";
 import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
 import { hasStatement, type Journal } from "../../../remediate/runbook/state/journal.ts";
 import { currentStep, stepNumber } from "../../../remediate/runbook/runbook.ts";
@@ -42,7 +43,7 @@ export interface NextOptions extends ReadOptions {
 }
 
 export interface SayOptions {
-  /** Name of the member that is stopped. */
+  /** The member that is stopped, or the datacenter that gets a side. */
   readonly member?: string;
 }
 
@@ -142,20 +143,20 @@ export function storedStatus(folder: string): number {
 /** Records a statement about the open step. Contacts nothing. */
 export async function unmixSay(
   folder: string,
-  what: RunbookAnswer | "down",
+  what: RunbookAnswer | "down" | SideKey,
   { member }: SayOptions,
 ): Promise<number> {
-  if ((what === "down") !== (member !== undefined))
-    return exitWith(2, "`down` needs --member NAME, and no other answer takes it");
+  if (["down", "a", "b"].includes(what) !== (member !== undefined))
+    return exitWith(2, "`down`, `a` and `b` need --member NAME, and no other answer takes it");
 
   const stored = readJournal(folder);
   if (!stored.ok) return exitWith(2, stored.error);
 
-  const found = stored.value.case.members.filter(({ name }) => name === member);
-  if (member !== undefined && found.length !== 1)
+  const found = allAgents(stored.value.case).filter(({ name }) => name === member);
+  if (what === "down" && found.length !== 1)
     return exitWith(
       2,
-      `${found.length === 0 ? "no member" : "more than one member"} is called "${member}" in this runbook`,
+      `${found.length === 0 ? "no member" : "more than one member"} is called "${member ?? ""}" in this runbook`,
     );
   const step = currentStep(stored.value)?.id;
   if (step === undefined) return exitWith(2, "all steps are done; there is nothing left to confirm");
@@ -163,7 +164,12 @@ export async function unmixSay(
   const updated = await updateRunbook(folder, (journal) => {
     const driver = new RunbookDriver(journal, Date.now());
     if (what === "down") driver.markStopped(found[0]?.id ?? -1);
-    else if (!driver.answer(step, what)) warn(t`note: the open step doesn't take this answer now`);
+    else if (what === "a" || what === "b") {
+      if (!driver.place(member ?? "", what))
+        return fail(
+          t`this runbook doesn't ask for the side of "${member ?? ""}", or its rules are confirmed already`,
+        );
+    } else if (!driver.answer(step, what)) warn(t`note: the open step doesn't take this answer now`);
     driver.advance();
     return ok(offerCommands(driver));
   });

@@ -62,7 +62,7 @@ export class Wait {
 
   private isUsersTurn({ journal, nowMs, status, answers }: RunbookState, step: RunbookStep): boolean {
     const { alarm, actions, check } = status;
-    if (check.isStopped === true) return true;
+    if (check.isStopped === true || check.unplaced !== undefined) return true;
     if (alarm !== "" || answers.includes("done") || step.report !== undefined) return true;
     // After a confirmed round of restarts, the lists need up to a minute to drop the old names.
     if (actions.some(({ kind }) => kind === "restart") && hasStatement(journal, step.id)) return false;

@@ -20,9 +20,10 @@ import { shellWord } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { agentControl } from "./agentControl.ts";
-import { DATA_DIR_NOTE, hostNames, onEach, serverFolder } from "./agentText.ts";
+import { DATA_DIR, hostNames, onEach, serverFolder } from "./agentText.ts";
 import {
   addressesOf,
+  federatedServers,
   otherSide,
   sideKinds,
   wanCaseOf,
@@ -52,7 +53,7 @@ export function agentCommands(journal: Journal, action: AgentAction): ActionComm
     case "startClients":
       return startCommands(journal, false);
     case "forgetWan":
-      return forgetWanCommands(journal);
+      return forgetWanCommands(journal, action.members);
     case "readSnapshots":
       return snapshotCommands(journal);
     default:
@@ -166,6 +167,9 @@ const REJOINS_AWK = [
   "END { for (name in alive) print alive[name], name }",
 ].join(" ");
 
+/** The variable SNAPSHOT, or else the setting in Serf's usual folder. */
+const SERF_SNAPSHOT = String.raw`${"${"}SNAPSHOT:-$(sed -n 's/.*"snapshot_path" *: *"\([^"]*\)".*/\1/p' /etc/serf/*.json 2>/dev/null || :)}`;
+
 /** Searches each host's Serf snapshot of the merged pool for the other side's addresses. */
 function searchLines(runbookCase: RunbookCase, hostsOn: (side: SideKey) => CaseMember[]): string[] {
   const { poolKind, plane } = runbookCase;
@@ -174,7 +178,7 @@ function searchLines(runbookCase: RunbookCase, hostsOn: (side: SideKey) => CaseM
     : raftProductOf(poolKind).files.serfSnapshot;
   const kinds = sideKinds(runbookCase);
   const fileOf = (kind: PoolKind): string =>
-    hasRaft(kind) ? `"${serverFolder(kind)}/${inFolder}"` : '"${SNAPSHOT:?}"';
+    hasRaft(kind) ? `"${serverFolder(kind)}/${inFolder}"` : SERF_SNAPSHOT;
 
   return (["a", "b"] as const).flatMap((side) => {
     const others = runbookCase.members.filter((member) => member.side === otherSide(side));
@@ -185,7 +189,7 @@ function searchLines(runbookCase: RunbookCase, hostsOn: (side: SideKey) => CaseM
     return [
       ...onEach(hostsOn(side)),
       `file=${fileOf(kinds[side])}`,
-      `[ -r "$file" ] || echo "$file is not there, or can't be read"`,
+      `[ -r "$file" ] || echo "NOT CHECKED: can't read '$file'. Set ${hasRaft(kinds[side]) ? DATA_DIR : "SNAPSHOT"}, and run this again."`,
       `[ ! -r "$file" ] || awk '${REJOINS_AWK}' "$file" | grep -E '^(${addresses.join("|")}) ' || echo "$file names no member of the other side"`,
     ];
   });
@@ -198,13 +202,18 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
 
   return {
     title: t`Find snapshots that bring the other side back`,
-    where: t`On every host, also where the agent is stopped. Nothing is changed.`,
+    where: [
+      t`On every host, also where the agent is stopped. Nothing is changed.`,
+      ...[...new Set(Object.values(kinds))].map((kind) =>
+        hasRaft(kind)
+          ? t`First set ${DATA_DIR} to the agent's data_dir.`
+          : t`Unless the agent's snapshot_path is in /etc/serf, first set SNAPSHOT to it. An agent without one needs no check.`,
+      ),
+    ].join(" "),
     files: [],
     lines: [
       ...searchLines(runbookCase, (side) => hostsOf(runbookCase, side)),
-      ...(wanCase === undefined
-        ? []
-        : searchLines(wanCase, (side) => hostsOf(runbookCase, side).filter(isServer))),
+      ...(wanCase === undefined ? [] : searchLines(wanCase, (side) => wanHostsOf(runbookCase, side))),
     ],
     notes: [
       t`If a line names a member, the agent joins it when it starts, whatever its configuration says. Stop that agent, delete the file, and start it again.`,
@@ -213,19 +222,16 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
         : [
             t`These lines can't find ${hostNames(unaddressed)}, whose addresses are unknown. Search the files for those names.`,
           ]),
-      ...[...new Set(Object.values(kinds))].map((kind) =>
-        hasRaft(kind)
-          ? DATA_DIR_NOTE
-          : t`SNAPSHOT is the agent's snapshot_path on that host. An agent without one rejoins no members by itself.`,
-      ),
     ],
   };
 }
 
 /** Restarts one server at a time, and the next one only after this one follows a leader again. */
-function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
+function forgetWanCommands({ case: runbookCase }: Journal, ids?: readonly number[]): ActionCommands {
   const control = agentControl(runbookCase);
-  const servers = sidesOf(runbookCase).flatMap((side) => hostsOf(runbookCase, side).filter(isServer));
+  const servers = sidesOf(runbookCase)
+    .flatMap((side) => wanHostsOf(runbookCase, side))
+    .filter(({ id }) => ids?.includes(id) ?? true);
   return {
     title: t`Restart the servers without their snapshot of the WAN pool`,
     where: t`Root on ${servers.length} servers, never two of one side at a time.`,
@@ -265,6 +271,12 @@ export function hostsOf({ members }: RunbookCase, side: SideKey): CaseMember[] {
     seen.add(key);
     return true;
   });
+}
+
+/** The servers of a side, with those of its other datacenters. */
+function wanHostsOf(runbookCase: RunbookCase, side: SideKey): CaseMember[] {
+  const others = federatedServers(runbookCase).filter((server) => server.side === side);
+  return [...hostsOf(runbookCase, side).filter(isServer), ...others];
 }
 
 function machineOf({ ip, name }: CaseMember): string {

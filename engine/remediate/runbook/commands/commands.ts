@@ -19,7 +19,7 @@ import { mayRun } from "../../firewall/roster.ts";
 import { hostAccessNotes, withApiSettings } from "../readings/access.ts";
 import { agentCommands } from "./agentCommands.ts";
 import { hostNames } from "./agentText.ts";
-import { caseRoster, caseSplit, otherSide, type CaseMember } from "../state/case.ts";
+import { caseRoster, caseSplit, federatedServers, otherSide, SIDES, type CaseMember } from "../state/case.ts";
 import { memberNames, readingsSince } from "../readings/listChecks.ts";
 import { LEAVE_DEFAULTS, planForceLeave, type LeaveSet } from "../../forceLeave/leavePlan.ts";
 import { forceLeaveFiles } from "../../forceLeave/forceLeaveScript.ts";
@@ -158,7 +158,7 @@ function blockCommands(journal: Journal, asked: BlockedPorts): Result<ActionComm
     title: hasRpc
       ? t`Block ${policy.a.name} from ${policy.b.name}: gossip and RPC`
       : t`Block ${policy.a.name} from ${policy.b.name}: gossip`,
-    where: appliedWhere(format),
+    where: withOtherServers(appliedWhere(format), journal),
     files: isSecondSet
       ? [
           ...withSetNames(files, ports),
@@ -211,6 +211,14 @@ function appliedWhere({ group }: FirewallFormat): string {
   }
 }
 
+function withOtherServers(where: string, { case: runbookCase }: Journal): string {
+  const sentences = SIDES.flatMap((side) => {
+    const servers = federatedServers(runbookCase).filter((server) => server.side === side);
+    return servers.length === 0 ? [] : t`${runbookCase.names[side]} includes ${hostNames(servers)}.`;
+  });
+  return [where, ...sentences].join(" ");
+}
+
 /**
  * Removes all rules, at the end of the runbook (`lift`) or because they do harm (`rollBack`). The rule sets with and
  * without RPC have the same id, so one script removes either.
@@ -233,7 +241,7 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
 
   return ok({
     title: kind === "lift" ? t`Remove the rules` : t`Undo the rules, because they do harm`,
-    where: hasScript ? where : t`Where the rules were put, for both sides.`,
+    where: withOtherServers(hasScript ? where : t`Where the rules were put, for both sides.`, journal),
     files: undo,
     lines: hasScript ? ["sh undo.sh"] : [],
     notes: [

@@ -30,7 +30,13 @@ import type { Policy, Side } from "../../firewall/policy.ts";
 import { trafficText } from "../../firewall/ports.ts";
 import { sideOfMembers, type SidesRule } from "../../../diagnose/census/sides.ts";
 import { agentCount } from "../../firewall/roster.ts";
-import { addressesOf, caseRoster, type CaseMember, type RunbookCase } from "../state/case.ts";
+import {
+  addressesOf,
+  caseRoster,
+  federatedServers,
+  type CaseMember,
+  type RunbookCase,
+} from "../state/case.ts";
 import { offeredAt, type Journal, type StepId } from "../state/journal.ts";
 import { actionKey } from "../state/step.ts";
 import { failureWindow, waitText } from "../../waitTimes.ts";
@@ -48,7 +54,7 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
   const format = firewallFormatOf(runbookCase.firewallFormat);
   if (format === undefined) return fail(t`"${runbookCase.firewallFormat}" isn't a known firewall format.`);
 
-  const lines = runbookCase.members.flatMap((member) =>
+  const lines = coveredBy(runbookCase).flatMap((member) =>
     addressesOf(member).map((at) => ({ ...member, ...at })),
   );
   const policy = buildPolicy({ ...caseRoster(runbookCase), members: lines }, caseSides(runbookCase), {
@@ -116,17 +122,26 @@ export function isRpcBlocked(journal: Journal): boolean {
 
 /**
  * Whether the rules block the servers' RPC port. Even the first rule set blocks it if the port connects two separate Rafts:
- * - in a federation, because datacenters forward requests over it;
+ * - in a federation, or with other datacenters, because they forward requests over it;
  * - if each Raft lists the other's servers (`hasForeignPeers`), because a leader keeps calling every server that it lists.
  */
-export function blocksRpc({ kind, hasForeignPeers = false }: RunbookCase, ports: BlockedPorts): boolean {
-  return ports === "gossipAndRpc" || kind === "federation" || hasForeignPeers;
+export function blocksRpc(runbookCase: RunbookCase, ports: BlockedPorts): boolean {
+  const { kind, hasForeignPeers = false } = runbookCase;
+  const isFederated = kind === "federation" || federatedServers(runbookCase).length > 0;
+  return ports === "gossipAndRpc" || isFederated || hasForeignPeers;
+}
+
+function coveredBy(runbookCase: RunbookCase): CaseMember[] {
+  return [...runbookCase.members, ...federatedServers(runbookCase)];
 }
 
 /** Defines the sides by member ids, so that members aren't reassigned by datacenter or IP range. */
-function caseSides({ members, names }: RunbookCase): SidesRule {
+function caseSides(runbookCase: RunbookCase): SidesRule {
+  const { names } = runbookCase;
   const on = (side: CaseMember["side"]): number[] =>
-    members.filter((member) => member.side === side).map(({ id }) => id);
+    coveredBy(runbookCase)
+      .filter((member) => member.side === side)
+      .map(({ id }) => id);
   return { a: sideOfMembers(names.a, on("a")), b: sideOfMembers(names.b, on("b")), apart: on("apart") };
 }
 

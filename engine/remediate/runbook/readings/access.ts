@@ -26,7 +26,7 @@ import type { SecretOwner } from "../../../view/requests/poolProtocol.ts";
 import { commandBlocks } from "../../../view/separation/runbookPage.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { addressesOf, hasSharedRaft, isShortCure, type CaseMember, type RunbookCase } from "../state/case.ts";
-import { agentsToRead } from "./listChecks.ts";
+import { agentsToRead, federatedToRead } from "./listChecks.ts";
 import type { Access, Journal } from "../state/journal.ts";
 
 /**
@@ -142,7 +142,7 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   const { gossip = [], cidr = [], http = [], rpc = [] } = access;
   const agents = agentsToRead(journal).filter(({ ip }) => ip !== "");
   if (access.kube !== undefined) return otherInstallations(agents, access.kube);
-  const ips = agents.map(({ ip }) => ip);
+  const ips = [...agents, ...federatedToRead(journal)].map(({ ip }) => ip).filter((ip) => ip !== "");
   const isReadByApi = http.length + rpc.length >= agents.length;
   // Once a firewall separates the sides, a member can reach only its own side. So each side needs a gossip address.
   const seeds = gossip.length > 1 ? gossip : union(gossip, oneMemberPerSide(agents, gossip));
@@ -240,14 +240,21 @@ export function withApiSettings(journal: Journal, lines: readonly string[]): rea
   );
 
   // Stays English (isn't translated), because it is a shell command. It exports nothing on a host where the address variable
-  // is already set.
+  // is already set, or, if only one side uses TLS, where the default address works.
+  const unlessPlain = isTlsOnOneSide(journal.case) ? " consul catalog datacenters >/dev/null 2>&1 ||" : "";
   return commandBlocks(lines).flatMap((block) => [
     ...(block.hosts === "" ? [] : [`# ${block.hosts}`]),
     ...(block.lines.some((line) => CALLS_API.test(line))
-      ? [`[ -n "\${${addressVariable}:-}" ] || export ${settings.join(" ")}`]
+      ? [`[ -n "\${${addressVariable}:-}" ] ||${unlessPlain} export ${settings.join(" ")}`]
       : []),
     ...block.lines,
   ]);
+}
+
+/** Only Consul's tags show that. */
+function isTlsOnOneSide({ members }: RunbookCase): boolean {
+  const servers = members.filter((member) => isServer(member) && member.side !== "apart");
+  return new Set(servers.filter(({ agent }) => agent.usesTls).map(({ side }) => side)).size === 1;
 }
 
 /** Whether the runbook must read the servers' Raft configurations, which takes their HTTP APIs. */

@@ -17,10 +17,11 @@ import { lineText } from "../../firewall/plainText.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { mayRun } from "../../firewall/roster.ts";
 import type { MemberState } from "../../../view/pool/poolView.ts";
-import { otherSide, wanAliases, type CaseMember, type RunbookCase } from "../state/case.ts";
+import { federatedServers, otherSide, wanAliases, type CaseMember, type RunbookCase } from "../state/case.ts";
 import { downMembers, type Journal } from "../state/journal.ts";
 import type { ListReading, Observation } from "../state/observation.ts";
 import type { StepCheck, RunbookContext, SideCount } from "../state/step.ts";
+import { freshMs } from "../../waitTimes.ts";
 import { unreadSide } from "./unreadSide.ts";
 
 /**
@@ -31,6 +32,11 @@ export function agentsToRead(journal: Journal): CaseMember[] {
   const down = downMembers(journal);
   const unread = unreadSide(journal);
   return agentsOf(journal.case).filter(({ id, side }) => !down.has(id) && side !== unread);
+}
+
+/** Like `agentsToRead`, for the servers of other datacenters. Only their WAN lists are read. */
+export function federatedToRead(journal: Journal): CaseMember[] {
+  return federatedServers(journal.case).filter(({ id }) => !downMembers(journal).has(id));
 }
 
 const agentsOf = memoize((runbookCase: RunbookCase): readonly CaseMember[] => {
@@ -177,7 +183,7 @@ export function everyAgentShows(
     missing: isDone
       ? []
       : [
-          ...unreadText(unread, agents),
+          ...unreadText(context, unread, agents),
           ...unreadSideText(agents, unread),
           ...hiddenText(context, sinceMs, offending),
           ...sightingText(offending),
@@ -211,11 +217,20 @@ export function missingAgents(context: RunbookContext): CaseMember[] {
   return agentsToRead(context.journal).filter(({ id }) => inactive.has(id) || !answering.has(id));
 }
 
+/** Whether an agent may be unread only because its turn hasn't come since the step began, or the editor started. */
+export function isStillReading({ journal, nowMs }: RunbookContext): boolean {
+  return nowMs < Math.max(journal.stepSinceMs, journal.resumedAtMs) + freshMs(journal.case.members.length);
+}
+
 /** Tells the user which of the `agents` still have to be read. */
-export function unreadText(unread: readonly CaseMember[], agents: readonly CaseMember[]): Message[] {
+export function unreadText(
+  context: RunbookContext,
+  unread: readonly CaseMember[],
+  agents: readonly CaseMember[],
+): Message[] {
   if (unread.length === 0) return [];
   // With half or more unread, the problem is access. Don't advise stopping them: that would be an outage.
-  if (2 * unread.length >= agents.length)
+  if (2 * unread.length >= agents.length || isStillReading(context))
     return [msg`This step still needs a new list from ${memberNames(unread)}.`];
   return [
     msg`This step still needs a new list from ${memberNames(unread)}. An agent that you can't read can merge the pools again later. Read it. Only if you can't: stop it, delete serf/local.snapshot and serf/remote.snapshot in its data directory (for Serf, its snapshot file), and record that it stays stopped.`,

@@ -7,6 +7,7 @@
  * A stored reading keeps its original time, so it proves no more than the same output given again would.
  */
 import { MEMBER_STATES, stateCode } from "../../../view/pool/poolView.ts";
+import { isShortCure, type CaseMember } from "../state/case.ts";
 import { lastChangeMs, type Journal, type StoredList, type StoredRaft } from "../state/journal.ts";
 import { NOTHING_SEEN, type ListReading, type Observation } from "../state/observation.ts";
 
@@ -27,10 +28,10 @@ const ABSENT = "-";
  * Adds the readings to the journal. Earlier readings of the same agents are replaced, unless they are newer.
  */
 export function rememberReadings(journal: Journal, readings: readonly SourceReading[]): Journal {
-  const { members } = journal.case;
-  const lists = readings.flatMap(({ source, seen }) => toStoredLists(journal, source, seen));
+  const { members, federated = [] } = journal.case;
+  const lists = readings.flatMap(({ source, seen }) => toStoredLists(members, source, seen));
   const wan = readings.flatMap(({ source, seen }) =>
-    toStoredLists(journal, source, seen.wan ?? NOTHING_SEEN),
+    toStoredLists([...members, ...federated], source, seen.wan ?? NOTHING_SEEN),
   );
   const raft = readings.flatMap(({ source, seen }) =>
     seen.raft.flatMap(({ server, atMs, peers }): StoredRaft[] =>
@@ -71,9 +72,11 @@ export function forgetSources(journal: Journal, sources: readonly string[]): Jou
 
 /**
  * The stored readings that still count. Older ones stop counting as soon as the user is shown commands that change the pool,
- * or confirms having run them.
+ * or confirms having run them. The short cure only keeps them, for the runbook that may follow it.
  */
 export function recallReadings(journal: Journal, nowMs: number): Observation {
+  if (isShortCure(journal.case)) return { ...NOTHING_SEEN, atMs: nowMs };
+
   const sinceMs = lastChangeMs(journal);
   const lists = journal.readings?.lists.filter(({ atMs }) => atMs > sinceMs) ?? [];
   const raft = journal.readings?.raft.filter(({ atMs }) => atMs > sinceMs) ?? [];
@@ -85,7 +88,7 @@ export function recallReadings(journal: Journal, nowMs: number): Observation {
   };
 }
 
-function toStoredLists({ case: { members } }: Journal, source: string, seen: Observation): StoredList[] {
+function toStoredLists(members: readonly CaseMember[], source: string, seen: Observation): StoredList[] {
   return seen.lists.map(({ agent, atMs, stateOf, isPartial = false }) => {
     const states = members.map(({ id }) => stateOf(id));
     return {

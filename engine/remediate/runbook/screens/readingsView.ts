@@ -10,7 +10,8 @@ import { agentProductOf, isWanPool, membersCommandOf } from "../../../base/produ
 import type { ReadingCount, ReadingsView } from "../../../view/separation/runbookPage.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { hasSharedRaft, isLabelRunbook, wanCaseOf, type CaseMember } from "../state/case.ts";
-import { agentsToRead, readingsSince } from "../readings/listChecks.ts";
+import { agentsToRead, federatedToRead, readingsSince } from "../readings/listChecks.ts";
+import { inWanPool } from "../readings/wanChecks.ts";
 import { raftSince, serversOf } from "../readings/raftChecks.ts";
 import type { RunbookContext } from "../state/step.ts";
 import { freshMs } from "../../waitTimes.ts";
@@ -46,11 +47,13 @@ export function readingsView(
   const lists = readingsSince(context, 0);
   const raft = raftSince(context, 0);
   const servers = new Set(raftServers(context));
-  const agents = agentsToRead(context.journal).map((agent) => ({
+  const wanLists = readingsSince(inWanPool(context), 0);
+  const federated = federatedToRead(context.journal);
+  const agents = [...agentsToRead(context.journal), ...federated].map((agent) => ({
     id: agent.id,
     name: lineText(agent.name, 60),
     side: agent.side === "apart" ? "" : names[agent.side],
-    listAtMs: lists.get(agent.id)?.atMs ?? 0,
+    listAtMs: (federated.includes(agent) ? wanLists : lists).get(agent.id)?.atMs ?? 0,
     raftAtMs: servers.has(agent) ? (raft.get(agent.id)?.atMs ?? 0) : undefined,
     problem: lineText(problems.get(agent.id) ?? "", 400),
   }));

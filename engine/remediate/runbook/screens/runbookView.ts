@@ -127,7 +127,8 @@ function nowView(facts: RunbookViewInput, nowMs: number): NowView | undefined {
   const { current, check } = status;
   if (current === undefined) return undefined;
 
-  const window = current.window?.(journal);
+  // A step with commands waits for the user, so its time says nothing.
+  const window = current.actions === undefined ? current.window?.(journal) : undefined;
   const unread =
     neededReadings(journal, facts.seen, nowMs).lists.length > 0 ? sideToGiveUp(facts) : undefined;
   return {
@@ -144,6 +145,11 @@ function nowView(facts: RunbookViewInput, nowMs: number): NowView | undefined {
     actions: actionViews(facts, nowMs),
     commands: shown.map((each) => commandsView(journal.case, each)),
     statements: answers,
+    unplaced: (check.unplaced ?? []).map(({ name, question }) => ({
+      name,
+      question: lineText(question, 400),
+      sides: journal.case.names,
+    })),
     needsOutput: current.report !== undefined || facts.status.actions.some(hasOptionalReport),
     isStopped: check.isStopped === true,
     canVerify,

@@ -19,7 +19,7 @@ export const save = (runbookCase: RunbookCase): RunbookStep => ({
   title: msg`Find out whose data each server holds`,
   instruction: marksInstruction,
   meanwhile: msg`Decide whether you want the stray server's data.`,
-  why: msg`The side stays whose servers are all voters and hold its own data; if both do, the leader's. The other side leaves, and is restored from a snapshot.`,
+  why: msg`The side stays whose servers are all voters and have its mark; if both do, the leader's. The other side leaves, and is restored from a snapshot.`,
   doneWhen: msg`one side can stay, and a snapshot holds the mark of the other.`,
   otherwise: msg`Any name in the data will do as a mark, such as that of a policy. A side whose token is refused is already down. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${raftProductOf(runbookCase.poolKind).api.addressVariable} and the certificates, as for any command on that host.`,
   goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,

@@ -148,7 +148,7 @@ export function mayGainFromSaving({ case: { strayToRecover }, data }: Journal, s
   return data?.[side].state !== "frozen" && data?.[side].state !== "replaced";
 }
 
-/** The line that screens quote: `prod: its own; stage: mixed`. It is "" until all running servers have reported. */
+/** The line that screens quote: `prod: frozen at the merge; stage: mixed`. It is "" until all running servers have reported. */
 export function dataLine(journal: Journal): Message {
   const { names, stray } = journal.case;
   const reports = savedReports(journal);
@@ -158,11 +158,13 @@ export function dataLine(journal: Journal): Message {
 
   const ofSide = (side: SideKey): Message =>
     msg`${names[side]}: ${side === stray?.side ? msg`not wanted` : STATE_TEXTS[data[side].state]}`;
-  return joinMessages(SIDES.map(ofSide), "; ");
+  const isUncompared = SIDES.some((side) => side !== stray?.side && data[side].state === "own");
+  const caution = isUncompared ? msg`writes since the merge weren't compared` : "";
+  return joinMessages([...SIDES.map(ofSide), caution], "; ");
 }
 
 const STATE_TEXTS: Readonly<Record<DataState, Message>> = {
-  own: msg`its own`,
+  own: msg`has its mark`,
   mixed: msg`mixed`,
   frozen: msg`frozen at the merge`,
   replaced: msg`replaced`,

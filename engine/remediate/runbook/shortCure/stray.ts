@@ -75,7 +75,7 @@ function dataObstacle(journal: Journal, stays: SideKey): Message | undefined {
 
   if (state === "own") return undefined;
   return state === "unknown"
-    ? msg`The output doesn't show that ${name} holds its own data, and only that. Check the marks and the token.`
+    ? msg`The output doesn't show that ${name} has its mark, and only that. Check the marks and the token.`
     : msg`${journal.case.names[otherSide(stays)]} has taken over the Raft of ${name}, and may have the only copy of some writes.`;
 }
 
@@ -131,7 +131,7 @@ function quorumObstacle(
 
 export function strayQuestion(runbookCase: RunbookCase, { side }: Stray): Message {
   const name = strayName(runbookCase, side);
-  return msg`${runbookCase.names[otherSide(side)]} has its own data, the leader, and a quorum without ${name}. If you don't want the data of ${name}, one more step removes it.`;
+  return msg`${runbookCase.names[otherSide(side)]} has its mark, the leader, and a quorum without ${name}. Writes since the merge weren't compared. If you don't want the data of ${name}, one more step removes it.`;
 }
 
 export function removeStray(runbookCase: RunbookCase, { side }: Stray): RunbookStep {

@@ -99,6 +99,11 @@ export interface RunbookCase {
    */
   readonly coversWan?: true;
   /**
+   * The servers of other datacenters in the merged WAN pool, under their WAN names. Their ids follow those of `members`.
+   * One is `apart` until the user has given it a side (`../steps/otherDatacenters.ts`).
+   */
+  readonly federated?: readonly CaseMember[];
+  /**
    * The firewall files that the user has already generated with the editor's command *Block Traffic…*. The runbook
    * applies these files, and ends with their `undo.sh`. It doesn't generate its own, whose undo script might not remove
    * the user's rules.
@@ -345,6 +350,7 @@ export function wanAliases(runbookCase: RunbookCase): ReadonlySet<number> {
 /**
  * The case as it appears in the WAN pool; undefined unless the runbook covers that pool too. Ids stay the same. Servers
  * keep their side and get their WAN name and port (`prod-1` becomes `prod-1.dc1`), and clients are on neither side.
+ * The servers of other datacenters follow.
  */
 export const wanCaseOf = memoize(({ coversWan, ...runbookCase }: RunbookCase): RunbookCase | undefined => {
   if (coversWan !== true || runbookCase.kind !== "pools" || runbookCase.isPractice === true) return undefined;
@@ -354,8 +360,20 @@ export const wanCaseOf = memoize(({ coversWan, ...runbookCase }: RunbookCase): R
     const { datacenter, wanJoinPort } = member.agent;
     return { ...member, name: wanName(member.name, datacenter), port: wanJoinPort || CONSUL.wanPort };
   });
-  return { ...runbookCase, plane: "wan", members };
+  return { ...runbookCase, plane: "wan", members: [...members, ...(runbookCase.federated ?? [])] };
 });
+
+/** The servers of other datacenters that the user has given a side. Rules and force-leaves cover them too. */
+export function federatedServers(runbookCase: RunbookCase): CaseMember[] {
+  if (wanCaseOf(runbookCase) === undefined) return [];
+  return (runbookCase.federated ?? []).filter(({ side }) => side !== "apart");
+}
+
+/** All agents that the user may be asked about, by the names that the screens have. The position is the id. */
+export function allAgents(runbookCase: RunbookCase): readonly CaseMember[] {
+  const { members, federated = [] } = runbookCase;
+  return wanCaseOf(runbookCase) === undefined ? members : [...members, ...federated];
+}
 
 /** Whether the sides may share a Raft cluster, so that Raft must be read before anything is blocked. */
 export function hasSharedRaft(runbookCase: RunbookCase): boolean {

@@ -368,35 +368,39 @@ export function lastChangeMs({ offered, said }: Journal): number {
   return Math.max(0, ...changes.map(({ atMs }) => atMs));
 }
 
+/** `isSerf` marks a plain Serf agent in the pool of another product. */
+type StoredCaseMember = StoredMember & Pick<CaseMember, "side" | "alsoAt"> & { isSerf?: true };
+
 /** A journal as it is stored, in a runbook's folder or by the editor. */
 export type StoredJournal = Omit<Journal, "case"> & {
-  readonly case: WithPublicFields<Omit<RunbookCase, "kind" | "members">> & {
+  readonly case: WithPublicFields<Omit<RunbookCase, "kind" | "members" | "federated">> & {
     readonly kind: KindLetter;
-    /** `isSerf` marks a plain Serf agent in the pool of another product. */
-    readonly members: readonly (StoredMember & Pick<CaseMember, "side" | "alsoAt"> & { isSerf?: true })[];
+    readonly members: readonly StoredCaseMember[];
+    readonly federated?: readonly StoredCaseMember[];
   };
 };
 
 export function toStoredJournal(journal: Journal): StoredJournal {
-  const kind = KIND_LETTERS[journal.case.kind];
-  const { poolKind } = journal.case;
-  const members = journal.case.members.map(({ side, alsoAt, ...member }) => ({
+  const { federated, ...rest } = journal.case;
+  const store = ({ side, alsoAt, ...member }: CaseMember): StoredCaseMember => ({
     ...toStoredMember(member),
-    ...(kindOfSide(poolKind, [member]) !== poolKind && { isSerf: true as const }),
+    ...(kindOfSide(rest.poolKind, [member]) !== rest.poolKind && { isSerf: true as const }),
     side,
     ...(alsoAt && { alsoAt }),
-  }));
-  return { ...journal, case: { ...toPublicFields(journal.case), kind, members } };
+  });
+  const agents = { members: rest.members.map(store), ...(federated && { federated: federated.map(store) }) };
+  return { ...journal, case: { ...toPublicFields(rest), kind: KIND_LETTERS[rest.kind], ...agents } };
 }
 
 export function fromStoredJournal(stored: StoredJournal): Journal {
-  const kind = fromPublicKind(stored.case.kind);
-  const members = stored.case.members.map(({ side, alsoAt, isSerf, ...member }) => ({
-    ...fromStoredMember(member, isSerf ? "serf" : stored.case.poolKind),
+  const { federated, ...rest } = stored.case;
+  const read = ({ side, alsoAt, isSerf, ...member }: StoredCaseMember): CaseMember => ({
+    ...fromStoredMember(member, isSerf ? "serf" : rest.poolKind),
     side,
     ...(alsoAt && { alsoAt }),
-  }));
-  return { ...stored, case: { ...fromPublicFields(stored.case), kind, members } };
+  });
+  const agents = { members: rest.members.map(read), ...(federated && { federated: federated.map(read) }) };
+  return { ...stored, case: { ...fromPublicFields(rest), kind: fromPublicKind(rest.kind), ...agents } };
 }
 
 /** The entry that says why the runbook went back to the current step, or changed to another runbook. */

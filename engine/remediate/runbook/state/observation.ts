@@ -31,6 +31,7 @@ import {
 import { isFromRpcPort } from "../../../view/pool/raft.ts";
 import {
   addressesOf,
+  allAgents,
   isLabelRunbook,
   wanAliases,
   wanCaseOf,
@@ -91,6 +92,8 @@ export interface Observation {
    * This is untrusted text: quote it.
    */
   readonly unknownMembers: readonly string[];
+  /** Those members themselves, and the failed ones. Absent in remembered readings. */
+  readonly strangers?: readonly Member[];
   /** Sentences about members that returned after they had failed or left, and through which agent. */
   readonly returns: readonly Message[];
 }
@@ -115,6 +118,7 @@ export function combineObservations(parts: readonly Observation[], nowMs: number
     raft: parts.flatMap(({ raft }) => raft.filter(isPast)),
     rings: parts.flatMap(({ rings = [] }) => rings.filter(isPast)),
     unknownMembers: [...new Set(parts.flatMap(({ unknownMembers }) => unknownMembers))],
+    strangers: parts.flatMap(({ strangers = [] }) => strangers),
     returns: parts.flatMap(({ returns }) => returns),
   };
 }
@@ -182,6 +186,7 @@ export function observeView(
       peers: raftMembers(runbookCase, peers),
     })),
     unknownMembers: strangers.filter((row) => isPresent(row) && isListed(row.id)).map(({ name }) => name),
+    strangers: strangers.filter((row) => isInPool(row.state) && isListed(row.id)),
     returns: view.findings.filter(({ kind }) => kind === "deadNameReturns").map(({ sentence }) => sentence),
   };
 }
@@ -233,12 +238,16 @@ export function observeEvidence(
     return { ...NOTHING_SEEN, atMs: nowMs, rings };
   }
 
-  const seen = observeAgents(parts, runbookCase, nowMs);
+  // Of another datacenter's server, only the WAN list is about this merge.
+  const ofSides = parts.filter(
+    ({ reporter }) => !runbookCase.federated?.some(({ name }) => name === reporter),
+  );
+  const seen = observeAgents(ofSides, runbookCase, nowMs);
   const wanCase = wanCaseOf(runbookCase);
   if (wanCase === undefined) return seen;
 
   const underWanNames = parts.map(({ evidence, reporter }) => {
-    const id = runbookCase.members.findIndex(({ name }) => name === reporter);
+    const id = allAgents(runbookCase).findIndex(({ name }) => name === reporter);
     return { evidence, reporter: wanCase.members[id]?.name ?? "" };
   });
   return { ...seen, wan: observeAgents(underWanNames, wanCase, nowMs) };
@@ -289,6 +298,9 @@ function observeAgents(
       pastedPeers(evidence, runbookCase).map((peers) => ({ server: agentOf(reporter), atMs: nowMs, peers })),
     ),
     unknownMembers: [...new Set(unknownMembers)],
+    strangers: reported
+      .flatMap(({ members }) => members)
+      .filter(({ name, ip, state }) => isInPool(state) && caseIdOf(name, ip) === undefined),
     returns: parts.flatMap(({ evidence }) =>
       evidence.returns.map(({ name, by }) => t`${name} came back by ${by}`),
     ),

@@ -23,7 +23,7 @@ import { readPaste } from "../../../diagnose/input/paste.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, SIDES, type RunbookCase } from "./case.ts";
-import { memberIdLookup, raftMembers, type RaftMember } from "./observation.ts";
+import { memberIdLookup, raftMembers, type RaftMember, type ReportedEvidence } from "./observation.ts";
 
 /** The position of an entry in Raft's log. Positions that release 0.1.0 saved have no term. */
 export interface LogPosition {
@@ -116,6 +116,7 @@ export function replicasIn(reports: readonly ServerReport[]): number[] {
 }
 
 const BEGIN = /^== (save|check) report (\w+)\/(\d+) .*$/gm;
+const LISTS = /^== lists$/m;
 const END = /^== end$/m;
 const FILE = /^(now|file) (\d{1,15})-(\d{1,15})-(\d{1,14}) marks=(a?b?) servers=(a?b?) (\/.*)$/gm;
 const LOG_END = /^log (\d{1,15})-(\d{1,15})$/m;
@@ -124,15 +125,8 @@ const NAMES_MAX = 20;
 
 /** Parses all reports in the text, if any. A truncated or damaged report is an error. */
 export function readReports(text: string, runbookCase: RunbookCase): Result<ServerReport[], string> {
-  const [, ...parts] = text
-    .split("\n")
-    .map((line) => line.trim())
-    .join("\n")
-    .split(BEGIN);
-
   const reports: ServerReport[] = [];
-  // For each report, `split` gives the three groups of `BEGIN`, and the text that follows.
-  for (const [task, runbook, agent, rest = ""] of chunks(parts, 4)) {
+  for (const [task, runbook, agent, rest = ""] of splitReports(text)) {
     const server = runbookCase.members[Number(agent)];
     if (runbook !== runbookCase.id || server === undefined || !isServer(server))
       return fail(t`This output isn't from a server of this runbook. Copy cure.sh to that host again.`);
@@ -154,6 +148,20 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Serv
   return ok(reports);
 }
 
+/** The Raft peers and members in each report, for a runbook that takes them as pasted output. */
+export function reportedTables(text: string, { members }: RunbookCase): ReportedEvidence[] {
+  return splitReports(text).map(([, , agent, rest = ""]) => {
+    const [, tables = ""] = rest.split(END)[0]?.split(LISTS) ?? [];
+    return { evidence: readPaste(tables, "cure.sh").evidence, reporter: members[Number(agent)]?.name ?? "" };
+  });
+}
+
+/** For each report, the three groups of `BEGIN`, and the text that follows. */
+function splitReports(text: string): string[][] {
+  const lines = text.split("\n").map((line) => line.trim());
+  return chunks(lines.join("\n").split(BEGIN).slice(1), 4);
+}
+
 /** Parses the text between a report's first line and `== end`. Undefined if a part is missing or unreadable. */
 function readBody(
   body: string,
@@ -161,7 +169,7 @@ function readBody(
   task: ServerReport["task"],
   runbookCase: RunbookCase,
 ): ServerReport | undefined {
-  const [facts = "", tables = ""] = body.split(/^== lists$/m);
+  const [facts = "", tables = ""] = body.split(LISTS);
   const lines = facts.split("\n");
   const isRefused = lines.includes("token refused");
   const isLeaderless = task === "check" && lines.includes("no leader");

@@ -80,8 +80,8 @@ export type Action =
   /** Gives the side a Raft of its own, with peers.json. */
   | { readonly kind: "recoverPeers"; readonly on: SideKey }
   | { readonly kind: "restoreSnapshot"; readonly on: SideKey }
-  /** The servers restart one by one, each without its snapshot of the WAN pool. */
-  | { readonly kind: "forgetWan" }
+  /** These servers, or else all, restart one by one, each without its snapshot of the WAN pool. */
+  | { readonly kind: "forgetWan"; readonly members?: readonly number[] }
   /** Shows on which hosts a Serf snapshot still names the other side. */
   | { readonly kind: "readSnapshots" }
   /** For merged LAN and WAN pools: stop all agents, delete their Serf snapshots (`clean`), and start them again. */
@@ -137,10 +137,17 @@ export interface StepCheck {
   readonly firewallReason?: Message;
   /** A question to the user, if one side is a single server: is its data unwanted? If so, that server is simply removed. */
   readonly strayQuestion?: Message;
+  /** The other datacenters to which the user has to give a side. */
+  readonly unplaced?: readonly UnplacedDatacenter[];
   /** The step can't be done before this time, ms since 1970. */
   readonly untilMs?: number;
   /** How many agents of each side show what is wanted, if the step counts agents. */
   readonly bySide?: readonly SideCount[];
+}
+
+export interface UnplacedDatacenter {
+  readonly name: string;
+  readonly question: Message;
 }
 
 /** A progress count: `good` of the side's `of` agents show what the step waits for. */
@@ -195,6 +202,8 @@ export interface RunbookStep {
   readonly goBack: Message;
   /** How long it takes, where that can be computed. */
   readonly window?: (journal: Journal) => Window;
+  /** From when on readings count, if not only from the step's start. */
+  readonly readsSinceMs?: (journal: Journal) => number;
   /** Actions that may be run now; none while something that they need is missing. */
   readonly actions?: ((context: RunbookContext) => readonly Action[]) | undefined;
   readonly check: (context: RunbookContext) => StepCheck;

@@ -1,7 +1,7 @@
 /** The last steps of a runbook: fix the cause, remove the rules, and watch that the pools stay separate. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasLeft } from "../../../view/members/memberStates.ts";
-import { everyAgentShows, missingAgents, memberNames } from "../readings/listChecks.ts";
+import { everyAgentShows, isStillReading, missingAgents, memberNames } from "../readings/listChecks.ts";
 import { hasStatement } from "../state/journal.ts";
 import { confirmationCheck, type RunbookContext, type RunbookStep } from "../state/step.ts";
 import { HOLD_MS, waitText, WATCH_MS } from "../../waitTimes.ts";
@@ -69,7 +69,7 @@ function liftObstacle(context: RunbookContext): Message | undefined {
 
   if (journal.presentSinceMs === undefined) {
     const missing = context.seen.lists.length === 0 ? [] : missingAgents(context);
-    return missing.length === 0
+    return missing.length === 0 || isStillReading(context)
       ? msg`Read all agents first.`
       : msg`Not read, or not in contact with its own side: ${memberNames(missing)}. An agent that starts again tries to reach the members in its snapshot. Bring it back first, or stop it, delete its snapshot files, and record that it stays stopped.`;
   }

@@ -170,7 +170,7 @@ function cleanLists(context: RunbookContext, sinceMs: number): StepCheck {
     isDone: unread.length === 0 && double.length === 0,
     progress: msg`${agents.length - unread.length} of ${agents.length} agents were read`,
     missing: [
-      ...unreadText(unread, agents),
+      ...unreadText(context, unread, agents),
       ...(double.length === 0 ? [] : [msg`Twice in a list: ${memberNames(double)}.`]),
     ],
   };

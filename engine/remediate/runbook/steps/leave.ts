@@ -50,7 +50,7 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
     meanwhile: msg`Don't run anything yet. A script is offered once a new reading shows members of the other side as failed, and none as alive.`,
     doneWhen: msg`every agent shows every member of the other side as left, or does not list it. The exit code doesn't prove it.`,
     otherwise: msg`Run the commands again on each agent that still shows a member as failed, or let it join a member of its own side: the state exchange carries \`left\`.`,
-    goBack: msg`If you force-left members on one side only, undo the rules: the pools merge again in 0.5 to 30 s. If you did it on both sides, they stay separate, as intended.`,
+    goBack: msg`Keep the rules until both sides are clean. Without them, a side that still lists the other merges the pools again within 30 s. Once both are clean, only a join does.`,
     window: leaveWindow,
     actions: (context) =>
       largerFirst(context.journal.case)

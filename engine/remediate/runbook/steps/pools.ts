@@ -12,7 +12,8 @@ import { isMerged, raftState, serversOf } from "../readings/raftChecks.ts";
 import type { StepCheck, RunbookContext, Relapse, Remaining, Runbook, RunbookStep } from "../state/step.ts";
 import { cause, lift } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
-import { checkAllRead, evidence, freeze, freshOf, lanes, unreadRaft } from "./prepare.ts";
+import { checkAllRead, evidence, evidenceSinceMs, freeze, lanes, unreadRaft } from "./prepare.ts";
+import { placeEveryone, unplacedRelapse } from "./otherDatacenters.ts";
 import { readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveWan, LIST_WAN_DETAILED, uncheckedWan, wanBridge, wanRelapse, watchBothPools } from "./wan.ts";
@@ -29,7 +30,7 @@ const forceLeave: RunbookStep = leaveStep({
 /** If both sides share a Raft, the rules take the leader from one of them, so the runbook must not go on. */
 function checkAllReadAndSeparate(context: RunbookContext): StepCheck {
   const check = checkAllRead(context);
-  const sinceMs = context.journal.case.openedAtMs - freshOf(context);
+  const sinceMs = evidenceSinceMs(context.journal);
   if (isMerged(context, sinceMs))
     return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
 
@@ -142,7 +143,9 @@ function unseenDamage({ case: runbookCase, data }: Journal): Message[] {
   if (!hasSharedRaft(runbookCase)) return [];
 
   const found =
-    data === undefined ? msg`The data wasn't checked.` : msg`By the marks, each side has its own data.`;
+    data === undefined
+      ? msg`The data wasn't checked.`
+      : msg`Each side's data has its mark. Writes since the merge weren't compared.`;
   return [
     msg`${found} If the sides ever had one leader, such as before a recovery with peers.json, each may lack writes, and have data and secrets of the other.`,
   ];
@@ -162,11 +165,12 @@ export function poolsRunbook(runbookCase: RunbookCase): Runbook {
     // Whoever has the rules in hand applies them first. The joins need only be gone before the rules are.
     steps:
       runbookCase.givenRules === undefined
-        ? [freeze(runbookCase), readAll, lanes, isolate(runbookCase), ...clean, ...finish]
+        ? [freeze(runbookCase), readAll, placeEveryone, isolate(runbookCase), ...clean, ...finish]
         : [isolate(runbookCase), lanes, ...clean, freeze(runbookCase), ...finish],
     relapse: (context) =>
       isolationRelapse(context) ??
       mergedRelapse(context) ??
+      unplacedRelapse(context) ??
       leavingRelapse(context) ??
       stragglerRelapse(context, "forceLeave") ??
       wanRelapse(context),

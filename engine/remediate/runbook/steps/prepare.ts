@@ -5,7 +5,7 @@ import { listPeers } from "../../../diagnose/model/checks.ts";
 import { copyFirst } from "../../../diagnose/steps/steps.ts";
 import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../state/case.ts";
 import { agentsToRead, memberNames, readingsSince, unreadText } from "../readings/listChecks.ts";
-import { hasStatement } from "../state/journal.ts";
+import { hasStatement, type Journal } from "../state/journal.ts";
 import { raftSince, serversOf } from "../readings/raftChecks.ts";
 import { confirmationCheck, type StepCheck, type RunbookContext, type RunbookStep } from "../state/step.ts";
 import { freshMs } from "../../waitTimes.ts";
@@ -57,19 +57,24 @@ export function evidence(runbookCase: RunbookCase): RunbookStep {
       : msg`the list of every agent was read, except on agents that are known to be stopped.`,
     otherwise: msg`Find a way to read every agent, or stop the ones you can't read. Don't start a stopped agent with its old snapshot: it merges the pools again.`,
     goBack: msg`Nothing was changed.`,
+    readsSinceMs: evidenceSinceMs,
     check: checkAllRead,
   };
 }
 
+export function evidenceSinceMs(journal: Journal): number {
+  return journal.case.openedAtMs - freshOf({ journal });
+}
+
 export function checkAllRead(context: RunbookContext): StepCheck {
-  const since = context.journal.case.openedAtMs - freshOf(context);
+  const since = evidenceSinceMs(context.journal);
   const agents = agentsToRead(context.journal);
   const unread = agents.filter(({ id }) => !readingsSince(context, since).has(id));
   const raft = unreadRaft(context, since);
   return {
     isDone: unread.length === 0 && raft.length === 0,
     progress: msg`${agents.length - unread.length} of ${agents.length} agents were read`,
-    missing: [...unreadText(unread, agents), ...raft],
+    missing: [...unreadText(context, unread, agents), ...raft],
   };
 }
 
@@ -89,11 +94,13 @@ export function unreadRaft(context: RunbookContext, sinceMs: number): Message[] 
   ];
 }
 
+export const NEW_RUNBOOK = msg`If a member is listed here that is on neither side, start a new runbook that gives it one.`;
+
 export const lanes: RunbookStep = {
   id: "lanes",
   title: msg`Give every member a side`,
   why: msg`A single missing member keeps the pools connected.`,
-  instruction: msg`If a member is listed here that is on neither side, start a new runbook that gives it one.`,
+  instruction: NEW_RUNBOOK,
   doneWhen: msg`no list names a member that is on neither side.`,
   otherwise: msg`A runbook can't take in new members, because its rules must name them all.`,
   goBack: msg`Nothing was changed.`,

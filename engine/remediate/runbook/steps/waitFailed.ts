@@ -2,8 +2,9 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { takesPart } from "../../../view/members/memberStates.ts";
 import { STILL_HEARD } from "../isolation/isolationFaults.ts";
-import { largerFirst, type RunbookCase } from "../state/case.ts";
+import { federatedServers, largerFirst, wanCaseOf, type RunbookCase } from "../state/case.ts";
 import { everyAgentShows, otherSideSightings, sightingText } from "../readings/listChecks.ts";
+import { failedInWan } from "../readings/wanChecks.ts";
 import type { StepCheck, RunbookContext, RunbookStep } from "../state/step.ts";
 import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../../waitTimes.ts";
 import { undoRulesText } from "./productText.ts";
@@ -21,7 +22,7 @@ export const waitFailed = (runbookCase: RunbookCase): RunbookStep => ({
   goBack: msg`${undoRulesText(runbookCase)} The pools merge again within 31 s.`,
   window: () => {
     const { fromMs, toMs } = bothFailedWindow(runbookCase);
-    const calmMs = settleMs(runbookCase.plane);
+    const calmMs = calmMsOf(runbookCase);
     return { fromMs: fromMs + calmMs, toMs: toMs + calmMs };
   },
   check: (context) => {
@@ -36,7 +37,7 @@ export const waitFailed = (runbookCase: RunbookCase): RunbookStep => ({
         bySide,
       };
 
-    const untilMs = journal.failedSinceMs + settleMs(journal.case.plane);
+    const untilMs = journal.failedSinceMs + calmMsOf(journal.case);
     if (nowMs >= untilMs) return { isDone: true, progress: shown.progress, missing: [], untilMs, bySide };
     const wait = msg`Wait ${waitText(untilMs - nowMs)} more, because agents still send part of their gossip to failed members.`;
     return { isDone: false, progress: shown.progress, missing: [wait], untilMs, bySide };
@@ -45,13 +46,29 @@ export const waitFailed = (runbookCase: RunbookCase): RunbookStep => ({
 
 /** Time from the rules until each side shows the other one as failed. The smaller side takes longest. */
 function bothFailedWindow(runbookCase: RunbookCase): Window {
-  const [more, fewer] = largerFirst(runbookCase);
-  return failureWindow(fewer.count, more.count, runbookCase.plane);
+  const windows = awaitedPools(runbookCase).map((pool) => {
+    const [more, fewer] = largerFirst(pool);
+    return failureWindow(fewer.count, more.count, pool.plane);
+  });
+  return {
+    fromMs: Math.max(...windows.map(({ fromMs }) => fromMs)),
+    toMs: Math.max(...windows.map(({ toMs }) => toMs)),
+  };
 }
 
-function bothFailedLimitMs(runbookCase: RunbookCase): number {
-  const [more, fewer] = largerFirst(runbookCase);
-  return failureLimitMs(fewer.count, more.count, runbookCase.plane);
+function failedLimitMs(pool: RunbookCase): number {
+  const [more, fewer] = largerFirst(pool);
+  return failureLimitMs(fewer.count, more.count, pool.plane);
+}
+
+/** With other datacenters, the wait covers the WAN pool too: a force-leave of a server spreads there. */
+function awaitedPools(runbookCase: RunbookCase): RunbookCase[] {
+  const wan = federatedServers(runbookCase).length > 0 ? wanCaseOf(runbookCase) : undefined;
+  return wan === undefined ? [runbookCase] : [runbookCase, wan];
+}
+
+function calmMsOf(runbookCase: RunbookCase): number {
+  return Math.max(...awaitedPools(runbookCase).map(({ plane }) => settleMs(plane)));
 }
 
 /** Why the wait is long; nothing if both sides need about the same time. */
@@ -71,7 +88,7 @@ function smallSideText({ journal: { case: runbookCase } }: RunbookContext): Mess
 function lateText({ journal, nowMs }: RunbookContext): Message[] {
   const { toMs } = bothFailedWindow(journal.case);
   if (nowMs < journal.stepSinceMs + toMs) return [];
-  const limit = waitText(bothFailedLimitMs(journal.case));
+  const limit = waitText(Math.max(...awaitedPools(journal.case).map(failedLimitMs)));
   return [
     msg`This takes longer than the ${waitText(toMs)} that healthy agents need. Either the rules don't isolate the sides, or agents are overloaded and probe more slowly, for up to ${limit}. Verify the isolation again.`,
   ];
@@ -79,19 +96,24 @@ function lateText({ journal, nowMs }: RunbookContext): Message[] {
 
 /** Only lists that were read since the step began count, since older ones may be from before the rules. */
 export function allFailed(context: RunbookContext): StepCheck {
-  return everyAgentShows(
+  const { case: runbookCase, stepSinceMs } = context.journal;
+  const own = everyAgentShows(
     context,
-    context.journal.stepSinceMs,
+    stepSinceMs,
     "failed",
     (state) => !takesPart(state) && state !== "unknown",
   );
+  if (awaitedPools(runbookCase).length === 1) return own;
+
+  const wan = failedInWan(context, stepSinceMs);
+  return own.isDone && !wan.isDone ? wan : own;
 }
 
 /** Members that are still alive after the longest time that a failure takes are not isolated. */
 export function neverFailed(context: RunbookContext): Message | undefined {
   const { journal, nowMs } = context;
   if (journal.verified.waitFailed !== undefined || journal.verified.isolate === undefined) return undefined;
-  const overMs = journal.stepSinceMs + bothFailedLimitMs(journal.case);
+  const overMs = journal.stepSinceMs + failedLimitMs(journal.case);
   if (nowMs < overMs) return undefined;
   const alive = otherSideSightings(context, overMs, takesPart);
   return alive.length === 0

@@ -1,21 +1,29 @@
 /**
  * Separates the WAN pool, in the runbook for LAN pools. Consul's servers of one datacenter name join each other there
- * by themselves. No other datacenter is ever blocked or force-left from here: only the user knows whose it is.
+ * by themselves. Another datacenter counts only once the user has given it a side (`otherDatacenters.ts`).
  */
 import { joinMessages, listed, msg, t, type Message } from "../../../base/message.ts";
 import { hasWanPool, membersCommandOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { isServer } from "../../../diagnose/evidence/member.ts";
+import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { hasLeft, isInPool, takesPart } from "../../../view/members/memberStates.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { onEach } from "../commands/agentText.ts";
-import { ambiguousMembers, caseSplit, hasSharedRaft, wanCaseOf, type CaseMember } from "../state/case.ts";
+import {
+  allAgents,
+  ambiguousMembers,
+  caseSplit,
+  federatedServers,
+  hasSharedRaft,
+  wanCaseOf,
+  type CaseMember,
+} from "../state/case.ts";
 import { everyAgentShows, otherSideSightings, sightingText, type Sighting } from "../readings/listChecks.ts";
 import { knowsWanFlag } from "../../forceLeave/leavePlan.ts";
 import { hasStatement, type Journal } from "../state/journal.ts";
 import { forceLeaveLine } from "../../forceLeave/leaveFormats.ts";
-import { NOTHING_SEEN } from "../state/observation.ts";
+import { failedInWan, inWanPool } from "../readings/wanChecks.ts";
 import { serversOf } from "../readings/raftChecks.ts";
 import type {
   ActionCommands,
@@ -25,8 +33,9 @@ import type {
   Remaining,
   RunbookStep,
 } from "../state/step.ts";
-import { failureWindow } from "../../waitTimes.ts";
+import { failureWindow, settleMs } from "../../waitTimes.ts";
 import { watch } from "./finish.ts";
+import { restartOutage } from "./outages.ts";
 import { readSinceMs } from "./leave.ts";
 
 const LIST_WAN = membersCommandOf("consul", "wan");
@@ -41,12 +50,25 @@ export const leaveWan: RunbookStep = {
   doneWhen: msg`every server's WAN list shows the other side's servers as left, or not at all.`,
   otherwise: msg`If a server keeps a name as failed, stop it, delete its serf/remote.snapshot, and start it again. Never restart two servers of a side at a time. If the WAN port is turned off, mark this step as done.`,
   goBack: msg`Remove the rules, and run \`consul join -wan\` with a server of the other side.`,
+  outage: (journal) =>
+    federatedServers(journal.case).length > 0 && isAnyOld(journal) ? restartOutage(journal) : undefined,
   window: (journal) => {
+    // Then the step `waitFailed` has waited for this pool too.
+    if (federatedServers(journal.case).length > 0) return { fromMs: 0, toMs: settleMs("wan") };
     const counts = (["a", "b"] as const).map((side) => serversOf({ journal }, side).length);
     return { fromMs: 0, toMs: failureWindow(Math.min(...counts), Math.max(...counts), "wan").toMs };
   },
-  actions: (context) =>
-    toForceLeave(context, readSinceMs(context, "leaveWan")).length > 0 ? [{ kind: "leaveWan" }] : [],
+  actions: (context) => {
+    if (toForceLeave(context, readSinceMs(context, "leaveWan")).some(canForceLeave))
+      return [{ kind: "leaveWan" }];
+
+    const failed = toForceLeave(
+      context,
+      Math.max(...["leaveWan", "forgetWan"].map((key) => readSinceMs(context, key))),
+    );
+    const members = [...new Set(failed.map(({ agent }) => agent.id))];
+    return members.length > 0 ? [{ kind: "forgetWan", members }] : [];
+  },
   check: (context) => {
     const { journal } = context;
     const check = checkWanLists(context, journal.stepSinceMs);
@@ -71,37 +93,32 @@ export const watchBothPools: RunbookStep = {
   },
 };
 
-/** The same moment, with the servers under their WAN names, and with their WAN lists. */
-function inWanPool({ journal, seen, nowMs }: RunbookContext): RunbookContext {
-  const wanCase = wanCaseOf(journal.case) ?? journal.case;
-  return { journal: { ...journal, case: wanCase }, seen: seen.wan ?? NOTHING_SEEN, nowMs };
-}
-
 function checkWanLists(context: RunbookContext, sinceMs: number): StepCheck {
   const check = everyAgentShows(inWanPool(context), sinceMs, "out", hasLeft);
   return wanBridge(context, sinceMs) ?? { ...check, progress: msg`in the WAN pool, ${check.progress}` };
 }
 
 /**
- * Stops the runbook if a third datacenter relays between the sides, or the servers have other addresses in the WAN
- * pool. That is best found before the rules: behind them, Autopilot force-leaves the other side in both pools.
+ * Stops the runbook if the WAN pool has members that its rules can't cover, such as its servers at other addresses. That is
+ * best found before the rules: behind them, Autopilot force-leaves the other side in both pools.
  */
 export function wanBridge(context: RunbookContext, sinceMs: number): StepCheck | undefined {
   if (wanCaseOf(context.journal.case) === undefined) return undefined;
   const wan = inWanPool(context);
-  if (wan.seen.unknownMembers.length === 0 || otherSideSightings(wan, sinceMs, takesPart).length === 0)
-    return undefined;
+  const { federated = [] } = context.journal.case;
+  const unknown = wan.seen.unknownMembers.filter((name) => !federated.some((server) => server.name === name));
+  if (unknown.length === 0 || otherSideSightings(wan, sinceMs, takesPart).length === 0) return undefined;
 
   return {
     isDone: false,
     isStopped: true,
     progress: msg`the WAN pool comes first`,
-    missing: bridgeAdvice(wan),
+    missing: bridgeAdvice(wan, unknown),
   };
 }
 
-function bridgeAdvice(wan: RunbookContext): Message[] {
-  const others = listed(wan.seen.unknownMembers.map((name) => lineText(name, 40)));
+function bridgeAdvice(wan: RunbookContext, unknown: readonly string[]): Message[] {
+  const others = listed(unknown.map((name) => lineText(name, 40)));
   const split = caseSplit(wan.journal.case);
   const side = (key: SideKey): string => quoteIfNeeded(split[key].map(({ name }) => name).join(","));
   const plan = `lanekeeper unmix plan --from wan.txt --kind federation --a ${side("a")} --b ${side("b")} -o unmix-wan`;
@@ -113,18 +130,26 @@ function bridgeAdvice(wan: RunbookContext): Message[] {
 
 /** None until every server was read and none reaches the other side: a force-leave would spread to its federation. */
 function toForceLeave(context: RunbookContext, sinceMs: number): Sighting[] {
-  const wan = inWanPool(context);
-  if (!everyAgentShows(wan, sinceMs, "failed", (state) => !takesPart(state)).isDone) return [];
+  if (!failedInWan(context, sinceMs).isDone) return [];
 
   const namesakes = ambiguousMembers(context.journal.case);
-  return otherSideSightings(wan, sinceMs, (state) => state === "failed").filter(
+  return otherSideSightings(inWanPool(context), sinceMs, (state) => state === "failed").filter(
     ({ member }) => !namesakes.has(member.id),
   );
 }
 
+/** A server before Consul 1.11 removes only names of its own datacenter. It forgets the others in a restart. */
+function canForceLeave({ agent, member }: Sighting): boolean {
+  return knowsWanFlag(agent) || clusterName(agent) === clusterName(member);
+}
+
+function isAnyOld({ case: runbookCase }: Journal): boolean {
+  return !allAgents(runbookCase).filter(isServer).every(knowsWanFlag);
+}
+
 export function leaveWanCommands(context: RunbookContext): ActionCommands {
   const { case: runbookCase, stepSinceMs } = context.journal;
-  const failed = toForceLeave(context, stepSinceMs);
+  const failed = toForceLeave(context, stepSinceMs).filter(canForceLeave);
   const inLanPool = (server: CaseMember): CaseMember => runbookCase.members[server.id] ?? server;
 
   // An older server takes the LAN name, and removes it from both pools.

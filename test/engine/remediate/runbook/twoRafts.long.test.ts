@@ -1,6 +1,6 @@
 /** Sides whose leaders list each other's servers. The fixtures are from Consul 1.21.4, with a CA for each side. */
 import { readFileSync } from "node:fs";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { suggestAccess } from "../../../../engine/remediate/runbook/readings/access.ts";
 import type { RunbookCase } from "../../../../engine/remediate/runbook/state/case.ts";
 import { RunbookDriver } from "../../../../engine/remediate/runbook/driver.ts";
@@ -10,6 +10,8 @@ import { currentStep } from "../../../../engine/remediate/runbook/runbook.ts";
 import { FRONT_ENDS, type FrontEnd } from "./frontEnds.ts";
 import {
   A,
+  AGENTS,
+  membersTable,
   B,
   caseOf,
   caseOfList,
@@ -53,6 +55,33 @@ describe.each(FRONT_ENDS)("the short cure on $name", ({ open }) => {
     expect(await user.screen()).toContain("again on test-3.");
     await user.paste(ofOne);
     expect(await user.screen()).toMatch(FOR_POOLS);
+  });
+});
+
+describe.each(FRONT_ENDS)("a federated side on $name", ({ open }) => {
+  it("is asked for no Raft peers or WAN lists again, and only for the side of the other datacenter", async () => {
+    const runbookCase = caseOf();
+    const wan = [...SERVERS, "a20"];
+    const reports = saveOutputs(
+      runbookCase,
+      { holds: "a", raft: OF_A, wan },
+      { holds: "b", raft: OF_B, wan },
+    );
+    const user = await open(openJournal(runbookCase, NOW));
+    onTestFinished(() => user.close());
+
+    await user.answer("done");
+    for (const text of [reports, later(reports, 120)]) {
+      await user.screen();
+      await user.paste(text);
+    }
+    await user.answer("done");
+    await user.restart();
+    expect(await user.screen()).toContain("0 of 8 agents were read");
+    expect(await user.screen()).not.toMatch(/Raft was not read|\d consul (?:operator|members -wan)/);
+
+    for (const agent of AGENTS) await user.paste(membersTable(AGENTS), agent);
+    expect(await user.screen()).toMatch(/Step 3 of 11.*one WAN pool with dc2/);
   });
 });
 

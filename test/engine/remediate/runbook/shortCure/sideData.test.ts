@@ -79,7 +79,10 @@ describe("a frozen side", () => {
     const { steps, done } = laterScreens(after(atStep2, output("step-2")).journal);
 
     expect(steps).toHaveLength(6);
-    for (const screen of steps) expect(screen).toContain("prod: frozen at the merge; stage: its own");
+    for (const screen of steps)
+      expect(screen).toContain(
+        "prod: frozen at the merge; stage: has its mark; writes since the merge weren't compared",
+      );
     expect(done).toMatch(/only in stage.*Copy them back.*# on stage-s1 sh cure\.sh review 16747/);
   });
 
@@ -109,7 +112,7 @@ describe("two Rafts that once were one", () => {
     const { steps, done } = laterScreens(after(atStep2, ...outputs).journal);
 
     expect(steps).toHaveLength(11);
-    for (const screen of steps) expect(screen).toContain(`prod: its own; stage: ${state}`);
+    for (const screen of steps) expect(screen).toContain(`prod: has its mark; stage: ${state}`);
     expect(done).toContain(damage);
     expect(done).toMatch(/2-16747-\d+\.snap` on stage-s2.*other's secrets.*same gossip key.*kv get/);
   });
@@ -129,7 +132,7 @@ it("is quoted by the runbook with a firewall", () => {
   const { steps, done } = laterScreens(driver.journal);
 
   expect(steps).toHaveLength(18);
-  for (const screen of steps) expect(screen).toMatch(/: its own; \S+: replaced/);
+  for (const screen of steps) expect(screen).toMatch(/: has its mark; \S+: replaced/);
   expect(done).toMatch(/replaced all data of.*look for a backup/);
 });
 

@@ -7,6 +7,7 @@ import {
   toStoredJournal,
   type Journal,
 } from "../../../../../engine/remediate/runbook/state/journal.ts";
+import { portsOf } from "../../../../../engine/remediate/firewall/ports.ts";
 import { ruleSetOf } from "../../../../../engine/remediate/runbook/commands/ruleSet.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
 import { doneText, stepText } from "../../../../../engine/remediate/runbook/screens/stepText.ts";
@@ -67,18 +68,105 @@ describe("the rules", () => {
   });
 });
 
-it("stops before the rules for a third datacenter, once Raft is known to be apart", () => {
+describe("a third datacenter", () => {
   const { a1, b1 } = wanLists("alive", "a20");
   const alone = (leader: string): string => peersTable({ peers: [leader], leader });
+  const lists = { a1: MEMBERS + a1, a9: MEMBERS, b1: MEMBERS + b1, b9: MEMBERS };
+  const asked = (runbookCase = poolsCase()) => {
+    const unread = read(atStep("evidence", runbookCase), lists);
+    expect(unread.text).not.toContain("dc2");
+    return read(unread.driver.journal, { a1: alone("a1"), b1: alone("b1") }, 2);
+  };
+  const placedAt = (step: string, version = "1.21.4"): Journal => {
+    const { driver } = asked(poolsCase(MEMBERS.replaceAll("1.8.7", version)));
+    driver.place("dc2", "a");
+    return atStep(step, driver.journal.case);
+  };
+  const behindRules = (state: string) => ({
+    a1: membersTable(["a1", "a20", `b1=${state}`], "wan"),
+    "a20.dc2": membersTable(["a1", "a20", `b1=${state}`], "wan"),
+    b1: membersTable(["b1", `a1=${state}`, "a20=failed"], "wan"),
+  });
 
-  const unread = read(atStep("evidence"), { a1: MEMBERS + a1, a9: MEMBERS, b1: MEMBERS + b1, b9: MEMBERS });
-  expect(unread.text).not.toContain("--kind federation");
+  it("gets its side from the user before there are rules, which then cover it", () => {
+    const { driver, step, lines } = asked();
+    expect({ step, lines }).toEqual({ step: "lanes", lines: [] });
+    expect(driver.answer("lanes", "done")).toBe(false);
+    expect(driver.place("dc3", "a")).toBe(false);
 
-  const stopped = read(unread.driver.journal, { a1: alone("a1"), b1: alone("b1") }, 2);
-  expect(stopped).toMatchObject({ step: "evidence", text: expect.stringContaining("--kind federation") });
+    expect([driver.place("dc2", "b"), driver.place("a20.dc2", "a")]).toEqual([true, true]);
+    driver.advance();
+    const placed = read(driver.journal, lists, 3);
+    const rules = ruleSetOf(placed.driver.journal.case, "gossip");
 
-  const afterwards = { ...wanLists("left", "a20"), b1: wanLists("left").b1 };
-  expect(read(stopped.driver.journal, afterwards, 3).step).toBe("isolate");
+    expect(placed.step).toBe("isolate");
+    expect(rules.ok && rules.value.policy.a.ips).toContain("10.93.1.20");
+    expect(rules.ok && rules.value.policy.a.ports.map(({ traffic }) => portsOf(traffic))).toEqual([
+      [8301],
+      [8302],
+      [8300],
+    ]);
+  });
+
+  it("keeps its side once the rules are confirmed", () => {
+    expect(new RunbookDriver(placedAt("waitFailed"), NOW).place("dc2", "b")).toBe(false);
+  });
+
+  it("is part of the one wait", () => {
+    const ofA = membersTable(["a1", "a9", "b1=failed", "b9=failed"]);
+    const ofB = membersTable(["b1", "b9", "a1=failed", "a9=failed"]);
+    const outputs = (wan: ReturnType<typeof behindRules>) => ({
+      ...wan,
+      a1: ofA + wan.a1,
+      a9: ofA,
+      b1: ofB + wan.b1,
+      b9: ofB,
+    });
+    const after = (wan: ReturnType<typeof behindRules>, seconds: number) =>
+      read(read(placedAt("waitFailed"), outputs(wan)).driver.journal, outputs(wan), seconds);
+
+    const withoutRules = after({ ...behindRules("failed"), "a20.dc2": a1 }, 62);
+    expect(withoutRules.text).toMatch(/Wait until failed.*b1\.dc1 is alive on a20\.dc2/);
+    expect([32, 62].map((seconds) => after(behindRules("failed"), seconds).step)).toEqual([
+      "waitFailed",
+      "forceLeave",
+    ]);
+  });
+
+  it("is force-left only on the other side", () => {
+    expect(read(placedAt("leaveWan"), behindRules("left")).lines).toEqual([
+      "# on b1",
+      "consul force-leave -wan a20.dc2",
+    ]);
+  });
+
+  it("is forgotten in a restart by a server that can't force-leave it", () => {
+    const { lines, text } = read(placedAt("leaveWan", "1.8.7"), behindRules("left"));
+
+    expect(lines.slice(0, 2)).toEqual(["# one at a time: on b1", "systemctl stop consul"]);
+    expect(text).toContain("OUTAGE");
+  });
+
+  it("is no question once a runbook of its own has separated the WAN pool", () => {
+    const apart = { a1: MEMBERS + wanLists("left", "a20").a1, b1: MEMBERS + wanLists("left").b1 };
+    const outputs = { ...lists, a1: apart.a1 + alone("a1"), b1: apart.b1 + alone("b1") };
+
+    expect(read(atStep("evidence"), outputs).step).toBe("isolate");
+  });
+});
+
+it("stops before the rules if the servers have other addresses in the WAN pool", () => {
+  const wan = membersTable(["a1", "b1"], "wan").replace("10.93.1.1:", "10.94.1.1:");
+  const peers = (leader: string): string => peersTable({ peers: [leader], leader });
+  const { a1 } = wanLists("alive");
+  const outputs = {
+    a1: MEMBERS + a1 + peers("a1"),
+    a9: MEMBERS,
+    b1: MEMBERS + wan + peers("b1"),
+    b9: MEMBERS,
+  };
+
+  expect(read(atStep("evidence"), outputs).text).toMatch(/STOP .*a1\.dc1.*--kind federation/);
 });
 
 describe("the step for the WAN pool", () => {
@@ -98,10 +186,10 @@ describe("the step for the WAN pool", () => {
       expect(read(atStep("leaveWan"), outputs)).toMatchObject({ step: "leaveWan", lines: [] });
   });
 
-  it("leaves it to the user whose a third datacenter is", () => {
+  it("goes back to ask for a third datacenter that no earlier list has shown", () => {
     const { text, lines } = read(atStep("leaveWan"), wanLists("alive", "a20"));
 
-    expect(text).toMatch(/STOP .*a20\.dc2.*--kind federation --a a1\.dc1 --b b1\.dc1/);
+    expect(text).toMatch(/Give every member a side WENT BACK .*a20\.dc2.*Keep any rules/);
     expect(lines).toEqual([]);
   });
 
