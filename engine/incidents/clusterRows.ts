@@ -41,6 +41,21 @@ export function worstFirst<Row extends ClusterRow>(rows: readonly Row[]): Row[] 
   return [...rows].sort((a, b) => byTone(a, b) || compareNames(a.name, b.name));
 }
 
+/** `2 of 5 clusters are in trouble`. It is an all-clear only if every row is. */
+export function rowsHeadline(rows: readonly ClusterRow[]): string {
+  const count = (...tones: Tone[]): number => rows.filter(({ tone }) => tones.includes(tone)).length;
+  const some = (number: number): string => t`${number} of ${rows.length}{1 cluster|# clusters}`;
+  const troubled = count("outage", "merge", "trouble");
+  const unknown = count("silent", "doubt");
+  const recovering = count("recovering");
+
+  if (troubled > 0) return t`${some(troubled)} ${troubled}{is|are} in trouble`;
+  if (unknown > 0) return t`Can't tell for ${some(unknown)}`;
+  if (recovering > 0) return t`${some(recovering)} ${recovering}{is|are} recovering`;
+  if (count("known") > 0) return t`${some(count("known"))} ${count("known")}{has|have} leftovers`;
+  return rows.length === 0 ? "" : t`${rows.length}{The cluster is|All # clusters are} healthy`;
+}
+
 /** The cells after the headline, such as `for 4 min`, `212 members` and `read 2 s ago`. What isn't known is "". */
 export function rowFacts(
   { sinceMs, members, readAtMs }: ClusterRow,

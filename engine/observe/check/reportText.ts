@@ -6,7 +6,7 @@ import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
 import { findingParts } from "../../diagnose/steps/findingText.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import type { Background } from "../../view/report/background.ts";
-import { toPage, type PingResult } from "../../view/requests/checkResult.ts";
+import { toPage, type PageBlock, type PingResult } from "../../view/requests/checkResult.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { findingsIn, type Report } from "../../view/report/report.ts";
 import { reportDocument, verboseParts } from "../../view/report/reportDocument.ts";
@@ -29,6 +29,10 @@ export function checkReportText(
   { terminal = PIPE, isVerbose = false }: TextOptions = {},
 ): string {
   return toTerminal(documentOf(run, report, isVerbose), terminal);
+}
+
+export function checkBlocks(run: CheckRun, report: Report): PageBlock[] {
+  return toPage(documentOf(run, report, true), hideSecrets);
 }
 
 interface TextOptions {
@@ -61,7 +65,7 @@ export function pingResult(run: PingRun, atMs: number, background?: Background):
   return {
     atMs,
     examined,
-    blocks: toPage(documentOf(run, { ...shown, backgroundLines }, true), hideSecrets),
+    blocks: checkBlocks(run, { ...shown, backgroundLines }),
   };
 }
 

@@ -1,5 +1,11 @@
 import { expect, it } from "vitest";
-import { clusterRow, rowFacts, unreadRow, worstFirst } from "../../../engine/incidents/clusterRows.ts";
+import {
+  clusterRow,
+  rowFacts,
+  rowsHeadline,
+  unreadRow,
+  worstFirst,
+} from "../../../engine/incidents/clusterRows.ts";
 import { askedAt, poolOf } from "../../webview/overview/scenes.ts";
 import { SAMPLE_MS } from "../../webview/samplePool.ts";
 import { reportOn } from "../view/judged.ts";
@@ -22,4 +28,16 @@ it("says since when, how many members, and how old the reading is", () => {
   const row = rowOf("prod", "fra-s1 fra-c1:failed fra-c2:left", SAMPLE_MS - 238_000);
   expect(rowFacts(row, SAMPLE_MS + 2_000)).toEqual(["for 4 min", "2 members", "read 2 s ago"]);
   expect(rowFacts(unreadRow("typo", "no address."), SAMPLE_MS)).toEqual(["", "", ""]);
+});
+
+it("calls all clusters healthy only if each was read and found so", () => {
+  const unread = unreadRow("typo", "no address.");
+  const [well, troubled] = [
+    { ...unread, tone: "well" },
+    { ...unread, tone: "outage" },
+  ] as const;
+  expect(rowsHeadline([well, well])).toBe("All 2 clusters are healthy");
+  expect(rowsHeadline([well, unread])).toBe("Can't tell for 1 of 2 clusters");
+  expect(rowsHeadline([well, unread, troubled])).toBe("1 of 3 clusters is in trouble");
+  expect(rowsHeadline([])).toBe("");
 });

@@ -25,6 +25,8 @@ export interface ReportedCluster {
   readonly whole: WholeCluster;
   readonly readings: LiveReadings;
   readonly report: Report;
+  /** The commands in the report's advice. */
+  readonly hints: Hints;
 }
 
 interface TypedPool {
@@ -187,7 +189,7 @@ export class ClusterReports {
           !this.showsFederation && this.partsOf(main.session).some(({ pool }) => !isNamed(pool));
         return [
           main.session,
-          { whole, readings, report: isWhole ? { ...report, shares: new Map() } : report },
+          { whole, readings, hints, report: isWhole ? { ...report, shares: new Map() } : report },
         ];
       }),
     );

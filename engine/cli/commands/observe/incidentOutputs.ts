@@ -3,9 +3,10 @@ import { hostname } from "node:os";
 import type { Incident } from "../../../incidents/incident.ts";
 import type { ClusterEvent, MonitoredCluster } from "../../../observe/monitor/monitor.ts";
 import { mergesIn } from "../../../view/report/report.ts";
+import { acceptWords } from "../../../view/text/commandWords.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
-import { warn } from "../../terminal.ts";
+import { setCommandWords, warn } from "../../terminal.ts";
 import { acceptanceAlarm, type Acceptance } from "./alarmFormats.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterIdentity } from "./clusterIdentity.ts";
@@ -42,11 +43,19 @@ export class IncidentOutputs {
     private readonly options: PoolPrintOptions & WebhookOptions,
     receivers: readonly AlarmReceiver[],
   ) {
-    this.webhooks = new Webhooks(receivers, options.clusterName, cluster.state?.pages);
+    const named = receivers.map((receiver): AlarmReceiver => ({
+      ...receiver,
+      send: (alarm) => {
+        nameInAdvice(cluster);
+        return receiver.send(alarm);
+      },
+    }));
+    this.webhooks = new Webhooks(named, options.clusterName, cluster.state?.pages);
   }
 
   renew(): void {
     const { cluster, webhooks } = this;
+    nameInAdvice(cluster);
     const clusters = this.reports.judged();
     for (const each of clusters) this.identify(each);
 
@@ -146,4 +155,9 @@ export class IncidentOutputs {
       ),
     ];
   }
+}
+
+/** The texts that are made next have this cluster in `lanekeeper accept`. One process may watch several. */
+export function nameInAdvice({ state }: WatchedCluster): void {
+  if (state !== undefined) setCommandWords(acceptWords(state.acceptCommand));
 }

@@ -4,7 +4,6 @@ import { hasWanPool } from "../../../base/products.ts";
 import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { findingsIn } from "../../../view/report/report.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
-import type { ApiFlags } from "../../../io/network/access/apiAccess.ts";
 import type { PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import { dependenceOf } from "../../../observe/cluster/clusterWatch.ts";
 import { isNamed } from "../../../observe/cluster/session.ts";
@@ -29,6 +28,7 @@ import {
 } from "./poolPrinter.ts";
 import { IncidentOutputs } from "./incidentOutputs.ts";
 import type { ReceiverOptions, Receivers } from "./receivers.ts";
+import type { RequestedPool } from "./requestedPools.ts";
 
 export interface ObserveOptions extends PoolAccess, StateOptions, ReceiverOptions, PoolPrintOptions {
   readonly attach?: "shadow" | "member";
@@ -43,13 +43,6 @@ export interface ObserveOptions extends PoolAccess, StateOptions, ReceiverOption
   readonly accept?: readonly Condition[];
   /** A dashboard's page shows the members, so only the incidents are printed. */
   readonly hasPage?: boolean;
-}
-
-/** A pool as the user typed it. */
-export interface RequestedPool {
-  readonly name: string;
-  readonly address?: string;
-  readonly api?: ApiFlags;
 }
 
 /** 2 is wrong use. */
@@ -207,6 +200,8 @@ export class ObserveRun {
   }
 
   get hasSeveralTables(): boolean {
+    // A dashboard prints the incidents of all its clusters.
+    if (this.options.hasPage === true && this.options.clusterName !== undefined) return true;
     return this.cluster.named.filter((named) => this.reports.mainOf(named) === named).length > 1;
   }
 
@@ -228,12 +223,19 @@ export class ObserveRun {
   /** The pool's name in titles, metrics and alarms. */
   nameOf(session: LocalSession): string {
     const typed = this.given[this.cluster.named.indexOf(session)];
-    return typed?.name ?? (session.pool.plane === "wan" ? this.wanNameOf(session) : session.pool.name);
+    if (typed !== undefined) return typed.name;
+    if (session.pool.plane === "wan") return this.wanNameOf(session);
+
+    // Two named clusters may both have a datacenter dc2.
+    const { named } = this.options;
+    return named === undefined ? session.pool.name : `${named.name} ${session.pool.name}`;
   }
 
   /** A WAN pool is called by the first address that the user gave for its cluster. */
   private wanNameOf(session: LocalSession): string {
-    const { cluster, reports } = this;
+    const { cluster, reports, options } = this;
+    if (options.named !== undefined) return `${options.named.name} WAN`;
+
     const first = cluster.named.findIndex((each) => reports.mainOf(each) === reports.mainOf(session));
     return `${this.given[first]?.name ?? ""} WAN`;
   }

@@ -3,9 +3,8 @@
  * Adds nobody to it.
  */
 import { ok } from "../../../base/result.ts";
-import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/access/apiAccess.ts";
+import { apiFlagsOf, type RepeatedApis } from "../../../io/network/access/apiAccess.ts";
 import { parseClusterAccess, requestsOf } from "../../../io/network/access/clusterAccess.ts";
-import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { ClusterFolder } from "../../input/clusterFolder.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { otherDatacenters } from "../../input/otherDatacenters.ts";
@@ -16,8 +15,9 @@ import { exitWith, streams, warn } from "../../terminal.ts";
 import { sendTestAlarm } from "./alarmReceiver.ts";
 import { joinPool } from "./joining.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
-import { ObserveRun, type RequestedPool, type ObserveOptions } from "./observation.ts";
+import { ObserveRun, type ObserveOptions } from "./observation.ts";
 import { openReceivers, wrongReceivers, type Receivers } from "./receivers.ts";
+import { requestedPools, type RequestedPool } from "./requestedPools.ts";
 
 /** The options as they are typed, for all pools. */
 export interface GivenOptions extends Omit<ObserveOptions, "http" | "rpc" | "kube">, RepeatedApis {
@@ -41,7 +41,7 @@ export async function runObserve(
   const apis = kube === undefined ? ok(flagged) : await kubeFlagsOf(kube, options);
   if (!apis.ok) return exitWith(apis.error.code, apis.error.text);
 
-  const given = [...addresses.map(namedPool), ...apis.value.map((api) => ({ name: apiName(api), api }))];
+  const given = requestedPools(addresses, apis.value, options.named?.name);
   const misuse = wrongReceivers(options) ?? wrongUse(given, options) ?? wrongFederation(options);
   if (misuse !== undefined) return exitWith(2, misuse);
   if (options.webhookTest === true) return sendTestAlarm(options);
@@ -65,7 +65,7 @@ async function observe(
   stopped: Promise<void>,
 ): Promise<number> {
   const access = await parseClusterAccess(
-    given.map(({ name, api }) => api ?? name),
+    given.map(({ name, address, api }) => api ?? address ?? name),
     options,
   );
   if (!access.ok) return exitWith(2, access.error);
@@ -140,16 +140,4 @@ function wrongFederation(options: ObserveOptions): string | undefined {
   if (options.record !== undefined) return "--record saves one pool; leave out --federation";
   if (options.attach === "member") return "--federation observes as a guest; leave out --attach member";
   return undefined;
-}
-
-export function namedPool(address: string): RequestedPool {
-  const api = apiOf(address);
-  return api === undefined ? { name: address, address } : { name: apiName(api), api };
-}
-
-/** The API's address, if the command line has one; else `http` or `rpc`. */
-function apiName({ http, rpc, kube }: ApiFlags): string {
-  if (kube !== undefined) return kube;
-  if (http !== undefined) return http === true ? "http" : withoutLogin(http);
-  return typeof rpc === "string" ? rpc : "rpc";
 }
