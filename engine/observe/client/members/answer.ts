@@ -88,7 +88,8 @@ export function stateOfRow(
     case "dead":
       return serf?.left.has(name) === true ? "left" : "failed";
     case "left":
-      return serf === undefined || serf.left.has(name) ? "left" : "failed";
+      // Consul 1.8 keeps the row of a member that has left, also after Serf has pruned or reaped it.
+      return serf?.known.has(name) === true && !serf.left.has(name) ? "failed" : "left";
     default:
       return unreachable(state);
   }

@@ -105,6 +105,32 @@ it("names the first accuser in the event that ends a suspicion, and in no later 
   ]);
 });
 
+it.each([
+  ["lists it as left", ["web"], ["web"], "left"],
+  ["has missed its intent to leave", ["web"], [], "failed"],
+  ["has pruned it", [], [], "left"],
+])("if memberlist has a member as left, and Serf %s, it is shown as Serf would", (_, known, left, state) => {
+  const [meta, versions] = [new Uint8Array(0), [1, 5, 2, 2, 5, 4] as const];
+  const web = {
+    name: "web",
+    ip: "10.1.0.2",
+    port: 7946,
+    meta,
+    incarnation: 1,
+    state: "left",
+    versions,
+  } as const;
+  const rows = decodePushPullColumns(
+    encodePushPull({ kind: "pushPull", join: false, nodes: [web], userState: meta }),
+  );
+  if (!rows.ok) throw new Error(rows.error.message);
+
+  const observer = new Observer(INFO);
+  const serf = { time: 2, known: new Map(known.map((name) => [name, 1])), left: new Set<string>(left) };
+  observer.handleState(0, "10.1.0.1:7946", rows.value, serf);
+  expect(memberRow(observer.viewBuilder.snapshot(0), 0).state).toBe(state);
+});
+
 describe("members that only Serf remembers", () => {
   const A = "10.1.0.1:7946";
 
