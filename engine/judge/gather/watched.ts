@@ -12,7 +12,6 @@
 import { joinMessages, msg } from "../../base/message.ts";
 import { hasForceLeave } from "../../base/products.ts";
 import { shownDatacenter } from "../../view/members/datacenters.ts";
-import { isDown } from "../../view/members/memberStates.ts";
 import { opposingReporters } from "../../view/members/poolFacts.ts";
 import type { Gap } from "../../view/report/inputs.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
@@ -82,8 +81,8 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
 }
 
 /**
- * The one member that `side` lists as down while `other` lists it as alive. For example, web-1 lists only web-2 as failed,
- * and web-2 lists itself as alive: the result is web-2.
+ * The one member that `side` lists as failed while `other` lists it as alive. For example, web-1 lists only web-2 as failed,
+ * and web-2 lists itself as alive: the result is web-2. Suspects don't count: a busy pool has some.
  *
  * Undefined if there are several such members, or if `side` lists nobody but itself as alive. A single member isn't reported
  * as one half of a split, because the diagnosis reports it as cut off once it has lost all others.
@@ -91,7 +90,7 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
 function onlyLost(side: Reporter, other: Reporter): MemberId | undefined {
   const kept = side.states.filter((code) => stateOf(code) === "alive");
   const [lost, another] = [...side.states.keys()].filter(
-    (id) => isDown(stateOf(side.states[id])) && stateOf(other.states[id]) === "alive",
+    (id) => stateOf(side.states[id]) === "failed" && stateOf(other.states[id]) === "alive",
   );
   return kept.length > 1 && another === undefined ? lost : undefined;
 }
