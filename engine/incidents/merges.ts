@@ -7,7 +7,7 @@
  * known from the user's runbooks: the guided procedures that separate the sides.
  */
 import { hasMerge, hasProblem, knownMergesIn, mergesIn, type Report } from "../view/report/report.ts";
-import { areOneMerge, type KnownMerge } from "../view/separation/knownMerge.ts";
+import { areOneMerge, isLongApart, type KnownMerge } from "../view/separation/knownMerge.ts";
 import type { Incident } from "./incident.ts";
 
 /** A merge as its runbook knows it. `cure` has the runbook's progress until it is finished; then `endedAtMs` is set. */
@@ -16,7 +16,7 @@ export interface RunbookMerge extends KnownMerge {
 }
 
 /**
- * The merges to remember after this report: only those that were diagnosed, since runbooks keep their own. Before the
+ * The merges to remember after this report: also those that only a runbook knows, for how far they have parted. Before the
  * cluster's first answer (`report.whole` is undefined), the earlier ones are kept.
  */
 export function mergesAfter(
@@ -26,9 +26,7 @@ export function mergesAfter(
 ): readonly KnownMerge[] {
   if (report.whole === undefined) return before;
 
-  const reported = knownMergesIn(report)
-    .filter(({ finding }) => finding !== undefined)
-    .map(({ cure: _cure, separation: _separation, ...merge }) => merge);
+  const reported = knownMergesIn(report).map(({ cure: _cure, separation: _separation, ...merge }) => merge);
   // The user may be wrong, and then the sides meet again when the rules are removed.
   const saidClean = before.filter(({ isSaidClean, untilMs }) => isSaidClean === true && nowMs < untilMs);
   return distinctMerges([...reported, ...saidClean]);
@@ -65,7 +63,9 @@ export function withRunbooks(known: readonly KnownMerge[], runbooks: readonly Ru
 export function afterSeparation(incident: Incident, report: Report): Incident {
   const harmless = incident.symptoms.filter(({ harms }) => harms.length === 0);
   const isApart = incident.topic === "merge" && hasProblem(report, "pastMerge") && !hasMerge(report);
-  return isApart && harmless.length > 0 ? { ...incident, symptoms: harmless } : incident;
+  const nowMs = report.whole?.pools[0]?.nowMs ?? 0;
+  const hasLasted = knownMergesIn(report).every((merge) => isLongApart(merge, nowMs));
+  return isApart && hasLasted && harmless.length > 0 ? { ...incident, symptoms: harmless } : incident;
 }
 
 /**
@@ -79,7 +79,7 @@ export function isGivenUp(
   nowMs: number,
 ): boolean {
   if (topic !== "merge" || report.whole === undefined || mergesIn(report).length > 0) return false;
-  return before.some(({ untilMs }) => untilMs <= nowMs);
+  return before.some(({ untilMs, finding }) => finding !== undefined && untilMs <= nowMs);
 }
 
 /** Marks the merges that the user has ended, by saying that both sides are clean, or else that they are one pool. */

@@ -26,7 +26,8 @@ import {
   type Report,
   type Tone,
 } from "../view/report/report.ts";
-import { countStates, isTest, type FindingRow, type PoolInfo } from "../view/pool/poolView.ts";
+import { countShown } from "../view/report/memberMarks.ts";
+import { isTest, type FindingRow, type PoolInfo } from "../view/pool/poolView.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 
 export interface PoolStatus {
@@ -114,7 +115,7 @@ export const RANGES_NAMED_MAX = 3;
 export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, report: Report): PoolStatus {
   const { view, pools = [] } = cluster ?? {};
   const { problems } = report;
-  const { alive = 0, suspect = 0, failed = 0 } = view === undefined ? {} : countStates(view);
+  const { alive = 0, suspect = 0, failed = 0 } = cluster === undefined ? {} : countShown(cluster, report);
 
   return {
     ...title,

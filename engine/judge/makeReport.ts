@@ -59,6 +59,7 @@ import { rate } from "./rate/severity.ts";
 import { shareFor } from "./shares.ts";
 import { gatherWatched } from "./gather/watched.ts";
 import { forTestCluster, hintsFor } from "./word/testClusterHints.ts";
+import { withoutExcused } from "./gather/parting.ts";
 import { withKnownMerges } from "./gather/knownMerges.ts";
 
 export interface Readings extends LiveReadings {
@@ -100,10 +101,10 @@ function reportOn(readings: Readings, given: Hints): Report {
   const gathered = retired.length === 0 ? all : withoutRetired(all, retired);
   const distinct = withoutDuplicates(gathered.reasons, cluster);
   // Add accidental merges of two pools that earlier reports have found, and that aren't undone yet.
-  const united = {
-    ...gathered,
-    reasons: cluster === undefined ? distinct : withKnownMerges(distinct, background.merges ?? [], cluster),
-  };
+  const withMerges =
+    cluster === undefined ? distinct : withKnownMerges(distinct, background.merges ?? [], cluster);
+  const merges = withMerges.flatMap(({ merge }) => merge ?? []);
+  const united = { reasons: withMerges, survey: merges.reduce(withoutExcused, gathered.survey) };
   // Pasted text doesn't say how long ago a client failed, so none of its clients is taken for a leftover (an old
   // failure).
   const { reasons, survey } = examined?.pasted === undefined ? withLeftovers(united, background) : united;

@@ -48,8 +48,6 @@ export interface Reason
    * reasons may mention this reason's peers, such as `loki-2-5a1c0de2` and `loki-2`. `explain` finds its effects by them.
    */
   readonly aliases?: readonly string[];
-  /** For a merge whose sides a firewall now separates: the members that look down from here only because of that. */
-  readonly behindBlock?: readonly string[];
   /** For a split: two members that run, and list each other as failed. */
   readonly opponents?: readonly string[];
   /** The reason that causes this one. Set by `explain`. */

@@ -1,4 +1,5 @@
 /** The rows of runbooks and of generated firewall rules. No VS Code here. */
+import { sidesTitle } from "../../engine/view/text/groupNames.ts";
 import { series, momentText, type Journal, type RunbookStatus } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS } from "../../webview/words.ts";
@@ -31,7 +32,7 @@ export function runbookRow({ journal, status, isAttached }: RunbookRowFacts): Tr
     id,
     poolId: "",
     runbookId: id,
-    label: kind === "lan-wan" ? t`Separate LAN and WAN of ${pool}` : t`Separate ${names.a} | ${names.b}`,
+    label: kind === "lan-wan" ? t`Separate LAN and WAN of ${pool}` : t`Separate ${sidesTitle(names)}`,
     description,
     icon: current === undefined || alarm === "" ? "runbook" : "problem",
     contextValue: current === undefined ? "runbook.finished" : "runbook.open",
@@ -72,7 +73,7 @@ export function ruleSetRow(set: RuleSetRecord, runbooks: readonly RunbookRowFact
   return {
     ...row,
     id: `set/${id}`,
-    label: t`Rules ${names.a} | ${names.b}`,
+    label: t`Rules ${sidesTitle(names)}`,
     description: `${progress ?? stateText(set, nowMs)} · ${firewallFormat}`,
     icon: (set.isolation?.open ?? 0) > 0 ? "problem" : "rules",
     contextValue: files.some(({ name }) => name === "undo.sh") ? "ruleSet.undo" : "ruleSet",

@@ -1,6 +1,7 @@
 /**
  * The commands of a generated rule set: open it, verify it, copy its undo script, or remove it from the list.
  */
+import { sidesTitle } from "../../engine/view/text/groupNames.ts";
 import * as vscode from "vscode";
 import {
   fromStoredMember,
@@ -131,7 +132,7 @@ async function pick(ruleSets: RuleSets, click: Click): Promise<RuleSetRecord | u
   if (all.length === 0)
     throw new NeedsFirst(t`No rule sets yet.`, t`Block Traffic…`, REMEDY_COMMANDS.generateFirewall);
   return chooseOne(all, t`Which rule set?`, ({ names, firewallFormat, pool }) => ({
-    label: `${names.a} | ${names.b}`,
+    label: sidesTitle(names),
     description: firewallFormat,
     detail: pool,
   }));

@@ -1,4 +1,5 @@
 /** The texts of runbooks in the status bar, in notifications, and in the question for the kind of merge. */
+import { sidesTitle } from "../../engine/view/text/groupNames.ts";
 import type * as vscode from "vscode";
 import type { RunbookStatus, Journal } from "../../engine/index.ts";
 import { KINDS, MERGE_KINDS, type MergeKind } from "../../engine/view/kinds/findingKinds.ts";
@@ -58,7 +59,7 @@ export function reopenedNotice({ journal, status }: RunbookStanding): Notice {
 }
 
 function titleOf({ case: { names, pool, kind } }: Journal): string {
-  return kind === "lan-wan" ? pool : `${names.a} | ${names.b}`;
+  return kind === "lan-wan" ? pool : sidesTitle(names);
 }
 
 /** What the user should know now; undefined while the runbook waits for the pool. */

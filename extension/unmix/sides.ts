@@ -119,7 +119,11 @@ export function evidentSides(
 
   const [merge, another] = knownMergesOf(statuses.clusterOf(view.info.id)?.report, view);
   const shown = onlyMerge(view);
-  if (merge === undefined || another !== undefined || (shown !== undefined && merge.separation.isMixed))
+  if (
+    merge === undefined ||
+    another !== undefined ||
+    (shown !== undefined && merge.separation.stage === "onePool")
+  )
     return shown;
 
   const [a, b] = rowsOfSides(merge, view);

@@ -142,10 +142,14 @@
         >
           {#each columns as { key, isNumber } (key)}
             {#if key === "state"}
-              {@const state = stateOf(view.columns.state[id])}
+              {@const state = stateOf((dashboard.marks?.states ?? view.columns.state)[id])}
               {@const mark = dashboard.marks?.members.get(id)}
               <div role="gridcell">
-                <StateBadge {state} {mark} suffix={(mark?.look ?? state) === state ? sinceText(id) : ""} />
+                <StateBadge
+                  {state}
+                  {mark}
+                  suffix={(mark?.look ?? state) === stateOf(view.columns.state[id]) ? sinceText(id) : ""}
+                />
                 {#if isForeign(view, id)}
                   <span class="foreign" title={t`A member of another datacenter or cluster, in this pool`}>
                     {foreignText(view)}

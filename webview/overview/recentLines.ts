@@ -51,6 +51,8 @@ interface Happenings {
   readonly log: EventLog;
   readonly story: readonly StoryEntry[];
   readonly suspicions: readonly RecentSuspicion[];
+  /** The members that the cut between the sides of a merge has suspected or failed. That is no news. */
+  readonly excused?: ReadonlySet<string>;
 }
 
 /** The last thing that happened to a member. */
@@ -78,9 +80,13 @@ const OUTCOME_KINDS = {
 /** Like episodes share a line if each begins within this time of the one before. */
 const ALIKE_MS = 60_000;
 
+/** A shorter time without a watch is left to the Timeline. */
+const RELOAD_MS = 60_000;
+
 export function recentLines(happenings: Happenings, nowMs: number): RecentLine[] {
   const incidents = happenings.story.flatMap((entry) => ofEntry(entry, nowMs));
-  const members = alike(episodesOf(happenings, nowMs)).flatMap(ofEpisodes);
+  const episodes = episodesOf(happenings, nowMs).filter(({ name }) => happenings.excused?.has(name) !== true);
+  const members = alike(episodes).flatMap(ofEpisodes);
 
   return [...incidents, ...members]
     .map((line) => ({ ...line, bars: line.bars.filter(({ toMs }) => toMs >= nowMs - RECENT_MS) }))
@@ -107,6 +113,7 @@ export function asInHeadline(entry: StoryEntry, lead: Lead | undefined): StoryEn
 
 function ofEntry(entry: StoryEntry, nowMs: number): RecentLine[] {
   if (entry.kind === "leader") return [];
+  if (entry.kind === "unwatched" && entry.toMs - entry.fromMs < RELOAD_MS) return [];
 
   const line = { atMs: entry.fromMs, text: escapeControlChars(textOf(entryText(entry))), detail: "" };
   const time = { fromMs: entry.fromMs, toMs: endOf(entry) ?? nowMs };

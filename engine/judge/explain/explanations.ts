@@ -117,10 +117,11 @@ export const EXPLANATIONS: readonly Explanation[] = [
   // or like members that are down.
   {
     causes: WERE_MERGED,
-    effects: ["split", "notJoined", "viewsDiffer"],
+    effects: ["notJoined", "viewsDiffer"],
     share: "datacenter",
     evenIfPossible: true,
   },
+  { causes: WERE_MERGED, effects: ["split"], share: "sides", evenIfPossible: true },
   { causes: WERE_MERGED, effects: OUT_OF_REACH, share: "members", evenIfPossible: true },
   // Once firewall rules (a "block") separate the sides, the other side looks dead. Missing servers are left out of these
   // effects, so that a lost quorum always shows.
@@ -134,12 +135,13 @@ export const EXPLANATIONS: readonly Explanation[] = [
       "manyLeftovers",
       "disagreement",
       "oneApart",
+      "unsteady",
     ],
     share: "block",
     evenIfPossible: true,
   },
-  // After a merge, the other side's members are listed as failed, and may be either blocked or down. Keep showing them, but
-  // as an effect of the merge.
+  // If no sides are remembered, the other pool's failed members may be either blocked or down. Keep showing them, but as an
+  // effect of the merge.
   { causes: ["pastMerge"], effects: ["failed"], share: "members", keepsRow: true },
   {
     causes: ["pools", "pastMerge", "one-sided", "bridge", "federation"],

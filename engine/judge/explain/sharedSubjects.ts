@@ -7,13 +7,14 @@
  * between two datacenters, or a "source" (an address from which we read the cluster). `pool` is the gossip pool in which it
  * was seen.
  *
- * A "merge" is two pools that have become one by accident. Of its two sides, we read through the "near" one.
+ * A "merge" is two pools that have become one by accident.
  */
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { isDoubt } from "../../view/kinds/problemKinds.ts";
 import { areOneCut, whereIs, withoutDatacenter } from "../../view/kinds/subject.ts";
 import { memberName } from "../../view/pool/poolView.ts";
 import type { Reason } from "../reason.ts";
+import { areAllExcused, isExcused, isSplitAlongSides } from "./alongSides.ts";
 
 export const SHARED = {
   /**
@@ -58,9 +59,13 @@ export const SHARED = {
    * The cause is a merge, and the effect counts the other cluster's servers as missing. They may be fine in their own
    * pool.
    */
-  otherSide: isOfOtherSide,
-  /** The cause is a merge whose sides a firewall now separates, and the effect is about members of the far side. */
-  block: isBehindBlock,
+  otherSide: (cause, effect) =>
+    isOfOtherSide(cause, effect) || (areAllExcused(cause, effect) && shareDatacenter(cause, effect)),
+  /** The cause is a merge whose sides are cut apart, and the effect is about members that run on their own side. */
+  block: (cause, effect) =>
+    isExcused(cause, effect) && (effect.pool?.info.plane === "wan" || shareDatacenter(cause, effect)),
+  /** The cause is a merge, and the effect a split along its sides. */
+  sides: (cause, effect) => isSplitAlongSides(cause, effect) && shareDatacenter(cause, effect),
   /** The effect is that we can't read one of our sources, which is in the cause's datacenter or is reached through it. */
   source: isAboutSource,
 } satisfies Record<string, (cause: Reason, effect: Reason) => boolean>;
@@ -144,28 +149,4 @@ function isAccusedAcross(cut: Reason, effect: Reason): boolean {
   return (
     !isDoubt(cut) || subject?.kind !== "link" || accusers.every((name) => subject.between.includes(name))
   );
-}
-
-/**
- * Whether the firewall (the "block") between the sides of a merge explains the effect. It is enough that one of the
- * effect's members is on the far side. Say "Network down" names cache-3 of the near side, and queue-1 and queue-2 of the
- * far side: that diagnosis would be wrong, so it is hidden. The failure of cache-3 still shows, as a problem of its own.
- */
-function isBehindBlock(merge: Reason, effect: Reason): boolean {
-  const behind = new Set(merge.behindBlock);
-  const places = [...placesOf(merge), ...placesOf(effect)];
-  const isBehind = (name: string): boolean => behind.has(name) || behind.has(withoutDatacenter(name, places));
-
-  // `opponents` are two members that list each other as failed. The block explains that if it runs between them.
-  const { opponents, names = [] } = effect;
-  if (opponents !== undefined) return opponents.filter(isBehind).length === 1;
-
-  // If most members that we ask are on the far side, their lists make a running near member look cut off. Blame the
-  // firewall for that too.
-  const { near } = merge.merge?.separation ?? {};
-  const runsAtHome = (name: string): boolean =>
-    near?.members.includes(name) === true && !near.downAtHome.includes(name);
-  if (effect.kind === "cutOff" && behind.size > 0 && names.some(runsAtHome)) return true;
-
-  return names.some(isBehind) && (effect.pool?.info.plane === "wan" || shareDatacenter(merge, effect));
 }

@@ -6,6 +6,7 @@
  * A side is "clean" if we have read its member list, and that no longer has the other side as alive or failed. For two pools
  * called cache and queue, the report says:
  * - while they gossip in one pool: "merged", as the diagnosis last worded it;
+ * - while the rules go on: "partly apart" (`parting.ts`);
  * - once they are blocked, or one is down: "were merged", and that cache still lists queue-1;
  * - if cache is clean, but queue can't be read: "were merged", and that queue may still try to reconnect;
  * - after both have been clean for a minute: nothing, and the merge is forgotten.
@@ -17,31 +18,36 @@
  */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasForceLeave, PRODUCTS } from "../../base/products.ts";
-import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { stateAt, type PoolFinding, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { forbidsCut, hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { hasNature } from "../../view/kinds/problemKinds.ts";
 import type { Step } from "../../view/kinds/reportParts.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { datacentersIn, distinctDatacenters } from "../../view/kinds/subject.ts";
 import { LISTED_MS } from "../../view/members/timings.ts";
-import { idsByName, type PoolView, type RaftPeer } from "../../view/pool/poolView.ts";
+import { idsByName, type FindingWords, type PoolView, type RaftPeer } from "../../view/pool/poolView.ts";
 import { isCompared } from "../../view/report/places.ts";
 import {
   areOneMerge,
   hasLostMembers,
   isClean,
+  isLongApart,
   isUpToUser,
   isPoolOf,
-  separationOf,
+  rowsOfSides,
   type Cure,
   type KnownMerge,
   type KnownSide,
   type Separation,
 } from "../../view/separation/knownMerge.ts";
+import { mergeStart } from "../../view/separation/mergedPool.ts";
+import { readSides } from "../../view/separation/sideLists.ts";
 import { sidesToRemember } from "../../view/separation/sides.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { mergeLabel } from "../../view/text/formatting.ts";
 import { isUrgentFinding, ofFinding, type Reason } from "../reason.ts";
+import { stateReason } from "./memberStates.ts";
+import { partingOf } from "./parting.ts";
 import { surveyPool } from "./surveyPools.ts";
 
 const HOUR_MS = 3_600_000;
@@ -82,7 +88,17 @@ export function withKnownMerges(
     if (reason !== undefined) replaced.add(live);
     return reason ?? [];
   });
-  return [...kept, ...reasons.filter((reason) => !replaced.has(reason))];
+  const unseen = kept.flatMap((reason) => failedBeyond(reason, cluster));
+  return [...kept, ...unseen, ...reasons.filter((reason) => !replaced.has(reason))];
+}
+
+/** The failures within the other side that the pool's list doesn't show, because our side has force-left those members. */
+function failedBeyond({ merge, pool: view }: Reason, cluster: WholeCluster): Reason[] {
+  if (merge === undefined || view === undefined) return [];
+  return merge.separation.far.failedAtHome
+    .flatMap((name) => idsByName(view).get(name) ?? [])
+    .filter((id) => stateAt({ view, id }) === "left")
+    .flatMap((id) => stateReason("failed", { view, id }, cluster));
 }
 
 /**
@@ -101,6 +117,7 @@ function mergeIn({ live, subject }: Reason, nowMs: number): KnownMerge | undefin
       datacenters: distinctDatacenters([ownDatacenter(view), ...(subject ? datacentersIn(subject) : [])]),
       sides,
       sinceMs: nowMs,
+      beganAtMs: mergeStart(view, rowsOfSides({ sides }, view)),
       // Rounded up to the hour, so that what the editor stores rarely changes.
       untilMs: Math.ceil(nowMs / HOUR_MS) * HOUR_MS + LISTED_MS,
       finding: words,
@@ -131,7 +148,7 @@ function updated(before: KnownMerge, now: KnownMerge, live: Reason): KnownMerge 
   if (!isAlarm(live) || live.pool === undefined || (isLikely(before) && !isLikely(now))) return before;
 
   const isGraver = now.finding !== undefined && forbidsCut(now.finding);
-  if (before.cure?.isApplied === true || hasLostMembers(before, live.pool))
+  if (before.partingAtMs !== undefined || hasLostMembers(before, live.pool))
     return { ...before, finding: isGraver ? now.finding : (before.finding ?? now.finding) };
 
   // If a runbook is under way, keep the sides that the user chose for it. Otherwise take the new sides, in the old order.
@@ -154,7 +171,8 @@ function reasonFor(
   const pools = cluster.pools.filter(({ view }) => isPoolOf(merge, view));
   const views = pools.map(({ view }) => view);
   const stale = pools.flatMap(({ view, isStale }) => (isStale ? view : []));
-  const separation = separationOf(merge, views, stale);
+  const pool = live?.pool ?? views[0] ?? cluster.own;
+  const { separation, ...parting } = partingOf(merge, readSides(merge, views, stale), pool, nowMs);
   const { isMixed, near, far } = separation;
   const { finding, cure } = merge;
   if (merge.isSaidOne === true && cure === undefined && !(live && isAlarm(live))) return undefined;
@@ -162,19 +180,25 @@ function reasonFor(
 
   // Raft's peers can show a merge that gossip no longer has.
   const isRaftShown = live !== undefined && live.kind === "raft";
-  const areClean = !isMixed && !isRaftShown && isClean(near) && isClean(far);
-  const cleanSinceMs = areClean ? (merge.cleanSinceMs ?? nowMs) : undefined;
+  const cleanSinceMs =
+    separation.stage === "clean" && !isRaftShown ? (merge.cleanSinceMs ?? nowMs) : undefined;
   if (cure === undefined && nowMs - (cleanSinceMs ?? nowMs) >= CLEAN_MS) return undefined;
 
-  // A side that merely has failed may be down. It is behind a block if it still answers us, or the user has said so.
-  const isCut = cure?.isApplied === true || (!isMixed && far.isRead);
-  const atHome = new Set(far.downAtHome);
+  const hasMetAgain = isMixed && isLongApart(merge, nowMs);
   const common = {
-    merge: { ...merge, cleanSinceMs, isSaidClean: undefined, separation },
-    pool: live?.pool ?? views[0] ?? cluster.own,
-    ...(live?.live && { live: live.live }),
+    merge: {
+      ...merge,
+      ...parting,
+      ...(hasMetAgain && { beganAtMs: mergeStart(pool, rowsOfSides(merge, pool)) ?? nowMs }),
+      apartSinceMs: isMixed ? undefined : (merge.apartSinceMs ?? nowMs),
+      cleanSinceMs,
+      isSaidClean: undefined,
+      separation,
+    },
+    pool,
+    ...(live?.live && { live: inWordsOf(finding, live.live) }),
+    ...(separation.stage === "partlyApart" && partlyApart(merge, separation)),
     ...(cure && { step: [{ text: cure.alarm || whatRemains(separation, cure) }] }),
-    ...(isCut && { behindBlock: far.members.filter((name) => !atHome.has(name)) }),
   };
 
   // Servers that are only down still have the other side's Raft, and share it again when they start.
@@ -182,12 +206,30 @@ function reasonFor(
   const mayShareRaft =
     finding !== undefined && forbidsCut(finding) && near.stillLists.length > 0 && !isRaftFreeOf(far, current);
   if (finding === undefined || !(isMixed || isRaftShown || mayShareRaft))
-    return { ...pastMerge(merge, separation, common.pool), ...common };
+    return { ...pastMerge(merge, separation, pool), ...common };
 
   // The merge still exists. Use the current reason if it says the same as the remembered finding, and else that finding.
   const isCurrent = live !== undefined && live.live?.finding.sentence === finding.sentence;
   if (isCurrent && hasNature(live, "merge")) return { ...live, ...common };
   return { ...ofFinding({ ...finding, members: far.members }), ...common };
+}
+
+/** The diagnosis counts only running members, so its own words would shrink the merge while the sides part. */
+function inWordsOf(remembered: FindingWords | undefined, live: PoolFinding): PoolFinding {
+  if (remembered?.kind !== live.finding.kind || remembered.sentence === live.finding.sentence) return live;
+  const words = { sentence: remembered.sentence, evidence: remembered.evidence };
+  return { ...live, finding: { ...live.finding, ...words }, shown: { ...live.shown, ...words } };
+}
+
+/** A merge that rules would make worse keeps its own words, and its step. */
+function partlyApart({ finding, cure }: KnownMerge, separation: Separation): Partial<Reason> {
+  if (finding !== undefined && forbidsCut(finding)) return {};
+  const { withoutRules } = separation;
+  const text =
+    withoutRules.length > 0
+      ? msg`Apply the rules on ${listed(withoutRules)} too, and keep them on all other hosts.`
+      : msg`If you are blocking the two sides, apply the rules on every host of both.`;
+  return { label: msg`partly apart`, sentence: whatRemains(separation, cure), step: [{ text }] };
 }
 
 /** Whether we have read Raft's peers outside of this side, and none of them is of this side. */
@@ -226,8 +268,12 @@ function pastMerge(
   };
 }
 
-function whatRemains({ isMixed, near, far }: Separation, cure: Cure | undefined): Message {
-  if (isMixed) return msg`Members of ${near.name} and ${far.name} still gossip in one pool.`;
+function whatRemains({ stage, withoutRules, near, far }: Separation, cure: Cure | undefined): Message {
+  if (withoutRules.length > 0)
+    return msg`${listed(withoutRules)} ${withoutRules.length}{lacks|lack} the rules: the other side still reaches only ${withoutRules.length}{this host|these hosts}.`;
+  if (stage === "partlyApart")
+    return msg`The two sides have begun to list each other as failed, but some of their members still gossip.`;
+  if (stage === "onePool") return msg`Members of ${near.name} and ${far.name} still gossip in one pool.`;
 
   const [side, other] = near.stillLists.length > 0 ? [near, far] : [far, near];
   if (side.stillLists.length > 0)

@@ -132,6 +132,7 @@ function members(survey: Survey, given: Given): RowFacts {
   const unread = [
     PRODUCTS[kind].onlyServersGossip && { what: msg`the clients (\`nomad node status\`)` },
     survey.isOnePartition === true && { what: msg`other admin partitions` },
+    ...(survey.unreadSides ?? []).map((side) => ({ what: msg`the members of ${side}` })),
   ];
 
   if (down.length > 0) return row({ status: "warning", facts }, ...unread);

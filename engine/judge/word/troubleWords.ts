@@ -8,7 +8,8 @@
  */
 import { listed, msg, withoutTechnical, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
-import { titleOf } from "../../view/kinds/findingKinds.ts";
+import { shortSideName } from "../../view/text/groupNames.ts";
+import { forbidsCut, titleOf } from "../../view/kinds/findingKinds.ts";
 import { isKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import { isCompared } from "../../view/report/places.ts";
@@ -85,23 +86,30 @@ export function question({ kind, status }: Problem, place: Message, sides: reado
   if (status === "error") return msg`Has another cluster joined ${place}? Raft's data may be at risk`;
   return sides.length < 2
     ? msg`Do all members of ${place} belong in one pool?`
-    : msg`Are ${listed(sides)} meant to be one pool?`;
+    : msg`Are ${listed(sides.map(shortSideName))} meant to be one pool?`;
 }
 
 /** The headline for any other problem. `named` are the names of the sides of a merge, if the caller knows them. */
 export function trouble(problem: Problem, survey: Survey, named: readonly string[]): Message {
   const places = datacentersIn(problem.subject);
   const place = places.length > 0 ? listed(places) : placeOf(survey);
-  const sides = problem.merge?.sides.map(({ name }) => name) ?? (named.length > 0 ? named : places);
+  const long = problem.merge?.sides.map(({ name }) => name) ?? (named.length > 0 ? named : places);
+  const sides = long.map(shortSideName);
 
   // While the user follows our runbook to separate the sides, show its progress (`cure`). `alarm` is "" unless it has
   // stopped.
-  const { cure } = problem.merge ?? {};
+  const { cure, separation } = problem.merge ?? {};
+  const { stage, withoutRules = [] } = separation ?? {};
+  // Without a runbook, nothing may ask for rules between servers that share Raft.
+  const mayCut = cure !== undefined || !forbidsCut(problem);
+  if (mayCut && withoutRules.length > 0)
+    return msg`${listed(withoutRules)} ${withoutRules.length}{lacks|lack} the rules that separate ${listed(sides)}`;
   if (cure !== undefined)
     return cure.alarm === ""
       ? msg`Separating ${listed(sides)}. Next: ${cure.nextStep}`
       : msg`Separating ${listed(sides)} has stopped`;
 
+  if (mayCut && stage === "partlyApart") return msg`Pools ${listed(sides)} have merged, and are partly apart`;
   if (problem.kind === "pastMerge")
     return sides.length < 2
       ? msg`Failed members of another pool are still listed in ${placeOf(survey)}`

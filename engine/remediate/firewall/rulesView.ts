@@ -20,9 +20,16 @@ import { FIREWALL_FORMATS } from "./formats/index.ts";
 import { lineText } from "./plainText.ts";
 import type { Policy, PolicyOptions } from "./policy.ts";
 import { trafficText, type PortChoice } from "./ports.ts";
+import { shortSideName } from "../../view/text/groupNames.ts";
 import { namesText, type PolicyRefusal } from "./refusal.ts";
 import { rosterOfView } from "./roster.ts";
-import { assign, splitMembers, type SideKey, type SidesRule } from "../../diagnose/census/sides.ts";
+import {
+  assign,
+  namesOfSplit,
+  splitMembers,
+  type SideKey,
+  type SidesRule,
+} from "../../diagnose/census/sides.ts";
 import { sidesOfEdge, sidesOfMembers } from "./viewSides.ts";
 
 const NAMED_MAX = 6;
@@ -61,8 +68,9 @@ export function previewRules(
   const policy = built.ok ? built.value : undefined;
 
   const split = splitMembers(roster.members, rule);
+  const names = namesOfSplit(rule, split, view.info.kind);
   const side = (key: SideKey): RulesSide => ({
-    name: lineText(rule[key].name, 40),
+    name: lineText(shortSideName(names[key]), 40),
     count: split[key].length,
     members: textOf(namesText(split[key], NAMED_MAX)),
     drops: (policy?.statements ?? [])

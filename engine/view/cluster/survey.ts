@@ -39,6 +39,8 @@ export interface Survey {
   readonly isOnePartition?: boolean;
   readonly alive: number;
   readonly down: readonly DownMember[];
+  /** The sides of a merge that are behind a cut, and whose own lists weren't read. Their members aren't counted. */
+  readonly unreadSides?: readonly string[];
   /**
    * The leader and the server counts of each datacenter or region. One datacenter may have several entries, from
    * several member lists; `leadershipOf` combines them.

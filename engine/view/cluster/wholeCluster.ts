@@ -155,8 +155,7 @@ export class WholeCluster {
   }
 
   /** The state codes of the combined list, indexed by the member ids of `view`. */
-  statesIn(view: PoolView): Uint8Array {
-    const { state } = this.view.columns;
+  statesIn(view: PoolView, state: Uint8Array = this.view.columns.state): Uint8Array {
     if (view === this.own) return state;
     return view.columns.state.map((code, id) => state[this.rowOf({ view, id }) ?? -1] ?? code);
   }

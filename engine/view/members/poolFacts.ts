@@ -24,7 +24,7 @@ import {
 /** The time that it takes us to notice and diagnose a change in the pool. */
 const EXAMINED_AFTER_MS = 15_000;
 /** The largest pools are read about once a minute, so a member's older answer says nothing about now. */
-const OLD_AFTER_MS = 150_000;
+export const OLD_AFTER_MS = 150_000;
 /** How long a member counts as "just returned". If it stays up for longer, we assume an ordinary restart. */
 export const RETURNED_WITHIN_MS = 45_000;
 /** No member is declared failed after a shorter suspicion. Source: memberlist config.go, DefaultLocalConfig. */

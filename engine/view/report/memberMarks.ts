@@ -7,6 +7,7 @@
  *     failed         web-7 runs, but is cut off       warned   cut off
  *     failed         web-7 is a leftover              known    leftover
  *     failed         its datacenter is cut off        unknown  unreachable
+ *     failed         it is across a merge's cut       (as its own side lists it, or unknown: not read)
  *     alive          nothing about web-7              (no mark)
  *
  * A "leftover" is a client that failed long ago, or at an unknown time, and is still listed. A "row" is a member's id
@@ -24,17 +25,23 @@ import { hostOf } from "../members/ringRoles.ts";
 import { isForeign } from "../members/role.ts";
 import { datacentersIn, whereIs } from "../kinds/subject.ts";
 import {
+  countStates,
+  idsByName,
   shownName,
   stateCode,
   stateOf,
   type MemberId,
   type MemberState,
   type PoolView,
+  type StateCounts,
 } from "../pool/poolView.ts";
+import type { MemberColumns } from "../pool/columns.ts";
 import { stateAt, type MemberRef, type WholeCluster } from "../cluster/wholeCluster.ts";
 import { rowsNamedBy } from "./places.ts";
 import {
+  excusedIn,
   forbidsOpening,
+  knownMergesOf,
   suspectedMerge,
   suspectedSplit,
   toneOf,
@@ -63,6 +70,8 @@ export interface MemberMark {
 export interface MemberMarks {
   /** By row of the cluster's list. Members that are alive and well have no entry. */
   readonly members: ReadonlyMap<MemberId, MemberMark>;
+  /** By row: the state codes to show. They are the list's, but for members that run on their own side of a merge. */
+  readonly states: MemberColumns["state"];
   /** By row: the colour for each server's state in the WAN pool. A server has no entry if that state isn't known. */
   readonly wan: ReadonlyMap<MemberId, Tone>;
 }
@@ -78,8 +87,14 @@ const OF_GROUPS = ["split", "notJoined", "federation", "newFederation", "noLeade
 const ALIVE = stateCode("alive");
 
 const cached = memoize((whole: WholeCluster) =>
-  memoize((report: Report) => ({ members: ofMembers(whole, report), wan: inWan(whole, report) })),
+  memoize((report: Report) => ({ ...ofMembers(whole, report), wan: inWan(whole, report) })),
 );
+
+/** How many members are shown in each state. */
+export function countShown(whole: WholeCluster, report: Report): StateCounts {
+  const { view } = whole;
+  return countStates({ ...view, columns: { ...view.columns, state: memberMarks(whole, report).states } });
+}
 
 export function memberMarks(whole: WholeCluster, report: Report): MemberMarks {
   return cached(whole)(report);
@@ -104,7 +119,7 @@ export function rulesOffered(
     : undefined;
 }
 
-function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMark> {
+function ofMembers(whole: WholeCluster, report: Report): Pick<MemberMarks, "members" | "states"> {
   const { view, isOld } = whole;
   const isSplit = suspectedSplit(report) !== undefined;
   const named = problemsByRow(report.problems, whole);
@@ -115,6 +130,7 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
     whole,
   );
   const unseen = isOld ? new Map<MemberId, MemberMark>() : unseenMembers(whole, report);
+  const parted = isOld ? new Map<MemberId, MemberMark>() : partedMembers(whole, report);
 
   const markOf = (row: MemberId): MemberMark | undefined => {
     const state = hasCrashed(view, row) ? "failed" : stateOf(view.columns.state[row]);
@@ -141,10 +157,14 @@ function ofMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMar
   const marks = new Map<MemberId, MemberMark>();
   for (let row = 0; row < view.count; row += 1) {
     const isWell = view.columns.state[row] === ALIVE && !isOld && !named.has(row);
-    const mark = unseen.get(row) ?? (isWell ? undefined : markOf(row));
-    if (mark !== undefined) marks.set(row, mark);
+    const mark = unseen.get(row) ?? parted.get(row) ?? (isWell ? undefined : markOf(row));
+    if (mark !== undefined && mark.look !== "alive") marks.set(row, mark);
   }
-  return marks;
+
+  const states = parted.size === 0 ? view.columns.state : view.columns.state.slice();
+  for (const [row, { look }] of parted)
+    states[row] = stateCode(look === "unknown" || look === "left" || look === "failed" ? look : "alive");
+  return { members: marks, states };
 }
 
 /**
@@ -179,6 +199,38 @@ function unseenMembers(whole: WholeCluster, { problems, survey }: Report): Map<M
   return marks;
 }
 
+/**
+ * The members of a merge's sides that the cut between them makes look wrong. Each is shown as its own side lists it: the look
+ * `alive` takes a mark back.
+ */
+function partedMembers(whole: WholeCluster, report: Report): Map<MemberId, MemberMark> {
+  const marks = new Map<MemberId, MemberMark>();
+  for (const { view } of whole.pools)
+    for (const { separation } of knownMergesOf(report, view)) {
+      const { near, far, excused, withoutRules } = separation;
+      const ids = idsByName(view);
+      const rowsOf = (names: readonly string[]): MemberId[] =>
+        names.flatMap((name) => ids.get(name) ?? []).flatMap((id) => whole.rowOf({ view, id }) ?? []);
+      const left = new Set(rowsOf([...near.leftAtHome, ...far.leftAtHome]));
+      const unread = new Set(far.isCurrent ? [] : rowsOf(far.members));
+
+      for (const row of rowsOf(excused)) {
+        const state = stateOf(whole.view.columns.state[row]);
+        if (!isDown(state) && (state !== "left" || unread.has(row))) continue;
+        const look = left.has(row) ? "left" : "alive";
+        marks.set(
+          row,
+          unread.has(row) ? { look: "unknown", word: t`not read` } : { look, word: stateWord(look) },
+        );
+      }
+      for (const row of rowsOf(far.failedAtHome))
+        if (stateOf(whole.view.columns.state[row]) === "left")
+          marks.set(row, { look: "failed", word: stateWord("failed") });
+      for (const row of rowsOf(withoutRules)) marks.set(row, { look: "warned", word: t`without rules` });
+    }
+  return marks;
+}
+
 const halvesOf = memoize((view: PoolView) => opposingReporters(view, view.atMs) ?? []);
 
 /** Whether either half of a split pool lists the member as alive. */
@@ -207,15 +259,16 @@ function ofDown(state: MemberState, problems: readonly Problem[]): MemberMark {
 }
 
 /** Computes `MemberMarks.wan`. */
-function inWan(whole: WholeCluster, { problems }: Report): Map<MemberId, Tone> {
+function inWan(whole: WholeCluster, report: Report): Map<MemberId, Tone> {
   const tones = new Map<MemberId, Tone>();
   const view = whole.pools.find((pool) => pool.view.info.plane === "wan" && !pool.isStale)?.view;
   if (view === undefined) return tones;
 
-  const named = problemsByRow(problems, whole);
+  const named = problemsByRow(report.problems, whole);
+  const excused = excusedIn(report);
   for (let id = 0; id < view.count; id += 1) {
     const row = whole.rowOf({ view, id });
-    if (row === undefined) continue;
+    if (row === undefined || excused.has(shownName(whole.view, row))) continue;
 
     // A broken link doesn't mark a server that is alive in the WAN pool: gossip reaches it through other datacenters.
     const isAlive = stateAt({ view, id }) === "alive";

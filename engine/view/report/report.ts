@@ -22,7 +22,7 @@ import type { FindingWords, PoolProblem, PoolView } from "../pool/poolView.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, Step } from "../kinds/reportParts.ts";
-import { isPoolOf, type KnownMerge, type Separation } from "../separation/knownMerge.ts";
+import { isPoolOf, type SeparatedMerge } from "../separation/knownMerge.ts";
 
 /** The lines below the rows, in their order. */
 export const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
@@ -104,7 +104,7 @@ export interface Problem extends Effect {
   /** The same finding with the view of its pool, if that pool is observed live. Buttons and alarms need it. */
   readonly live?: PoolFinding;
   /** For a merge that is remembered: its sides, and how far apart they are by now. */
-  readonly merge?: KnownMerge & { readonly separation: Separation };
+  readonly merge?: SeparatedMerge;
   /** The problem that causes this one, by the table in `judge/explain/explanations.ts`. */
   readonly explainedBy?: Problem;
   /** Its known cause, such as "large packets don't reach it", which has also given the step. */
@@ -289,6 +289,11 @@ export function uncheckedIn({ rows }: Report): Message {
 /** The remembered merges, whether their sides still gossip or not. */
 export function knownMergesIn(report: Pick<Report, "problems" | "notes">): NonNullable<Problem["merge"]>[] {
   return [...report.problems, ...report.notes].flatMap(({ merge }) => merge ?? []);
+}
+
+/** The names of the members whose suspicions and failures come from the cut between the sides of a merge. */
+export function excusedIn(report: Report): ReadonlySet<string> {
+  return new Set(knownMergesIn(report).flatMap(({ separation }) => separation.excused));
 }
 
 /** The remembered merges of the pool that this view shows. None while there is no report. */

@@ -4,16 +4,15 @@
  * The diagnosis sees a merge only while both sides gossip. Say the pools "cache" and "queue" have merged. Once a
  * firewall blocks them from each other, queue-1 and queue-2 just look like two failed members of cache. But cache still
  * tries to reach them, and the pools merge again as soon as the rules are removed. So Lanekeeper keeps the names of
- * both sides, and `separationOf` says how far apart they are by now.
+ * both sides, and a `Separation` says how far apart they are by now.
  *
  * A "runbook" is the guided procedure that separates the sides. A "view" is the member table of one pool, and its
  * `reporters` are the agents that we asked for their member lists.
  */
 import type { Message } from "../../base/message.ts";
 import { withoutDatacenter } from "../kinds/subject.ts";
-import { reportedState } from "../members/beliefs.ts";
 import { ownDatacenter } from "../members/datacenters.ts";
-import { hasLeft, isActive, isDown } from "../members/memberStates.ts";
+import { isActive } from "../members/memberStates.ts";
 import {
   allAddresses,
   idsByName,
@@ -24,9 +23,7 @@ import {
   type MemberId,
   type Plane,
   type PoolView,
-  type Reporter,
 } from "../pool/poolView.ts";
-import { sortedNames } from "../text/nameOrder.ts";
 
 /** Plain JSON, because the editor stores it. */
 export interface KnownMerge {
@@ -36,6 +33,14 @@ export interface KnownMerge {
   readonly sides: readonly [KnownSide, KnownSide];
   /** When it was first reported, ms since 1970. */
   readonly sinceMs: number;
+  /** When the sides met; absent if that wasn't watched. */
+  readonly beganAtMs?: number | undefined;
+  /** When the sides were last seen partly apart, or else first seen apart. */
+  readonly partingAtMs?: number | undefined;
+  /** Since when the sides haven't gossiped. */
+  readonly apartSinceMs?: number | undefined;
+  /** The few members that the other side has kept reaching, and since when it has lost the rest. */
+  readonly reached?: { readonly members: readonly string[]; readonly sinceMs: number } | undefined;
   /** When it is forgotten, even if it wasn't seen to end. */
   readonly untilMs: number;
   /** Since when neither side's member lists have had a member of the other side as alive or failed (see `isClean`). */
@@ -68,14 +73,23 @@ export interface Cure {
   readonly nextStep: Message;
   /** Why the runbook has stopped; "" if it hasn't. */
   readonly alarm: Message;
-  /** The user has confirmed that the rules are in place, or that one side is stopped. Saving the rules isn't enough. */
-  readonly isApplied: boolean;
   /** The force-leaves have worked on both sides, by the runbook's own readings or the user's word. */
   readonly isCleaned?: boolean;
 }
 
 /** How far apart the sides of a known merge are. */
-export interface Separation {
+export interface Separation extends SideLists {
+  readonly stage: "onePool" | "partlyApart" | "apart" | "clean";
+  /** The members that may look down or unsteady only because of the cut. Their own side doesn't list them as failed. */
+  readonly excused: readonly string[];
+  /** The sides are parting, or just were, so gossip is unsteady on both. */
+  readonly isSettling: boolean;
+  /** The members that keep the sides connected. */
+  readonly withoutRules: readonly string[];
+}
+
+/** What the member lists of both sides say. */
+export interface SideLists {
   /** Whether members of both sides still gossip in one pool. */
   readonly isMixed: boolean;
   /** The side through which the pool is read, and the other one. */
@@ -86,16 +100,37 @@ export interface Separation {
 export interface SideState extends KnownSide {
   /** Whether we have read a complete member list from one of this side's agents. */
   readonly isRead: boolean;
+  /** Whether such a list is recent enough to tell the states of its members. */
+  readonly isCurrent: boolean;
   /** The members of the other side that its agents still list as alive or failed, and so still try to reach. */
   readonly stillLists: readonly string[];
-  /** Its members that its own agents list as suspect or failed. No block between the sides explains those. */
-  readonly downAtHome: readonly string[];
+  /** Its members that its own agents list as failed, or no longer have. No cut between the sides explains those. */
+  readonly failedAtHome: readonly string[];
+  readonly leftAtHome: readonly string[];
+  /** Its members that give us their lists. */
+  readonly answering: readonly string[];
+  /** Its members that agents of the other side have given up, and those that they at least suspect. */
+  readonly failedAcross: readonly string[];
+  readonly downAcross: readonly string[];
+  /** When an agent of the other side last answered; 0 if none does. */
+  readonly readAcrossAtMs: number;
 }
 
 /** Whether the side was read, and has forgotten the other one. */
 export function isClean({ isRead, stillLists }: SideState): boolean {
   return isRead && stillLists.length === 0;
 }
+
+/** Through one host without rules, the sides meet again and again. Each agent tries to reconnect every 30 s. */
+const APART_MS = 90_000;
+
+/** Whether it would be news if the sides gossiped again. */
+export function isLongApart({ apartSinceMs = Infinity }: KnownMerge, nowMs: number): boolean {
+  return nowMs - apartSinceMs >= APART_MS;
+}
+
+/** A remembered merge as a report has it. */
+export type SeparatedMerge = KnownMerge & { readonly separation: Separation };
 
 /** Whether this side is clean, and only the user can tell that of the other. */
 export function isUpToUser({ isMixed, near, far }: Separation): boolean {
@@ -139,7 +174,7 @@ export function toKnownSide(view: PoolView, name: string, rows: readonly MemberI
 }
 
 /** The rows of each side in a view. Members that the view no longer has are left out. */
-export function rowsOfSides({ sides: [a, b] }: KnownMerge, view: PoolView): RowsOfSides {
+export function rowsOfSides({ sides: [a, b] }: Pick<KnownMerge, "sides">, view: PoolView): RowsOfSides {
   return [rowsOf(a, view), rowsOf(b, view)];
 }
 
@@ -164,74 +199,4 @@ export function hasLostMembers(merge: KnownMerge, view: PoolView): boolean {
   const isLost = (id: MemberId): boolean =>
     (stateSinceMs[id] ?? 0) >= merge.sinceMs && !isActive(stateOf(state[id]));
   return rowsOfSides(merge, view).some((ids) => ids.some(isLost));
-}
-
-/**
- * `views` show the merged pool as read from different addresses or APIs, the main one first. Those in `stale` are out
- * of date, so their member lists are ignored.
- */
-export function separationOf(
-  merge: KnownMerge,
-  views: readonly PoolView[],
-  stale: readonly PoolView[] = [],
-): Separation {
-  const readings = views.map((view) => readSides(merge, view));
-  const lists = readings.filter(({ view }) => !stale.includes(view)).flatMap((each) => each.lists);
-  const stateOfSide = (side: SideIndex): SideState => {
-    const own = lists.filter((list) => list.side === side);
-    return {
-      ...merge.sides[side],
-      isRead: own.some(({ isWhole }) => isWhole),
-      stillLists: sortedNames(new Set(own.flatMap(({ stillLists }) => stillLists))),
-      downAtHome: [...new Set(own.flatMap(({ downAtHome }) => downAtHome))],
-    };
-  };
-
-  // Use the views that are up to date, or all of them if none is.
-  const current = readings.filter(({ view }) => !stale.includes(view) || stale.length === views.length);
-  const near = current[0]?.near ?? 0;
-  return {
-    isMixed: current.some(({ isMixed }) => isMixed),
-    near: stateOfSide(near),
-    far: stateOfSide(otherThan(near)),
-  };
-}
-
-type SideIndex = 0 | 1;
-
-function otherThan(side: SideIndex): SideIndex {
-  return side === 0 ? 1 : 0;
-}
-
-/** What one view shows of the two sides: in its combined states, and in the list of each agent that answers. */
-function readSides(merge: KnownMerge, view: PoolView) {
-  const rows = rowsOfSides(merge, view);
-  const namesOf = (ids: readonly MemberId[]): string[] => ids.map((id) => memberName(view, id));
-
-  // An agent that joined after the merge was found is on the side of which it sees more members alive.
-  const sideOf = (list: Reporter): SideIndex | undefined => {
-    if (rows[0].includes(list.member ?? -1)) return 0;
-    if (rows[1].includes(list.member ?? -1)) return 1;
-    const [a = 0, b = 0] = rows.map((ids) => ids.filter((id) => isActive(stateOf(list.states[id]))).length);
-    if (a === b) return undefined;
-    return a > b ? 0 : 1;
-  };
-
-  const lists = view.reporters.flatMap((list) => {
-    const side = list.problem === undefined && list.answeredAtMs > 0 ? sideOf(list) : undefined;
-    if (side === undefined) return [];
-    return {
-      side,
-      isWhole: list.partial === undefined,
-      stillLists: namesOf(rows[otherThan(side)].filter((id) => !hasLeft(reportedState(view, list, id)))),
-      downAtHome: namesOf(rows[side].filter((id) => isDown(stateOf(list.states[id])))),
-    };
-  });
-
-  const [runsA, runsB] = rows.map((ids) => ids.some((id) => isActive(stateOf(view.columns.state[id]))));
-  const running: SideIndex = runsA === true ? 0 : 1;
-  // If only one side is listed as running, we are reading through that side. Otherwise go by the first agent that
-  // answers.
-  const near = runsA === runsB ? (lists[0]?.side ?? 0) : running;
-  return { view, lists, near, isMixed: runsA === true && runsB === true };
 }

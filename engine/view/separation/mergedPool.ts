@@ -7,9 +7,10 @@
  * example, `{ from: "fra", to: "ams", expected: false }` has the members of ams that have turned up in the LAN pool of
  * fra. Only the contact between servers in a WAN pool is `expected`.
  */
+import { isActive } from "../members/memberStates.ts";
 import {
   memberRow,
-  type EdgeRow,
+  stateOf,
   type MemberId,
   type MemberRow,
   type PoolKind,
@@ -70,20 +71,17 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
 }
 
 /**
- * When the merge began: the time (ms since 1970) at which both sides were first seen in the pool, and the member whose
- * arrival showed it. Undefined if the very first member list had both sides, because time and cause are then unknown.
+ * When the merge began, ms since 1970: when the later side's first running member came. Undefined if the very first member
+ * list had both sides.
  */
 export function mergeStart(
-  { columns: { firstSeenMs }, count }: PoolView,
-  { members }: Pick<EdgeRow, "members">,
-): { readonly atMs: number; readonly member: MemberId } | undefined {
-  const onEdge = new Set(members);
-  const isFirstOnEdge = onEdge.has(0);
-  // Rows are in the order in which members were first seen.
-  for (let id = 1; id < count; id += 1) {
-    if (onEdge.has(id) === isFirstOnEdge) continue;
-    const atMs = firstSeenMs[id] ?? 0;
-    return atMs > (firstSeenMs[0] ?? 0) ? { atMs, member: id } : undefined;
-  }
-  return undefined;
+  { columns: { firstSeenMs, state, stateSinceMs } }: PoolView,
+  sides: readonly (readonly MemberId[])[],
+): number | undefined {
+  // The members of an earlier merge keep their rows, so it is their state that is new.
+  const cameMs = (id: MemberId): number => Math.max(firstSeenMs[id] ?? 0, stateSinceMs[id] ?? 0);
+  const firstCameMs = (ids: readonly MemberId[]): number =>
+    ids.reduce((ms, id) => (isActive(stateOf(state[id])) ? Math.min(ms, cameMs(id)) : ms), Infinity);
+  const atMs = Math.max(...sides.map(firstCameMs));
+  return Number.isFinite(atMs) && atMs > (firstSeenMs[0] ?? 0) ? atMs : undefined;
 }

@@ -84,6 +84,16 @@ function lettered(at: number, members: Names): string {
   return name.length > NAME_MAX ? side : name;
 }
 
+/** For headlines and titles: `side A` of `side A (node-1 and 3 more)`. Rules and runbooks store it in square brackets. */
+export function shortSideName(name: string): string {
+  return /^side [A-Z](?= [([])/.exec(name)?.[0] ?? name;
+}
+
+/** `prod | stage` */
+export function sidesTitle({ a, b }: { readonly a: string; readonly b: string }): string {
+  return `${shortSideName(a)} | ${shortSideName(b)}`;
+}
+
 function commonName(own: Names, others: Names): string | undefined {
   if (own.length > 0 && own.every((name) => name === own[0])) return own[0];
   // Once the other side has left, any word would seem to tell the two apart.

@@ -44,7 +44,7 @@ it("says that a merge is over when only failed members of the other side are lef
   const [finding] = view.findings;
   for (const id of finding?.members ?? []) state[id] = stateCode("failed");
   const cut = { ...view, columns: { ...view.columns, state } };
-  expect(statusText(statusOf(cut))).toMatch(/^was merged with dc2 · .* failed$/);
+  expect(statusText(statusOf(cut))).toBe("was merged with dc2");
   // One Raft stays merged, whatever gossip lists.
   const oneRaft = { ...cut, findings: view.findings.map((each) => ({ ...each, kind: "raft" })) };
   expect(statusOf(oneRaft).tone).toBe("merge");

@@ -213,13 +213,16 @@ function unmergedLink(from: DrawnGroup, to: DrawnGroup, report: Report): Describ
 }
 
 function mergeLink(from: DrawnGroup, to: DrawnGroup, merge: Problem): Described {
-  const { kind, tone, finding, live } = merge;
+  const { kind, tone, finding, live, merge: known } = merge;
   const ends = { from, to, finding: live?.finding, problems: [merge] };
   if (kind === "pastMerge")
     return { ...ends, kind: "separated", label: t`were merged`, detail: t`no longer gossip` };
 
-  const start = mergeStart(to.view, { members: to.ids });
-  const detail = start === undefined ? t`before observing began` : t`since ${clockText(start.atMs)}`;
+  if (known?.separation.stage === "partlyApart")
+    return { ...ends, kind: TONE_KINDS[tone], label: t`partly apart`, detail: t`some still gossip` };
+
+  const atMs = known?.beganAtMs ?? mergeStart(to.view, [from.ids, to.ids]);
+  const detail = atMs === undefined ? t`before observing began` : t`since ${clockText(atMs)}`;
   return { ...ends, kind: TONE_KINDS[tone], label: mergeLabel(finding?.certainty ?? "certain"), detail };
 }
 

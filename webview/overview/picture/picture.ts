@@ -21,7 +21,13 @@ import {
   type ForgottenPeer,
 } from "../../../engine/view/report/memberMarks.ts";
 import { problemsAt } from "../../../engine/view/report/places.ts";
-import { toneOf, type Problem, type Report, type Tone } from "../../../engine/view/report/report.ts";
+import {
+  excusedIn,
+  toneOf,
+  type Problem,
+  type Report,
+  type Tone,
+} from "../../../engine/view/report/report.ts";
 import type { MemberId, PoolView } from "../../../engine/view/pool/poolView.ts";
 import type { ClusterPool, WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { t } from "../../l10n.ts";
@@ -76,7 +82,9 @@ export function pictureOf(
   const all = withForwarded(chooseGroups(pools), whole, report);
   const nowMs = whole.pools[0]?.nowMs ?? 0;
   const fresh = recent.filter(({ outcome, lastMs }) => outcome === "open" || nowMs - lastMs < HALO_MS);
-  const told = new Map(fresh.map((each) => [each.row, each]));
+  const excused = excusedIn(report);
+  const news = fresh.filter(({ name }) => !excused.has(name));
+  const told = new Map(news.map((each) => [each.row, each]));
   const cards = all
     .slice(0, CARDS_MAX)
     .map((group) =>
@@ -117,7 +125,7 @@ function withMarks(
   told: ReadonlyMap<MemberId, RecentSuspicion>,
 ): MarkedGroup {
   const { view, ids, servers } = group;
-  const { members, wan } = memberMarks(whole, report);
+  const { members, wan, states: shown } = memberMarks(whole, report);
   const byId = <Mark>(byRow: ReadonlyMap<MemberId, Mark>, some: readonly MemberId[]): Map<MemberId, Mark> => {
     const marks = new Map<MemberId, Mark>();
     for (const id of some) {
@@ -128,7 +136,7 @@ function withMarks(
   };
 
   // A half of a split keeps its own view of the states, because the other half lists its members as failed.
-  const states = group.by === "split" ? group.states : whole.statesIn(view);
+  const states = group.by === "split" ? group.states : whole.statesIn(view, shown);
   return {
     ...group,
     states,

@@ -10,7 +10,7 @@
 import { hasRaft } from "../../../engine/base/products.ts";
 import { RECENT_MS } from "../../../engine/view/cluster/recentSuspicions.ts";
 import { leadershipOf, ownServers } from "../../../engine/view/cluster/survey.ts";
-import { stateAt, type WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
+import { type WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { isKind } from "../../../engine/view/kinds/problemKinds.ts";
 import type { Check } from "../../../engine/view/kinds/reportParts.ts";
 import type { EventLog } from "../../../engine/view/pool/event.ts";
@@ -25,6 +25,7 @@ import {
 import { isLeaderRead, type Leadership } from "../../../engine/view/pool/raft.ts";
 import { linkMark } from "../../../engine/view/report/linkMarks.ts";
 import {
+  countShown,
   forgottenPeers,
   isOffWan,
   markCounts,
@@ -83,12 +84,12 @@ function judged({ rows }: Report, checks: readonly Check[], ...more: readonly To
 
 /** `92 alive (1 flapping, 3 out of reach over the WAN) · 1 failed · 5 leftovers` */
 export function members(whole: WholeCluster, report: Report): ShownNumber {
-  const { view, isOld } = whole;
-  const { members: marks, wan } = memberMarks(whole, report);
+  const { isOld } = whole;
+  const { members: marks, wan, states } = memberMarks(whole, report);
   // A hollow member is counted by its mark, although it may still be listed as alive.
   const isHollow = (row: MemberId): boolean => !isOld && marks.get(row)?.look === "unknown";
-  const isListedAlive = (id: MemberId): boolean => stateAt({ view, id }) === "alive";
-  const { alive: listed, failed } = countStates(view);
+  const isListedAlive = (id: MemberId): boolean => states[id] === stateCode("alive");
+  const { alive: listed, failed } = countShown(whole, report);
   const alive = listed - [...marks.keys()].filter((row) => isHollow(row) && isListedAlive(row)).length;
 
   // Another check may have marked a member: a dead server is a problem of Servers.

@@ -38,6 +38,7 @@ import {
 import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { problemText, streams, terminalOf, warn } from "../../terminal.ts";
 import type { ReportedCluster } from "./clusterReports.ts";
+import { partingIn, PartingNews, withoutCut } from "./partingText.ts";
 import { changeLine, Changes, incidentText, leaderChange, type PlacedChange } from "./watchText.ts";
 
 export interface PoolPrintOptions {
@@ -67,6 +68,7 @@ export class PoolPrinter implements UpdateSink {
   private readonly leaders: Map<string, string | undefined>;
   private lastPlan: string;
   private isOutOfReach = false;
+  private readonly parting = new PartingNews();
   /** The ids of the findings whose start was printed here. */
   private readonly warnings = new Set<string>();
 
@@ -91,8 +93,14 @@ export class PoolPrinter implements UpdateSink {
     this.isOutOfReach ||= outOfReach !== undefined;
 
     this.printLeaders(delta);
+    if (delta.reporters !== undefined && isForPeople(this.options)) this.printParting(delta.atMs);
     // The events that announce these findings follow at once, and are printed first.
     if (delta.findings !== undefined) queueMicrotask(() => this.followFindings());
+  }
+
+  private printParting(atMs: number): void {
+    const news = this.parting.of(partingIn(this.pool.cluster().report, this.pool.view()));
+    this.printChanges(news.map((sentence) => ({ atMs, place: "", sentence })));
   }
 
   /** In a pipe this goes to standard error, because scripts read the events on stdout. */
@@ -135,7 +143,9 @@ export class PoolPrinter implements UpdateSink {
 
     if (isForPeople(this.options))
       this.printChanges(
-        this.changes.of(events, this.pool.view()).filter(({ place }) => !this.isToldByLan(place)),
+        this.changes
+          .of(withoutCut(events, partingIn(this.pool.cluster().report, this.pool.view())), this.pool.view())
+          .filter(({ place }) => !this.isToldByLan(place)),
       );
     else {
       const view = events.some(({ finding }) => finding !== undefined) ? this.view() : undefined;

@@ -40,13 +40,10 @@ export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | 
   if (status.current === undefined || isUndone)
     return { ...merge, endedAtMs: Math.max(...Object.values(verified)) };
 
-  // The sides are apart once the firewall step is done (`isolate`), or, in a runbook without a firewall, once one side is
-  // stopped (`stopAll`).
-  const isApplied = verified.isolate !== undefined || verified.stopAll !== undefined;
   const isCleaned = journal.leftAtMs !== undefined;
 
   // A headline must not say "Remove the rules" before that is safe.
   const isTooEarly = status.current.id === "lift" && status.actions.length === 0;
   const nextStep = isTooEarly ? msg`Keep the rules, and wait` : status.current.title;
-  return { ...merge, cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, isApplied, isCleaned } };
+  return { ...merge, cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, isCleaned } };
 }

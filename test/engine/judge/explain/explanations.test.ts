@@ -6,6 +6,7 @@ import type { Reason } from "../../../../engine/judge/reason.ts";
 import type { Shared } from "../../../../engine/judge/explain/sharedSubjects.ts";
 import type { ProblemKind } from "../../../../engine/view/kinds/problemKinds.ts";
 import type { PlainFinding } from "../../../../engine/view/report/inputs.ts";
+import type { SeparatedMerge } from "../../../../engine/view/separation/knownMerge.ts";
 import { askedAt, poolOf } from "../../../webview/overview/scenes.ts";
 
 type Facts = Partial<Reason>;
@@ -27,6 +28,31 @@ function found(facts: Partial<PlainFinding>): Facts {
   return {
     finding: { id: "", kind: "", certainty: "likely", members: [], evidence: [], ...texts, ...facts },
   };
+}
+
+/** A merge whose other side has only this member, and is behind a cut. */
+function cutFrom(name: string): SeparatedMerge {
+  const lists = { stillLists: [], failedAtHome: [], leftAtHome: [], failedAcross: [], downAcross: [] };
+  const near = {
+    ...lists,
+    name: "near",
+    members: [],
+    answering: [],
+    isRead: true,
+    isCurrent: true,
+    readAcrossAtMs: 0,
+  };
+  const far = { ...near, name: "far", members: [name] };
+  const separation = {
+    stage: "apart",
+    isMixed: false,
+    isSettling: false,
+    near,
+    far,
+    excused: [name],
+    withoutRules: [],
+  } as const;
+  return { plane: "lan", datacenters: ["fra"], sides: [near, far], sinceMs: 0, untilMs: 0, separation };
 }
 
 const FRA = datacenter("fra");
@@ -74,7 +100,8 @@ const EXAMPLES: Readonly<Record<Shared, readonly [cause: Facts, effect: Facts, u
   source: [FRA, source("fra"), source("ams")],
   failedCall: [FRA, found({ isEffect: true }), { ...AMS, ...found({ isEffect: true }) }],
   loggedError: [FRA, found({}), found({ isLocal: true })],
-  block: [{ ...FRA, behindBlock: ["a"] }, members("a"), { ...AMS, names: ["c"] }],
+  block: [{ ...FRA, pool: LAN, merge: cutFrom("a") }, members("a"), { ...AMS, names: ["c"] }],
+  sides: [{ ...FRA, merge: cutFrom("a") }, FRA, AMS],
   otherSide: [GONE_SIDE, members("a"), { ...AMS, names: ["c"] }],
 };
 

@@ -29,7 +29,7 @@ function runbook({ nowMs }: MergedWatch, isApplied: boolean): RunbookMerge {
     { name: "cache", members: CACHE },
     { name: "queue", members: QUEUE },
   ] as const;
-  const cure = { runbook: "r", nextStep: isApplied ? "Force-leave" : "Isolate", alarm: "", isApplied };
+  const cure = { runbook: "r", nextStep: isApplied ? "Force-leave" : "Isolate", alarm: "" };
   return { plane: "lan", datacenters: [], sides, sinceMs: nowMs, untilMs: nowMs, cure };
 }
 
@@ -82,7 +82,8 @@ describe("a merge that was seen", () => {
     expect(watch.block().watch(600)).toEqual([expect.stringMatching(/^changed: The pools were merged/)]);
     expect(watch.headline).toBe(WERE_MERGED);
     expect(sentence(watch)).toContain("Agents of cache still list queue-1 and queue-2");
-    expect(watch.problems).toEqual(["pastMerge: queue-1 queue-2", "failed: queue-1 queue-2"]);
+    expect(watch.problems).toEqual(["pastMerge: queue-1 queue-2"]);
+    expect(watch.marks).toEqual(["queue-1: not read", "queue-2: not read"]);
   });
 
   it("explains the failures and the split once the other side is seen to run", () => {
@@ -102,6 +103,23 @@ describe("a merge that was seen", () => {
 
     expect(watch.problems).toContain(`failed: ${name}`);
     expect(watch.problems.join()).not.toContain("networkDown");
+  });
+
+  it("shows a failure within the other side after our side has force-left all of that", () => {
+    const watch = merged("queue-1");
+    watch.block().watch(60);
+    watch.set("cache", "left", QUEUE).set("queue", "failed", ["queue-2"]).watch(60);
+
+    expect(watch.problems).toContain("failed: queue-2");
+    expect(watch.marks).toEqual(["queue-2: failed"]);
+  });
+
+  it("shows no member as alive by a list that is long out of date", () => {
+    const watch = merged("queue-1");
+    watch.asked = ["cache-1"];
+    watch.block().watch(300);
+
+    expect(watch.marks).toEqual(["queue-1: not read", "queue-2: not read"]);
   });
 
   it("takes no member for cut off because most that are asked are on the other side", () => {
@@ -166,6 +184,93 @@ describe("a merge that was seen", () => {
   });
 });
 
+describe("while the rules go on", () => {
+  /** The other side still reaches cache-2. */
+  const withHole = (watch: MergedWatch): MergedWatch =>
+    watch.set("cache", "failed", QUEUE).set("queue", "failed", ["cache-1", "cache-3"]);
+
+  it("the sides are partly apart, and each member is as its own side lists it", () => {
+    const watch = merged(...QUEUE);
+    watch.set("cache", "failed", ["queue-1"]).set("queue", "failed", ["cache-1"]);
+
+    expect(watch.watch(120).filter((event) => !event.startsWith("changed"))).toEqual([]);
+    expect(watch.report.problems.map(({ kind }) => kind)).toEqual(["pools"]);
+    expect(watch.report.survey).toMatchObject({ alive: 5, down: [] });
+    expect(watch.marks.filter((mark) => mark !== "queue-2: without rules")).toEqual([]);
+  });
+
+  it("a host without rules is named once the other side has had the time to miss it", () => {
+    const watch = merged(...QUEUE);
+    withHole(watch).watch(15);
+    expect(watch.headline).toBe("Pools cache and queue have merged, and are partly apart");
+
+    expect(watch.watch(30)).toEqual([]);
+    expect(watch.headline).toBe("cache-2 lacks the rules that separate cache and queue");
+    expect(watch.marks).toEqual(["cache-2: without rules"]);
+
+    watch.block().watch(15);
+    expect([watch.headline, watch.marks]).toEqual([WERE_MERGED, []]);
+  });
+
+  it("an accusation that came through the hole is no failure, but a death is", () => {
+    const watch = merged(...QUEUE);
+    withHole(watch).watch(60);
+    watch.set("queue", "failed", ["queue-2"]).set("cache", "failed", ["cache-3"]).watch(30);
+
+    expect(watch.problems.slice(1)).toEqual(["failed: cache-3"]);
+  });
+
+  it("members that have died on their own side don't put the blame on the survivor", () => {
+    const watch = merged(...QUEUE);
+    for (const side of ["cache", "queue"] as const) watch.set(side, "failed", ["cache-2", "cache-3"]);
+    watch.watch(120);
+
+    expect(watch.headline).not.toMatch(/lacks|partly/);
+    expect(watch.marks).toEqual(["cache-2: failed", "cache-3: failed"]);
+  });
+
+  it("sides that meet again and again through a hole page only once, and keep their sizes", () => {
+    const watch = merged();
+    const events = [1, 2, 3].flatMap(() => [
+      ...watch.block().watch(45),
+      ...watch.set("cache", "alive", ["queue-1"]).watch(10),
+    ]);
+
+    expect(events.filter((event) => !event.startsWith("changed"))).toEqual([]);
+    expect(textOf(watch.merge?.finding?.sentence ?? "")).toMatch(
+      /^2 members of another pool joined this pool of 3/,
+    );
+  });
+
+  it("a rollback makes them one pool again", () => {
+    const watch = merged(...QUEUE);
+    withHole(watch).watch(60);
+    watch.set("cache", "alive", QUEUE).set("queue", "alive", CACHE).watch(90);
+
+    expect(watch.headline).toBe("Pools cache and queue have merged");
+  });
+
+  it("a split still pages if the merge is only possible", () => {
+    const watch = merged(...QUEUE);
+    watch.block().watch(5);
+    watch.doubt();
+
+    expect(watch.watch(120)).toContainEqual(expect.stringMatching(/^opened: .*split in two/));
+  });
+});
+
+it("a merge keeps its time across a reload, and a second one has its own", () => {
+  const watch = merged();
+  const firstMs = watch.merge?.beganAtMs;
+  expect(firstMs).toBe(watch.nowMs - 25_000);
+  watch.reload().watch(30);
+  expect(watch.merge?.beganAtMs).toBe(firstMs);
+
+  watch.block().watch(600);
+  watch.set("cache", "alive", QUEUE).watch(30);
+  expect(watch.merge?.beganAtMs).toBe(watch.nowMs - 25_000);
+});
+
 describe("a merge with a runbook", () => {
   it("has the next step in its headline", () => {
     const watch = merged();
@@ -176,12 +281,13 @@ describe("a merge with a runbook", () => {
     expect(watch.problems).toEqual(["pastMerge: queue-1 queue-2"]);
   });
 
-  it("takes no failure for the work of rules that were only saved", () => {
+  it("doesn't wait for Mark as Done", () => {
     const watch = merged();
     watch.runbooks = [runbook(watch, false)];
-    watch.block().watch(120);
+    watch.set("cache", "failed", ["queue-1"]).watch(120);
 
-    expect(watch.problems).toContain("failed: queue-1 queue-2");
+    expect(watch.problems).toEqual(["pools: queue-1 queue-2"]);
+    expect(watch.marks).toEqual(["queue-1: not read"]);
   });
 
   it("stays until the runbook is finished, and then is green", () => {
@@ -211,9 +317,9 @@ describe("a merge with a runbook", () => {
   });
 });
 
-it("sides whose names tell nothing are called after their members", () => {
+it("sides whose names tell nothing have a letter in the headline", () => {
   const { headline } = reportOn(withMerge(poolOf("lan", { dc1: "a-1 a-2 a-3" }), "dc1", "dc1", /3/));
-  expect(textOf(headline)).toMatch(/^Pools side A \(a-1 and 1 more\) and a-3 have/);
+  expect(textOf(headline)).toMatch(/^Pools side A and a-3 have/);
 });
 
 it("a merge of Consul agents names Consul's command, although the pool was observed as Serf's", () => {

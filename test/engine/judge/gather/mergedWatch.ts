@@ -10,6 +10,9 @@ import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
 import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPullColumns.ts";
+import { memberName } from "../../../../engine/view/pool/poolView.ts";
+import { memberMarks } from "../../../../engine/view/report/memberMarks.ts";
+import type { KnownMerge } from "../../../../engine/view/separation/knownMerge.ts";
 import { wholeOf } from "../../view/judged.ts";
 
 export const CACHE = ["cache-1", "cache-2", "cache-3"];
@@ -48,6 +51,29 @@ export class MergedWatch {
   /** As `kind: names`, the most urgent first. */
   get problems(): string[] {
     return this.report.problems.map(({ kind, names }) => `${kind}: ${names.join(" ")}`);
+  }
+
+  /** As `name: word`. */
+  get marks(): string[] {
+    const { whole } = this.report;
+    assert(whole !== undefined);
+    return [...memberMarks(whole, this.report).members].map(
+      ([row, { word }]) => `${memberName(whole.view, row)}: ${word}`,
+    );
+  }
+
+  get merge(): KnownMerge | undefined {
+    return this.story.tracking.merges?.[0];
+  }
+
+  /** As if the merge had been remembered although it was only possible, because Raft's data may be at risk. */
+  doubt(): void {
+    const { tracking } = this.story;
+    const merges = (tracking.merges ?? []).map((merge): KnownMerge => ({
+      ...merge,
+      finding: merge.finding && { ...merge.finding, certainty: "possible" },
+    }));
+    this.story = { ...this.story, tracking: { ...tracking, merges } };
   }
 
   /** A member that comes back has refuted its failure. */

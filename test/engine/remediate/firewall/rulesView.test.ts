@@ -92,8 +92,8 @@ it("names two groups of one datacenter, and asks for the side of a member in nei
   const sides = requestedSides(view, { members: [1] });
   const { preview: shown } = previewRules(view, sides, { format: nftables, scope: "gossip" }, CAREFUL);
   expect(shown.sides.map(({ name, members }) => `${name}: ${members}`)).toEqual([
-    "prod-*: prod-c1",
-    "stage-*: stage-c1",
+    "prod-c1: prod-c1",
+    "stage-c1: stage-c1",
   ]);
   expect(shown.refusal?.text).toContain("odd-c1");
 });

@@ -103,10 +103,10 @@ class Repair {
 it("begins with the rules that the user took, which count as applied only once that is confirmed", () => {
   const repair = new Repair({ cache: "alive", queue: "alive" });
   expect(repair.commands().join()).toContain("the rules that the user took");
-  expect(runbookMerge(repair.state)?.cure?.isApplied).toBe(false);
+  expect(repair.state.journal.verified.isolate).toBeUndefined();
 
   repair.block({ cache: "failed", queue: "failed" });
-  expect(runbookMerge(repair.state)?.cure?.isApplied).toBe(true);
+  expect(repair.state.journal.verified.isolate).toBeDefined();
 });
 
 it("isn't offered where the servers may share Raft", () => {
