@@ -1,6 +1,6 @@
 <script lang="ts">
   /**
-   * The top of the Overview page: what is wrong, since when, why, and what to click. Its height never changes. The whole
+   * The top of the Overview page: what is wrong, since when, why, and what to click. Only a long caution changes its height. The whole
    * advice and the further problems open in a drawer. `banner.ts` chooses the parts.
    */
   import { durationText, escapeControlChars, momentText } from "../../../engine/view/text/formatting.ts";
@@ -73,7 +73,7 @@
       <span class="banner-advice">
         {#if time !== ""}<span class="banner-time">{time}</span>{/if}
         {#if advice !== ""}
-          <span><Sentence text={advice} /></span>
+          <span class={why[0]?.isReason ? "banner-reason" : "banner-step"}><Sentence text={advice} /></span>
         {/if}
       </span>
       {#if cautions !== ""}

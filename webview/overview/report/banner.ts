@@ -5,7 +5,7 @@ import {
   isListedDown,
   isListedFailed,
 } from "../../../engine/view/kinds/problemKinds.ts";
-import { isUrgent, type Step, type StepPart } from "../../../engine/view/kinds/reportParts.ts";
+import { isUrgent, type StepPart } from "../../../engine/view/kinds/reportParts.ts";
 import { rowsNamedBy } from "../../../engine/view/report/places.ts";
 import { uncheckedIn, type Problem, type Report } from "../../../engine/view/report/report.ts";
 import { actionsOn } from "../../../engine/view/testCluster/testMembers.ts";
@@ -18,6 +18,9 @@ export function leadIn({ problems: [first] }: Report): Problem | undefined {
   return first?.tone === "known" ? undefined : first;
 }
 
+/** A reason may be cut short. Half of a step could lack its condition, so a step is shown whole or not at all. */
+type BannerPart = StepPart & { readonly isReason?: true };
+
 /**
  * The sentences below the headline. They are the first of these that there is:
  * - The cautions that protect data. They follow what is urgent, or else the step's beginning, to which they may refer.
@@ -25,20 +28,26 @@ export function leadIn({ problems: [first] }: Report): Problem | undefined {
  * - The step's beginning.
  * - What wasn't checked.
  */
-export function secondLine(report: Report): Step {
+export function secondLine(report: Report): readonly BannerPart[] {
   const { step, headline } = report;
   const lead = leadIn(report);
-  if (lead === undefined) return [{ text: uncheckedText(report) }];
+  if (lead === undefined) return [{ text: uncheckedText(report), isReason: true }];
 
   const first = step.find(isUrgent) ?? step[0];
   if (step.some(({ caution }) => caution !== undefined))
     return step.filter((part) => part === first || part.caution === "always");
 
-  const finding = lead.tone === "recovering" ? undefined : lead.live?.finding;
+  const isParting = lead.merge !== undefined && lead.merge.separation.stage !== "onePool";
+  const finding = lead.tone === "recovering" || isParting ? undefined : lead.live?.finding;
   const reason = lead.status === "unchecked" ? lead.sentence : finding?.sentence;
-  const texts = [reason, finding?.evidence[0], step[0]?.text].map((text) => textOf(text ?? ""));
-  const news = texts.find((text) => text !== "" && !text.startsWith(textOf(headline)));
-  return [{ text: news === undefined ? uncheckedText(report) : afterHeadline(news, textOf(headline)) }];
+  const isNews = (text: string): boolean => text !== "" && !text.startsWith(textOf(headline));
+  const news = [reason, finding?.evidence[0]].map((text) => textOf(text ?? "")).find(isNews);
+  if (news !== undefined) return [{ text: afterHeadline(news, textOf(headline)), isReason: true }];
+
+  const advice = textOf(step[0]?.text ?? "");
+  return isNews(advice)
+    ? [{ text: afterHeadline(advice, textOf(headline)) }]
+    : [{ text: uncheckedText(report), isReason: true }];
 }
 
 /** Below "srv-1 is down, and fra can't spare another", "srv-1 is down. 2 of 3 servers run." loses its first sentence. */
