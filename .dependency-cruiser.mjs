@@ -71,7 +71,7 @@ const USES_PACKAGES = [
 ];
 
 /** The messages between the dashboard and its host, which is the extension or `lanekeeper dashboard`. */
-const CONTRACT = "^webview/((protocol|channel)\\.ts$|feeds/)";
+const CONTRACT = "^webview/((protocol|channel|browser/contract)\\.ts$|feeds/)";
 /** Texts that the dashboard shares with VS Code's own views. */
 const SHARED_TEXTS = "^webview/(l10n|words)\\.ts$";
 

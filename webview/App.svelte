@@ -5,6 +5,8 @@
   import { hasProblem } from "../engine/view/report/report.ts";
   import type { PoolView } from "../engine/view/pool/poolView.ts";
   import { clockText, durationText } from "../engine/view/text/formatting.ts";
+  import AcceptDialog from "./browser/AcceptDialog.svelte";
+  import Notices from "./browser/Notices.svelte";
   import Button from "./controls/Button.svelte";
   import Later from "./controls/Later.svelte";
   import { passFocus } from "./controls/passFocus.ts";
@@ -30,7 +32,7 @@
   import TimeBar from "./recording/TimeBar.svelte";
   import OpenSheet from "./remediation/OpenSheet.svelte";
   import { dashboard } from "./state/dashboard.svelte.ts";
-  import { keepState, keptState } from "./vscodeApi.ts";
+  import { IS_BROWSER, keepState, keptState } from "./vscodeApi.ts";
 
   const COMPONENTS: Readonly<Record<Page, Component<{ view: PoolView }>>> = {
     overview: Overview,
@@ -128,6 +130,7 @@
   <OtherPools
     pools={pools.filter(({ id, partOf }) => id !== (status?.partOf ?? status?.id) && partOf === undefined)}
   />
+  {#if IS_BROWSER}<Notices {status} />{/if}
   <Messages />
   <div
     id="page"
@@ -153,6 +156,7 @@
   </div>
 </div>
 <OpenSheet />
+{#if dashboard.service.toAccept !== undefined}<AcceptDialog conditions={dashboard.service.toAccept} />{/if}
 {#if isHelpShown}
   <ShortcutSheet arePlainOn={arePlainKeysOn} onplain={setPlainKeys} onclose={() => (isHelpShown = false)} />
 {/if}

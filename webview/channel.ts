@@ -31,7 +31,7 @@ import {
 let schemas: ReturnType<typeof requestSchemas> | undefined;
 
 /** Extension side: validates a page's message, calls its handler, and turns a failure into a reply. */
-export async function answerRequest(handlers: Handlers, message: unknown): Promise<FromExtension> {
+export async function answerRequest(handlers: Partial<Handlers>, message: unknown): Promise<FromExtension> {
   schemas ??= requestSchemas();
   const names = v.picklist(Object.keys(schemas) as RequestName[]);
   const parsed = v.safeParse(
@@ -43,7 +43,9 @@ export async function answerRequest(handlers: Handlers, message: unknown): Promi
   try {
     const params = v.safeParse(schemas[request], parsed.output.params);
     if (!params.success) throw new Error(`"${request}" came with parameters that it does not take.`);
-    return { kind: "reply", id, result: await handlers[request](params.output as never) };
+    const handler = handlers[request];
+    if (handler === undefined) throw new Error(`"${request}" isn't answered here.`);
+    return { kind: "reply", id, result: await handler(params.output as never) };
   } catch (cause) {
     return { kind: "error", id, message: cause instanceof Error ? cause.message : String(cause) };
   }

@@ -11,6 +11,8 @@ import type { EventLog } from "../engine/view/pool/event.ts";
 import type { KeyringAnswer } from "../engine/view/requests/keyring.ts";
 import type { Playback } from "../engine/view/requests/playback.ts";
 import type { PoolUpdate } from "../engine/view/pool/poolMirror.ts";
+import type { ClusterRow } from "../engine/incidents/clusterRows.ts";
+import type { Hints } from "../engine/view/report/inputs.ts";
 import type { ClusterHistory } from "../engine/incidents/history.ts";
 import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/incidents/poolStatus.ts";
 import type { Remediation } from "../engine/view/separation/runbookPage.ts";
@@ -93,7 +95,28 @@ export type Push =
   | { readonly kind: "cluster"; readonly cluster: ShownCluster | undefined }
   | { readonly kind: "select"; readonly pool?: string; readonly members: readonly number[] }
   /** What was selected before the page was hidden. Unlike `select`, it opens no page. */
-  | { readonly kind: "selection"; readonly members: readonly number[] };
+  | { readonly kind: "selection"; readonly members: readonly number[] }
+  | BrowserPush;
+
+/** What only a browser gets. */
+type BrowserPush =
+  | { readonly kind: "clusters"; readonly rows: readonly ClusterRow[]; readonly atMs: number }
+  /** The commands that stand in for VS Code's buttons, and who has accepted what. */
+  | {
+      readonly kind: "commands";
+      readonly hints: Hints;
+      readonly acceptCommand: string | undefined;
+      readonly accepted: readonly AcceptedBy[];
+    }
+  /** `lanekeeper dashboard` doesn't answer. */
+  | { readonly kind: "offline" };
+
+export interface AcceptedBy {
+  readonly condition: string;
+  readonly by: string;
+  readonly why: string | undefined;
+  readonly untilMs: number | undefined;
+}
 
 export type ShownCluster = Pick<ClusterStatus, "name" | "state" | "speed" | "faults" | "scenario"> &
   TestMembers & {
@@ -178,6 +201,10 @@ const CLUSTER_ACTIONS = [
   "end",
 ] as const;
 
+/** The limits of what a browser accepts. */
+export const ACCEPTED_MS_MAX = 7 * 24 * 3_600_000;
+export const REASON_LENGTH_MAX = 200;
+
 /** Longest text that a page may ask to copy, characters. */
 const COPY_LENGTH_MAX = 4_000_000;
 /** A force-leave command can name many members, and still fits into a shell's line. */
@@ -204,7 +231,7 @@ export function requestSchemas() {
       member: v.exactOptional(index),
     }),
     /** Accepts known conditions of the cluster, or takes that back. They are written as for `--accept`. */
-    accept: v.strictObject({ conditions: v.array(shortText), isAccepted: v.boolean() }),
+    accept: acceptSchema(shortText),
     /** Allows IP ranges of the pool's `leftOut`. */
     includeRanges: v.strictObject({ ranges: v.pipe(v.array(shortText), v.maxLength(RANGES_NAMED_MAX)) }),
     ...rulesSchemas(shortText, memberIds),
@@ -251,6 +278,16 @@ export function requestSchemas() {
     noteSelected: v.strictObject({ members: memberIds }),
     ...timeSchemas(),
   };
+}
+
+function acceptSchema(shortText: v.GenericSchema<string>) {
+  return v.strictObject({
+    conditions: v.array(shortText),
+    isAccepted: v.boolean(),
+    /** A browser has to give these two. */
+    why: v.exactOptional(v.pipe(v.string(), v.maxLength(REASON_LENGTH_MAX))),
+    forMs: v.exactOptional(v.number()),
+  });
 }
 
 function rulesSchemas(shortText: v.GenericSchema<string>, memberIds: v.GenericSchema<readonly number[]>) {
@@ -410,7 +447,7 @@ export type FromExtension =
       readonly pushes: readonly PostedPush[];
       readonly checksum: number;
     }
-  /** From `lanekeeper dashboard`, which sends the same to all its pages. */
+  /** From `lanekeeper dashboard`, which waits for no receipt. */
   | { readonly kind: "push"; readonly push: PostedPush }
   | { readonly kind: "reply"; readonly id: number; readonly result: unknown }
   | { readonly kind: "error"; readonly id: number; readonly message: string };

@@ -22,6 +22,11 @@ export interface PageState {
   readonly arePlainKeysOn?: boolean;
 }
 
+/** The host is `lanekeeper dashboard`, which has no editor, and keeps no runbooks. */
+export const IS_BROWSER = document.getElementById("app")?.dataset["host"] === "browser";
+/** In a browser: the cluster that the page shows. Undefined on the first page. */
+export const SHOWN_CLUSTER = document.getElementById("app")?.dataset["cluster"];
+
 const api = acquireVsCodeApi();
 
 export function postMessage(message: unknown): void {

@@ -2,6 +2,7 @@
 import type { CancellationToken } from "vscode";
 import {
   isAnswering,
+  memberName,
   MeteredPool,
   unreachable,
   withoutMeant,
@@ -82,8 +83,6 @@ export class PoolSession implements Session {
    * is.
    */
   aheadMs = 0;
-  /** The members that were selected last, in the dashboard or the tree. A hidden dashboard forgets them. */
-  selection: readonly MemberId[] = [];
   /** Called with a line for each message on the pool's sockets, if the setting `trace` is on. */
   onTrace: (line: string) => void = () => undefined;
   /** The groups that the user declared to be one pool. */
@@ -92,6 +91,7 @@ export class PoolSession implements Session {
   view: PoolView | undefined;
   /** What to tell the user if this session ends now. Set while our member may be in the pool. */
   unconfirmedLeave: JoinPlan["ifLeaveFails"] | undefined;
+  private selected: readonly (readonly [id: MemberId, name: string])[] = [];
   private state: SessionState = { kind: "watching" };
   private readonly listeners = new Set<(update: SessionUpdate) => void>();
 
@@ -105,6 +105,20 @@ export class PoolSession implements Session {
     readonly worker: WorkerPort,
     readonly observation: { sinceMs?: number; mirrors?: Map<string, MeteredPool> } = {},
   ) {}
+
+  /**
+   * The members that were selected last, in the dashboard or the tree. A hidden dashboard forgets them. A newcomer that
+   * has taken the row of one isn't among them.
+   */
+  get selection(): readonly MemberId[] {
+    const { view } = this;
+    return this.selected.flatMap(([id, name]) => (view && memberName(view, id) === name ? id : []));
+  }
+
+  set selection(ids: readonly MemberId[]) {
+    const { view } = this;
+    this.selected = view === undefined ? [] : ids.map((id) => [id, memberName(view, id)]);
+  }
 
   get problem(): PoolProblem | undefined {
     return this.state.kind === "watching" ? undefined : this.state.problem;

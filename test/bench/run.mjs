@@ -24,6 +24,7 @@ const PROGRAMS = [
   "dashboard",
   "memory",
   "history",
+  "service",
   "text",
   "health",
   "links",

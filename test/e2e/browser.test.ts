@@ -1,5 +1,5 @@
 /** `lanekeeper dashboard`: the same pages without VS Code, in a plain browser. */
-import { spawn, type ChildProcess } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { chromium, type Browser, type Page } from "playwright-core";
@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
+import { startDashboard } from "../support/dashboard.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -31,16 +32,14 @@ beforeAll(async () => {
     );
   }
   await eventually("three members", async () => (await agents[0]?.members())?.length === 3);
-  command = spawn("node", ["dist/lanekeeper.cjs", "dashboard", `${LOOPBACK}.1.1:7946`], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  const [url] = (await once(command.stdout ?? process.stdin, "data")) as [Buffer];
+  const started = await startDashboard([`${LOOPBACK}.1.1:7946`]);
+  command = started.child;
   browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
   page = await browser.newPage({ viewport: { width: 1200, height: 800 }, colorScheme: "dark" });
   page.setDefaultTimeout(PATIENCE_MS);
   page.on("console", (message) => complaints.push(message.text()));
   page.on("pageerror", ({ message }) => complaints.push(message));
-  await page.goto(url.toString().trim());
+  await page.goto(started.link);
 });
 
 afterAll(async () => {
@@ -72,6 +71,6 @@ describe.skipIf(isSkipped)("the dashboard in a plain browser", () => {
   it("ends in good order at Ctrl-C, and the page says so", async () => {
     command.kill("SIGINT");
     expect(await once(command, "exit")).toEqual([130, null]);
-    await page.getByText("does not answer").first().waitFor();
+    await page.getByText("Lanekeeper doesn't answer.").first().waitFor();
   });
 });

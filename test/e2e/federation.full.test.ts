@@ -1,7 +1,6 @@
 /** One address and one key of a real Consul federation, through a dead datacenter and a reload of the window. */
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -11,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
+import { startDashboard } from "../support/dashboard.ts";
 import { axeFindings } from "../support/vscode/accessibility.ts";
 import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
 import { closeDrawer, expectCheck, members } from "../support/vscode/overview.ts";
@@ -136,15 +136,14 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("is shown by `dashboard --federation`, from a URL and a gossip address", async () => {
     const ways = [`http://${EAST}.2:8500`, `${EAST}.1:8301`, "--key-file", path.join(folder, "key")];
     const all = ["--federation", "--cidr", `${LOOPBACK}.0.0/16`];
-    const command = spawn(process.execPath, ["dist/lanekeeper.cjs", "dashboard", ...ways, ...all]);
-    onTestFinished(() => void command.kill());
-    const [url] = (await once(command.stdout, "data")) as [Buffer];
+    const { child, link } = await startDashboard([...ways, ...all]);
+    onTestFinished(() => void child.kill());
 
     const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
     onTestFinished(() => browser.close());
     const tab = await browser.newPage();
     tab.setDefaultTimeout(PATIENCE_MS);
-    await tab.goto(String(url).trim());
+    await tab.goto(link);
     await tab.locator("h1", { hasText: "east, north and west" }).waitFor();
     await members(tab, "6 alive").waitFor();
     await tab.getByRole("button", { name: "west-s1: leader" }).waitFor();

@@ -3,9 +3,8 @@ import { readFileSync } from "node:fs";
 import { chromium, type Browser, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { allocateColumns } from "../../engine/view/pool/columns.ts";
-import { pageHandlers } from "../../engine/cli/commands/dashboard/pageHandlers.ts";
-import { PoolWords } from "../../engine/cli/input/accessArguments.ts";
-import { typedJson } from "../../engine/cli/commands/dashboard/poolPages.ts";
+import { sheetHandlers } from "../../engine/cli/commands/dashboard/pageHandlers.ts";
+import { typedJson } from "../../engine/cli/commands/dashboard/pageServer.ts";
 import { NO_EVENTS } from "../../engine/view/pool/event.ts";
 import { type PoolStatus } from "../../engine/incidents/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
@@ -62,16 +61,19 @@ async function open(
 </head><body class="vscode-${colorScheme}"><div id="app" data-pool="${poolId}"></div><script src="dashboard.js"></script></body></html>`,
     });
   });
-  const words = new PoolWords("10.1.0.1:8301", { plane: "lan", cidr: [] });
   const view = pushes.find((push) => push.kind === "snapshot")?.view ?? merged;
-  const handlers = pageHandlers({
-    poolOf: () => ({ view, words }),
-    readers: () => [],
-    acceptCommand: () => undefined,
+  const done = () => Promise.resolve();
+  const handlers = {
+    ...sheetHandlers({ whole: wholeOf(view), report: reportOn(view) }),
     history: () => Promise.resolve(null),
-    cluster: () => ({ whole: wholeOf(view), report: reportOn(view) }),
-    sendSnapshot: () => undefined,
-  });
+    agentMetrics: () => Promise.resolve({ kind: "unknown", reason: "No agent's API is read." } as const),
+    wireMessages: () =>
+      Promise.resolve({ kind: "unknown", reason: "No packets pass through here." } as const),
+    snapshot: done,
+    noteSelected: done,
+    closeResult: done,
+    writeRules: done,
+  };
   await page.exposeFunction("answer", async (request: unknown) =>
     typedJson(await answerRequest(handlers, request)),
   );

@@ -19,6 +19,7 @@ import { startCluster } from "../support/agents/cluster.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Security } from "../support/agents/secured.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
+import { PageClient } from "../support/dashboard.ts";
 import { ask, isMissing } from "./programs.ts";
 
 const FILES = path.resolve("engine/observe/metrics");
@@ -53,22 +54,30 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
   }
   const UP = /^lanekeeper_up\{.*\} 1$/m;
 
-  /** Runs an example against the secured Consul, until both of its sources are read, and so is the leader. */
-  const withOwnState = (line: string): string => line.replace("=/state", `=${folder}/state`);
+  const manifest = readFileSync(path.join(FILES, "kubernetes.yaml"), "utf8");
+  /** The entry in the manifest's comment. */
+  const secured = (/^# +prod:[^]*?consul\n/m.exec(manifest)?.[0] ?? "")
+    .replaceAll(/^# {6}/gm, "")
+    .replaceAll("consul-server", CONSUL)
+    .replace("10.1.0.0/16", `${CONSUL}/32`);
 
-  async function expectLeaderRead(example: string): Promise<void> {
-    const line = example
-      .replaceAll(/10\.1\.0\.4|consul-server/g, CONSUL)
-      .replace("10.1.0.0/16", `${CONSUL}/32`)
-      .replaceAll(/\/etc\/lanekeeper|\/secret/g, folder);
-    const child = user.start(line.replace("/var/lib/lanekeeper", `${folder}/state`));
-    const metrics = async (): Promise<string[]> =>
-      (await (await fetch(`http://${OWN}:9461/metrics`)).text()).split("\n");
-    const wanted = [`https://${CONSUL}:8501`, `${CONSUL}:8301`].flatMap((pool) => [
-      `lanekeeper_check{pool="${pool}",check="leader",status="ok"} 1`,
-      `lanekeeper_verdict{pool="${pool}",verdict="well"} 1`,
-    ]);
-    await expect.poll(metrics, { timeout: 60_000, interval: 500 }).toEqual(expect.arrayContaining(wanted));
+  /** An example's line, with these clusters, and with this test's folders and address. */
+  function withClusters(example: string, clusters: string): string {
+    writeFileSync(path.join(folder, "clusters.yaml"), clusters);
+    return example
+      .replaceAll(/\/etc\/lanekeeper|\/secret/g, folder)
+      .replace(/\/var\/lib\/lanekeeper|\/state/, mkdtempSync(path.join(folder, "state-")))
+      .replace(/[\d.]+:9460/, `${OWN}:9460`);
+  }
+
+  /** Runs the line until the page has the cluster's row with this tone, and the metrics have the cluster too. */
+  async function expectServed(line: string, tone: unknown): Promise<void> {
+    const child = user.start(line);
+    const secret = readFileSync(await printed(child, /with the secret in (.+)\n/), "utf8").trim();
+    const page = await PageClient.open({ url: `http://${OWN}:9460/`, secret });
+    const row = { name: "prod", members: 1, tone };
+    await expect.poll(() => page.rows(), { timeout: 60_000, interval: 500 }).toMatchObject([row]);
+    expect(await (await fetch(`http://${OWN}:9461/metrics`)).text()).toMatch(UP);
     await interrupted(child);
   }
 
@@ -98,33 +107,31 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
       async () => {
         const filtered = `PYTHONPATH="${bindings}" /usr/bin/python3 "${path.resolve("test/platforms/underUnit.py")}" ${write(unit)}`;
         const command = /^ExecStart=\S+\/(.+)$/m.exec(unit.replaceAll("\\\n", ""))?.[1] ?? "";
-        await expectLeaderRead(`${filtered} ${command.replace("9461", `${OWN}:9461`)}`);
+        await expectServed(
+          `${filtered} ${withClusters(command.replace("9461", `${OWN}:9461`), secured)}`,
+          "well",
+        );
         expect((await user.run(`${filtered} chroot / true`)).err).toContain("not permitted");
       },
     );
   });
 
   describe("as a Deployment", () => {
-    const manifest = readFileSync(path.join(FILES, "kubernetes.yaml"), "utf8");
     const containers = v.tuple([v.object({ args: v.array(v.string()) })]);
     const Deployment = v.object({
       spec: v.object({ template: v.object({ spec: v.object({ containers }) }) }),
     });
-    const lineOf = (text: string, podIp: string): string => {
-      const [{ args }] = v.parse(Deployment, parseAllDocuments(text)[0]?.toJS()).spec.template.spec
+    const lineOf = (clusters: string, podIp: string): string => {
+      const [{ args }] = v.parse(Deployment, parseAllDocuments(manifest)[0]?.toJS()).spec.template.spec
         .containers;
-      return withOwnState(
-        `lanekeeper ${args.map((word) => `'${word.replace("$(POD_IP)", podIp)}'`).join(" ")}`,
-      );
+      const words = args.map((word) => `'${word.replace("$(POD_IP)", podIp)}'`);
+      return withClusters(`lanekeeper ${words.join(" ")}`, clusters);
     };
-    const FOR_CONSUL = /- https:[^]*server\.dc1\.consul/;
-    const plain = manifest.replace(FOR_CONSUL, `- ${AGENT}:7946`);
+    const plain = `prod: { addresses: ["${AGENT}:7946"] }`;
 
-    it("reads a secured Consul", () => expectLeaderRead(lineOf(manifest, OWN)));
+    it("reads a secured Consul", () => expectServed(lineOf(secured, OWN), "well"));
 
-    it("needs neither key nor webhook", async () => {
-      expect((await observed(lineOf(plain, OWN))).metrics).toMatch(UP);
-    });
+    it("needs neither key nor webhook", () => expectServed(lineOf(plain, OWN), expect.any(String)));
 
     it.skipIf(ask("unshare", ["--net", "true"]).code !== 0)(
       "listens on a pod's IPv6 address, and warns that it is open",
@@ -147,16 +154,12 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
           args: ["--cluster.label=prod"],
         }),
       );
-      const ring = manifest
-        .replace(FOR_CONSUL, "")
-        .replace("# - loki-memberlist:7946", `- ${LOOPBACK}.2.1:9094`)
-        .replace("# - --label=CLUSTER_LABEL", "- --label=prod");
-      expect((await observed(lineOf(ring, OWN))).metrics).toMatch(UP);
-      const asRing = await user.run(lineOf(ring.replace("# - --ring", "- --ring"), OWN));
-      expect(asRing).toMatchObject({
-        code: 1,
-        err: expect.stringContaining("without an answer") as string,
-      });
+      const labelled = `prod: { addresses: ["${LOOPBACK}.2.1:9094"], label: prod }`;
+      await expectServed(lineOf(labelled, OWN), expect.any(String));
+
+      const asRing = user.start(lineOf(labelled.replace(" }", ", ring: true }"), OWN));
+      await printed(asRing, /without an answer/);
+      await interrupted(asRing);
     });
   });
 
@@ -169,6 +172,7 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
         "/usr/local/bin/node": process.execPath,
         "/bin/sh": "/bin/sh",
         "/bin/ln": "/bin/ln",
+        "/usr/bin/install": "/usr/bin/install",
         "/usr/bin/env": "/usr/bin/env",
       };
       const libraries = ask("ldd", Object.values(programs)).stdout.match(/\/\S+(?= \(0x)/g) ?? [];

@@ -77,7 +77,7 @@ export class StandInCluster {
     this.servers.get(name)?.close().closeAllConnections();
   }
 
-  private answer(self: StandInAgent, { url = "", headers }: IncomingMessage, response: ServerResponse): void {
+  answer(self: StandInAgent, { url = "", headers }: IncomingMessage, response: ServerResponse): void {
     const token = headers["x-consul-token"] ?? headers["x-nomad-token"];
     for (const secret of [token, headers.authorization])
       if (secret !== undefined && secret !== "anonymous") this.tokens.add(String(secret));
@@ -136,7 +136,7 @@ export class StandInCluster {
     }
   }
 
-  private member(agent: StandInAgent, isWan: boolean): unknown {
+  member(agent: StandInAgent, isWan: boolean) {
     const { name, ip, datacenter, status, raft, tags } = agent;
     const ofServer = {
       port: "8300",

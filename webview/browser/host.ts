@@ -1,46 +1,122 @@
 /**
- * Replaces VS Code when the dashboard runs in a plain browser: sends the page's messages to `lanekeeper
- * dashboard`, and delivers the answers as webview messages. Loaded before the page's own script. All texts
- * here stay English.
+ * Replaces VS Code when the dashboard runs in a plain browser: logs in, loads the page's own script, and passes messages
+ * between that and `lanekeeper dashboard`. All texts here stay English.
  */
-import { readTypedJson } from "./typedJson.ts";
+import type { FromExtension, PostedPush, RequestMessage } from "../protocol.ts";
+import type { Welcome } from "./contract.ts";
+import { askForSecret, element, secretInLink, showForm } from "./loginForm.ts";
+import { logIn, post, randomText, Refusal, storedSecret } from "./session.ts";
 import "./theme.css";
 
-const STATE = "lanekeeper";
+const UPDATE_MS = 1_000;
+const GONE = "Lanekeeper doesn't answer.";
 
-function receive(text: string): void {
-  window.dispatchEvent(new MessageEvent("message", { data: readTypedJson(text) }));
+let page = randomText();
+let cluster: string | undefined;
+/** Ends the pause between two updates. */
+let wake = (): void => undefined;
+let noteListening = (): void => undefined;
+const listening = new Promise<void>((resolve) => (noteListening = resolve));
+
+function receive(data: FromExtension): void {
+  window.dispatchEvent(new MessageEvent("message", { data }));
 }
 
-const events = new EventSource("events");
-/** Requests wait until the stream is open; a push that answers an earlier one would be lost. */
-const opened = new Promise<void>((resolve) =>
-  events.addEventListener("open", () => resolve(), { once: true }),
-);
-events.addEventListener("message", ({ data }) => receive(String(data)));
-// After each reconnect, ask for a snapshot: it contains what was missed.
-void opened.then(() =>
-  events.addEventListener("open", () => void send({ id: 0, request: "snapshot", params: {} })),
-);
-events.addEventListener("error", () => {
-  const reason = "The command that shows this page does not answer: it was ended, or this machine slept.";
-  receive(JSON.stringify({ kind: "push", push: { kind: "detached", reason } }));
-});
-
-async function send(message: unknown): Promise<void> {
-  await opened;
-  if (await handleCopy(message)) return;
-  const answer = await fetch("messages", { method: "POST", body: JSON.stringify(message) });
-  if (answer.ok) receive(await answer.text());
+function pause(): Promise<void> {
+  return new Promise((resolve) => {
+    wake = resolve;
+    setTimeout(resolve, UPDATE_MS);
+  });
 }
 
-/** Handles `copy` with the browser's clipboard; returns false for other requests. */
-async function handleCopy(message: unknown): Promise<boolean> {
-  const { id, request, params } = message as { id: number; request: string; params: { text?: unknown } };
-  if (request !== "copy") return false;
-  await navigator.clipboard.writeText(String(params.text));
-  receive(JSON.stringify({ kind: "reply", id }));
-  return true;
+async function run(): Promise<never> {
+  const first = await enter();
+  await showPage(first);
+  for (;;) {
+    await followUpdates();
+    receive({ kind: "push", push: { kind: "offline" } });
+    const { version, clusters } = await enter();
+    if (version !== first.version || clusters.join() !== first.clusters.join()) location.reload();
+    await pause();
+  }
+}
+
+/** Tries until it has logged in. An old link ends no login that still holds. */
+async function enter(): Promise<Welcome> {
+  const secrets = [secretInLink(), storedSecret()].filter((secret) => secret !== undefined);
+  let refusal = "";
+  let isTyped = false;
+  for (;;) {
+    if (secrets.length === 0) {
+      secrets.push(await askForSecret(refusal));
+      isTyped = true;
+    }
+    try {
+      const welcome = await logIn(secrets[0] ?? "");
+      showForm(false);
+      return welcome;
+    } catch (error) {
+      if (error instanceof Refusal) {
+        secrets.shift();
+        refusal = error.message || (isTyped ? "This isn't the current secret." : "This login has ended.");
+      } else {
+        if (!element("login").hidden) element("refusal").textContent = GONE;
+        await pause();
+      }
+    }
+  }
+}
+
+/** The only cluster needs no first page. Resolves when the page listens. */
+function showPage({ clusters }: Welcome): Promise<void> {
+  const wanted = new URLSearchParams(location.search).get("cluster");
+  cluster = clusters.find((name) => name === wanted || (wanted === null && clusters.length === 1));
+  if (cluster !== undefined) element("app").dataset["cluster"] = cluster;
+
+  document.body.append(Object.assign(document.createElement("script"), { src: "dashboard.js" }));
+  return listening;
+}
+
+/** Returns when a request has failed. Its answer may be lost, so the page begins anew under another name. */
+async function followUpdates(): Promise<void> {
+  page = randomText();
+  for (;;) {
+    const asked = page;
+    const pushes = (await post("updates", { page, cluster }).catch(() => undefined)) as
+      | PostedPush[]
+      | undefined;
+    if (pushes === undefined) return;
+    if (asked !== page) continue;
+
+    for (const push of pushes) receive({ kind: "push", push });
+    await pause();
+  }
+}
+
+async function send(message: RequestMessage): Promise<FromExtension> {
+  const { id, request, params } = message;
+  if (request === "snapshot") {
+    page = randomText();
+    noteListening();
+  } else if (request === "copy") await copy((params as { text: string }).text);
+  else
+    return (await post("messages", { page, cluster, message }).catch(() =>
+      Promise.reject(new Error(GONE)),
+    )) as FromExtension;
+  return { kind: "reply", id, result: undefined };
+}
+
+/** A page without TLS has no `navigator.clipboard`, unless it is on this machine. */
+async function copy(text: string): Promise<void> {
+  if (isSecureContext) return navigator.clipboard.writeText(text);
+
+  const fill = (event: ClipboardEvent): void => {
+    event.preventDefault();
+    event.clipboardData?.setData("text/plain", text);
+  };
+  document.addEventListener("copy", fill, { once: true });
+  // oxlint-disable-next-line typescript/no-deprecated -- Nothing has replaced it for such a page.
+  document.execCommand("copy");
 }
 
 /** Sets the body's class as VS Code does. Pictures read their colours again when it changes. */
@@ -55,10 +131,18 @@ function followTheme(): void {
 }
 
 followTheme();
+document.addEventListener("visibilitychange", () => wake());
 Object.assign(window, {
-  acquireVsCodeApi: () => ({
-    postMessage: (message: unknown) => void send(message).catch(() => undefined),
-    getState: (): unknown => JSON.parse(sessionStorage.getItem(STATE) ?? "null"),
-    setState: (state: unknown) => sessionStorage.setItem(STATE, JSON.stringify(state)),
-  }),
+  acquireVsCodeApi: () => {
+    const key = `lanekeeper ${location.pathname}${location.search}`;
+    return {
+      postMessage: (message: RequestMessage) =>
+        void send(message).then(receive, (error: unknown) =>
+          receive({ kind: "error", id: message.id, message: (error as Error).message }),
+        ),
+      getState: (): unknown => JSON.parse(sessionStorage.getItem(key) ?? "null"),
+      setState: (state: unknown) => sessionStorage.setItem(key, JSON.stringify(state)),
+    };
+  },
 });
+void run();

@@ -13,6 +13,7 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { encryptionText } from "../words.ts";
+  import { IS_BROWSER, SHOWN_CLUSTER } from "../vscodeApi.ts";
 
   let { status, children }: { status: PoolStatus | undefined; children: Snippet } = $props();
   const { pool } = dashboard;
@@ -36,7 +37,13 @@
   const isDetached = $derived(pool.lack?.kind === "detached");
   const isJoined = $derived(ways.includes("member") && !isDetached);
   const mayJoin = $derived.by(() => {
-    if (view === undefined || isDetached || isRingView(view) || view.info.environment === "production")
+    if (
+      IS_BROWSER ||
+      view === undefined ||
+      isDetached ||
+      isRingView(view) ||
+      view.info.environment === "production"
+    )
       return false;
     const { attach, kind } = view.info;
     return (attach === "shadow" || attach === "api") && !PRODUCTS[kind].onlyServersGossip;
@@ -62,7 +69,8 @@
 </script>
 
 <header class="head">
-  <h1>{status?.name ?? "Lanekeeper"}</h1>
+  {#if dashboard.service.rows.length > 1}<a class="all-clusters" href="./">{t`All Clusters`}</a>{/if}
+  <h1>{status?.name ?? SHOWN_CLUSTER ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
     <span class="product quiet" title={encryptionText(view.info.encrypted)}>
       {isRingView(view) ? productIn(view) : PRODUCTS[dashboard.report.survey.kind].name}
@@ -103,10 +111,11 @@
           isEllipsis={false}
           actions={[
             { label: t`Open Ports…`, run: () => dashboard.showSheet({ kind: "allow" }) },
-            !isRingView(view) && {
-              label: t`Block Traffic…`,
-              run: () => dashboard.send("chooseRuleSides", {}),
-            },
+            !isRingView(view) &&
+              !IS_BROWSER && {
+                label: t`Block Traffic…`,
+                run: () => dashboard.send("chooseRuleSides", {}),
+              },
           ]}
         />
       {/if}

@@ -3,6 +3,7 @@
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
 
   const { pool, filter } = dashboard;
 </script>
@@ -27,7 +28,7 @@
     <Button label={t`Dismiss`} look="link" onclick={() => (dashboard.error = "")} />
   </p>
 {/if}
-{#if pool.lack?.kind === "detached" && pool.view !== undefined}
+{#if !IS_BROWSER && pool.lack?.kind === "detached" && pool.view !== undefined}
   <p class="message" role="status">
     {t`Stopped observing: ${pool.lack.reason} Showing the last known state.`}
     {#if pool.playback === undefined}

@@ -4,6 +4,7 @@
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
   import Result from "./Result.svelte";
 
   /** After this time, ms, the page says what it waits for. */
@@ -32,7 +33,7 @@
   {:else if lack?.kind === "detached"}
     <p role="status">⚠ {lack.reason}</p>
     <p class="offers-row">
-      {#if playback === undefined}
+      {#if playback === undefined && !IS_BROWSER}
         {#if lack.isKeyWanted === true}
           <Button label={t`Set Gossip Key…`} look="primary" onclick={() => command("setKey")} />
         {/if}
@@ -45,14 +46,14 @@
           <Button label={t`Connect Through SSH…`} onclick={() => command("connectVia")} />
         {/if}
       {/if}
-      <Button label={t`Show Log`} onclick={() => dashboard.send("showLog", {})} />
+      <Button label={t`Show Log`} needsEditor onclick={() => dashboard.send("showLog", {})} />
     </p>
   {:else}
     <div class="skeleton" aria-hidden="true"><span></span><span></span><span></span></div>
     <p role="status">
       {isLate && lack !== undefined ? t`Waiting for ${lack.waitsFor} …` : t`Waiting for the first answer …`}
     </p>
-    {#if isLate}
+    {#if isLate && !IS_BROWSER}
       <p class="offers-row">
         <Button label={t`Cancel`} onclick={() => command("detach")} />
         <Button label={t`Show Log`} onclick={() => dashboard.send("showLog", {})} />

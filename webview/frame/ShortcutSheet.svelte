@@ -2,6 +2,7 @@
   /** The list of keyboard shortcuts. Single keys can be turned off here, because speech input may trigger them. */
   import Dialog from "../controls/Dialog.svelte";
   import { t } from "../l10n.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
   import { SHORTCUTS } from "./shortcuts.ts";
 
   interface Props {
@@ -14,7 +15,9 @@
 
 <Dialog title={t`Shortcuts`} {onclose}>
   <dl>
-    {#each SHORTCUTS as { keys, what, isPlain } (keys)}
+    {#each
+      SHORTCUTS.filter(({ needsEditor }) => !(needsEditor && IS_BROWSER)) as { keys, what, isPlain } (keys)
+    }
       <dt class:is-off={isPlain && !arePlainOn}><kbd>{keys}</kbd></dt>
       <dd class:is-off={isPlain && !arePlainOn}>{what}</dd>
     {/each}

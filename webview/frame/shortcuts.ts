@@ -19,12 +19,13 @@ export const SHORTCUTS: readonly {
   readonly keys: string;
   readonly what: string;
   readonly isPlain: boolean;
+  readonly needsEditor?: boolean;
 }[] = [
-  { keys: `Alt+1 … Alt+${PAGES.length}`, what: t`go to a page`, isPlain: false },
+  { keys: `Alt+1 … Alt+${PAGES.length}`, what: t`go to a page`, isPlain: false, needsEditor: true },
   { keys: "/", what: t`filter members`, isPlain: true },
-  { keys: t`Space`, what: t`play or pause a recording`, isPlain: true },
-  { keys: t`[ and ]`, what: t`go to the previous or next event`, isPlain: true },
-  { keys: "L", what: t`back to live`, isPlain: true },
+  { keys: t`Space`, what: t`play or pause a recording`, isPlain: true, needsEditor: true },
+  { keys: t`[ and ]`, what: t`go to the previous or next event`, isPlain: true, needsEditor: true },
+  { keys: "L", what: t`back to live`, isPlain: true, needsEditor: true },
   { keys: "Esc", what: t`close details, then clear the selection`, isPlain: false },
   {
     keys: t`Arrows, Home, End`,

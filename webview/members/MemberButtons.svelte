@@ -7,6 +7,7 @@
   import { t } from "../l10n.ts";
   import type { MemberCommand, Params } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
 
   let { view, id }: { view: PoolView; id: MemberId } = $props();
 
@@ -22,7 +23,7 @@
   const actions = $derived(cluster === undefined ? [] : actionsOn(cluster, agent));
   const isRunning = $derived(actions.includes("pause"));
   const canPing = $derived(
-    !view.info.isForwarded && pool.playback === undefined && pool.lack?.kind !== "detached",
+    !IS_BROWSER && !view.info.isForwarded && pool.playback === undefined && pool.lack?.kind !== "detached",
   );
 
   function act(action: Params<"actOnAgents">["action"]): () => void {

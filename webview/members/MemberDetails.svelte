@@ -13,6 +13,7 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { eventWords, sourceText } from "../../engine/view/text/eventWords.ts";
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
   import { tagRows } from "./columns.ts";
   import MemberButtons from "./MemberButtons.svelte";
 
@@ -101,7 +102,9 @@
     <ul class="latest">
       {#each events as event, index (events.length - index)}
         <li>
+          {#if IS_BROWSER}<span>{clockText(event.atMs)}</span>{/if}
           <Button
+            needsEditor
             label={clockText(event.atMs)}
             look="link"
             title={t`Show all pages as they were at this time`}

@@ -83,6 +83,7 @@
       <Button
         label={t`Separate These Members…`}
         needsPool
+        needsEditor
         onclick={() => dashboard.send("startRunbook", { members: selected })}
       />
       {#if !isRing}

@@ -28,6 +28,7 @@
   } from "../timeline/swimlanes.ts";
   import { LIVE, moved, windowOf, zoomed, type Zoom } from "../timeline/picture.ts";
   import { countText } from "../words.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
 
   let { view }: { view: PoolView } = $props();
 
@@ -211,8 +212,10 @@
         <HowToRead>
           {t`Each row is a member whose state changed. If many rows change at once, look for one cause: the
           events above the rows, or a deployment at that time. A member that is suspected and refutes again
-          and again is slow, not gone. Click, or press Left or Right, to see all pages as they were at that
-          moment.`}
+          and again is slow, not gone.`}
+          {#if !IS_BROWSER}
+            {t`Click, or press Left or Right, to see all pages as they were at that moment.`}
+          {/if}
         </HowToRead>
       </section>
     {/if}
@@ -230,7 +233,13 @@
             : t`No events match the filter in this time range.`}
         </p>
       {:else}
-        <EventTable {events} {atMs} {titleOf} onmember={openMember} onmoment={showMoment} />
+        <EventTable
+          {events}
+          {atMs}
+          {titleOf}
+          onmember={openMember}
+          {...!IS_BROWSER && { onmoment: showMoment }}
+        />
       {/if}
     </section>
     <EarlierEvents {history} {isMatching} {titleOf} />

@@ -14,6 +14,7 @@
   import type { Params, RulesSubject } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { countText, SCOPE_TEXTS } from "../words.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
   import { LatestReply } from "./latestReply.svelte.ts";
   import Sheet from "./Sheet.svelte";
 
@@ -58,7 +59,7 @@
 
   /** Copied rules may be applied too, so no step may offer to open what they block. */
   function noteCopy(format: string): void {
-    if (dashboard.pool.isLive) write(format, "list");
+    if (dashboard.pool.isLive && !IS_BROWSER) write(format, "list");
   }
 </script>
 
@@ -133,9 +134,16 @@
           label={t`Save in Workspace`}
           look="tool"
           needsPool
+          needsEditor
           onclick={() => write(format, "workspace")}
         />
-        <Button label={t`Open ${file}`} look="tool" needsPool onclick={() => write(format, "document")} />
+        <Button
+          label={t`Open ${file}`}
+          look="tool"
+          needsPool
+          needsEditor
+          onclick={() => write(format, "document")}
+        />
       {/snippet}
     </Sheet>
     {#if group !== undefined}

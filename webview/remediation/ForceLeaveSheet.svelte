@@ -66,7 +66,7 @@
   {:else if sheet !== undefined}
     <Sheet {sheet} />
     {#if sheet.needsRunbook}
-      <Button label={isSeparating ? t`Show the Step` : t`Separate Pools…`} onclick={separate} />
+      <Button label={isSeparating ? t`Show the Step` : t`Separate Pools…`} needsEditor onclick={separate} />
     {/if}
   {/if}
 </Dialog>

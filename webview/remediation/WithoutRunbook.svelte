@@ -7,15 +7,19 @@
   import { isRingView } from "../../engine/view/members/ringRoles.ts";
   import { allIds, memberName, stateOf, type PoolView } from "../../engine/view/pool/poolView.ts";
   import Button from "../controls/Button.svelte";
+  import CommandToCopy from "../controls/CommandToCopy.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
   import Findings from "../overview/report/Findings.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
   import ForceLeave from "./ForceLeave.svelte";
 
   let { view }: { view: PoolView } = $props();
 
   const FAILED_MAX = 5;
+  /** A command stays English. */
+  const UNMIX_HELP = "lanekeeper unmix plan --help";
   const { problems, notes } = $derived(shareOf(dashboard.report, view));
   const findings = $derived(
     liveAmong([...problems, ...notes]).filter(({ live }) => !isAboutHealth(live.finding)),
@@ -46,14 +50,19 @@
     {t`A runbook gives the steps in a safe order, says how long to wait, and how to undo each step. It
     marks a step as done when it sees the result. Lanekeeper runs nothing.`}
   </p>
+  {#if IS_BROWSER}
+    <p>{t`In a terminal:`}</p>
+    <CommandToCopy line={dashboard.service.hints.separate ?? UNMIX_HELP} />
+  {/if}
   <p class="offers-row">
     <Button
+      needsEditor
       label={t`Separate Pools…`}
       needsPool
       look={hasMerge ? "secondary" : "primary"}
       onclick={() => dashboard.send("startRunbook", {})}
     />
-    {#if !isRingView(view)}
+    {#if !isRingView(view) && !IS_BROWSER}
       <Button
         label={t`Choose Sides to Block…`}
         needsPool
@@ -62,7 +71,7 @@
       <Button label={t`Verify Isolation…`} needsPool onclick={() => dashboard.send("verifyIsolation", {})} />
     {/if}
   </p>
-  {#each isRingView(view) ? [] : edges as { id, to, members } (id)}
+  {#each isRingView(view) || IS_BROWSER ? [] : edges as { id, to, members } (id)}
     <p class="offers-row">
       {#if edges.length > 1}<span>{to}</span>{/if}
       <ForceLeave {view} {members} />

@@ -38,7 +38,10 @@ export class SelectionState {
 
   /** Gives the members their new ids; undefined drops one. */
   move(to: (id: MemberId) => MemberId | undefined): void {
-    if ([...this.ids].some((id) => to(id) !== id)) this.restore([...this.ids].flatMap((id) => to(id) ?? []));
+    if ([...this.ids].some((id) => to(id) !== id)) {
+      this.restore([...this.ids].flatMap((id) => to(id) ?? []));
+      this.onSelect([...this.ids]);
+    }
     if (this.focus !== undefined) this.focus = to(this.focus);
     if (this.anchor !== undefined) this.anchor = to(this.anchor);
   }

@@ -26,12 +26,14 @@ import {
   type ShownCluster,
   type ShownResult,
 } from "../protocol.ts";
-import { keepState, keptState, postMessage } from "../vscodeApi.ts";
+import { IS_BROWSER, keepState, keptState, postMessage } from "../vscodeApi.ts";
 import { withReporterNames } from "../timeline/reporterNames.ts";
 import { Announcer } from "./announcer.svelte.ts";
 import { FilterState, PictureState, RemedyState, SelectionState } from "./choices.svelte.ts";
 import { FederationState } from "./federation.svelte.ts";
 import { MomentState, PoolState } from "./pool.svelte.ts";
+import { rowAfter } from "./rowAfter.ts";
+import { ServiceState } from "./service.svelte.ts";
 
 /** A report also changes with the age of its view. */
 const JUDGED_EVERY_MS = 5_000;
@@ -70,9 +72,11 @@ class Dashboard {
   readonly picture = new PictureState();
   readonly roundTrips = new LinkRoundTrips();
   /** Uses the member ids of `whole`. */
-  readonly selection = new SelectionState((ids) =>
-    this.send("noteSelected", { members: ids.filter((id) => id < (this.pool.view?.count ?? 0)) }),
-  );
+  readonly selection = new SelectionState((ids) => {
+    if (!IS_BROWSER)
+      this.send("noteSelected", { members: ids.filter((id) => id < (this.pool.view?.count ?? 0)) });
+  });
+  readonly service = new ServiceState();
   readonly remedy = new RemedyState();
   readonly announcer = new Announcer();
   /** Undefined until the user has chosen one, or the first snapshot has come. */
@@ -112,7 +116,10 @@ class Dashboard {
     const status = cluster && pool.isLive ? this.statusOf(cluster.own.info.id) : undefined;
     return makeReport(
       { cluster, pings: status?.pings, gaps: status?.gaps, background: status?.background },
-      cluster && pageHints(cluster, pool.isLive ? this.remedy.current : undefined),
+      cluster && {
+        ...pageHints(cluster, pool.isLive ? this.remedy.current : undefined),
+        ...this.service.hints,
+      },
     );
   });
   private readonly ownStatus = $derived(this.pool.view && this.statusOf(this.pool.view.info.id));
@@ -161,7 +168,7 @@ class Dashboard {
   private observed(view: PoolView): ObservedPool {
     const { pool } = this;
     const { meant = [], compared = [], isFailing = false } = this.statusOf(view.info.id) ?? {};
-    const isDetached = view === pool.view && pool.lack?.kind === "detached";
+    const isDetached = this.service.isOffline || (view === pool.view && pool.lack?.kind === "detached");
     const nowMs = pool.isLive ? Math.max(view.atMs, this.judgedAtMs - pool.clockAheadMs) : view.atMs;
     return {
       view,
@@ -239,14 +246,14 @@ class Dashboard {
     this.goTo("members");
   }
 
-  /** Applies a push and remaps the selection, because the rows of other pools' members shift when a pool grows. */
+  /** Applies a push and remaps the selection, because rows shift, and a newcomer may take a forgotten member's. */
   private handle(push: PostedPush): void {
     const { whole: before, selection } = this;
     this.apply(push);
     const { whole } = this;
     const setsSelection = push.kind === "select" || push.kind === "selection";
     if (before === undefined || whole === undefined || setsSelection) return;
-    if (before.view.count > before.own.count) selection.move((id) => whole.rowOf(before.placeOf(id)));
+    if (before !== whole) selection.move((row) => rowAfter(before, whole, row));
   }
 
   private takePools(pools: readonly PoolStatus[]): void {
@@ -258,9 +265,10 @@ class Dashboard {
     const { pool, moment, remedy } = this;
     const isFirst = pool.view === undefined;
     pool.handle(push);
+    this.service.handle(push);
 
     // Members get new ids when their pool is observed again.
-    if (push.kind === "detached" || (push.kind === "snapshot" && push.hasNewIds)) {
+    if (push.kind === "detached" || push.kind === "offline" || (push.kind === "snapshot" && push.hasNewIds)) {
       this.selection.restore([]);
       remedy.sheet = undefined;
     }

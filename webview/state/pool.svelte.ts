@@ -5,8 +5,10 @@ import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import type { PoolView } from "../../engine/view/pool/poolView.ts";
 import type { VitalsSample } from "../../engine/view/pool/vitals.ts";
 import { decodeView } from "../channel.ts";
+import { t } from "../l10n.ts";
 import type { PostedPush } from "../protocol.ts";
 import { MomentQueue, unknownOf, withLater } from "../recording/playback.ts";
+import { IS_BROWSER } from "../vscodeApi.ts";
 
 /** An update that is this much later than others no longer shows the present. */
 const BEHIND_MS = 30_000;
@@ -54,6 +56,7 @@ export class PoolState {
       this.mirror.handle({ ...push, events: unknownOf(push.events, this.knownUntilMs) });
       this.log = this.mirror.events.log();
     } else if (push.kind === "detached" || push.kind === "waiting") this.lack = push;
+    else if (push.kind === "offline") this.lack = { kind: "detached", reason: t`Lanekeeper doesn't answer.` };
     else if (push.kind === "playback") this.playback = push.playback;
   }
 
@@ -108,7 +111,9 @@ export class MomentState {
     return this.wantedMs ?? this.pool.shownMs;
   }
 
+  /** Only VS Code keeps the past moments. */
   moveTo(atMs: number): void {
+    if (IS_BROWSER) return;
     const { playback, log, lastMs } = this.pool;
     const latestMs = playback?.toMs ?? Math.max(lastMs, log.events.at(-1)?.atMs ?? 0);
     this.wantedMs = Math.min(latestMs, Math.max(playback?.fromMs ?? log.fromMs, atMs));
@@ -117,7 +122,7 @@ export class MomentState {
 
   /** Back to live. Does nothing for a recording. */
   goLive(): void {
-    if (this.pool.playback !== undefined) return;
+    if (IS_BROWSER || this.pool.playback !== undefined) return;
     this.wantedMs = undefined;
     this.live();
   }

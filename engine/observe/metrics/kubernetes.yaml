@@ -1,16 +1,28 @@
-# Observes a secured Consul cluster from inside Kubernetes, with a read-only root, no capability and bounded memory.
+# Serves the dashboard, and pages, from inside Kubernetes, with a read-only root, no capability and bounded memory.
 #
 # 1. Build the image with the Dockerfile next to this file, push it, and name it in `image`.
-# 2. Name your cluster in `args`, and leave out the files that it doesn't need.
-# 3. Put the other files into a folder. For alarms, add a file `webhook` with the address.
-#    kubectl -n NAMESPACE create secret generic lanekeeper --from-file=FOLDER
+# 2. Put a clusters.yaml into a folder, with the files that it names. For alarms, add a file `webhook` with the address.
+#
+#      prod:
+#        addresses: [https://consul-server:8501, consul-server:8301]
+#        cidr: [10.1.0.0/16]
+#        key-file: key.txt
+#        token-file: token.txt
+#        ca-file: ca.pem
+#        client-cert-file: client.pem
+#        client-key-file: client.key
+#        tls-server-name: server.dc1.consul
+#
+# 3. kubectl -n NAMESPACE create secret generic lanekeeper --from-file=FOLDER
 # 4. kubectl -n NAMESPACE apply -f kubernetes.yaml
+# 5. kubectl -n NAMESPACE exec deploy/lanekeeper -- cat /state/dashboard-login
+# 6. kubectl -n NAMESPACE port-forward deploy/lanekeeper 9460, or point an Ingress at the Service, and add --public-url.
 #
-# To rotate the gossip key or the token, update the Secret first, and give the kubelet two minutes. Lanekeeper needs no restart.
-# To accept what you know: kubectl -n NAMESPACE exec deploy/lanekeeper -- lanekeeper accept --state-dir /state consul-server:8301 web-7
+# To rotate a gossip key or a token, update the Secret first, and give the kubelet two minutes. Lanekeeper needs no restart.
+# To accept what you know: kubectl -n NAMESPACE exec deploy/lanekeeper -- lanekeeper accept --state-dir /state prod web-7
 #
-# Tested: an API server of Kubernetes 1.34 accepts the Deployment, without its claim, under the Pod Security level "restricted", and its arguments
-# were run against real agents, though not against a ring. It was not run by a kubelet.
+# Tested: an API server of Kubernetes 1.34 accepts the Deployment under the Pod Security level "restricted", and its arguments
+# were run against real agents. It was not run by a kubelet.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -38,33 +50,23 @@ spec:
         - name: lanekeeper
           image: registry.example.com/lanekeeper:0.5.0
           args:
-            - observe
-            # The URL shows the leader and its followers. The gossip address shows the network, and the pods in --cidr.
-            - https://consul-server:8501
-            - consul-server:8301
-            - --cidr=10.1.0.0/16
-            - --key-file=/secret/key.txt
-            - --token-file=/secret/token.txt
-            - --ca-file=/secret/ca.pem
-            - --client-cert-file=/secret/client.pem
-            - --client-key-file=/secret/client.key
-            - --tls-server-name=server.dc1.consul
-            # For Loki, Tempo or Mimir, use the Service of their join_members instead, and their cluster_label if any:
-            # - loki-memberlist:7946
-            # - --ring
-            # - --label=CLUSTER_LABEL
+            - dashboard
+            - --all
+            - --clusters-file=/secret/clusters.yaml
             # With webhook in the Secret; the format is json, alertmanager, slack or teams:
             # - --webhook
             # - --webhook-format=slack
-            # - --cluster-name=NAME_OF_THIS_CLUSTER
+            # - --public-url=https://ops.example.com/lanes
             - --state-dir=/state
+            # In a cluster with only IPv6: [::]:9460
+            - --listen=0.0.0.0:9460
             - --metrics=[$(POD_IP)]:9461
           env:
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
             - name: LANEKEEPER_WEBHOOK
               valueFrom: { secretKeyRef: { name: lanekeeper, key: webhook, optional: true } }
-          ports: [{ name: metrics, containerPort: 9461 }]
+          ports: [{ name: page, containerPort: 9460 }, { name: metrics, containerPort: 9461 }]
           livenessProbe:
             httpGet: { path: /metrics, port: metrics }
             initialDelaySeconds: 10
@@ -80,11 +82,20 @@ spec:
             [{ name: secret, mountPath: /secret, readOnly: true }, { name: state, mountPath: /state }]
       volumes:
         - name: secret
-          secret: { secretName: lanekeeper, optional: true }
+          secret: { secretName: lanekeeper }
         - name: state
           persistentVolumeClaim: { claimName: lanekeeper }
 ---
-# What the watcher remembers across restarts.
+apiVersion: v1
+kind: Service
+metadata:
+  name: lanekeeper
+  labels: { app.kubernetes.io/name: lanekeeper }
+spec:
+  selector: { app.kubernetes.io/name: lanekeeper }
+  ports: [{ name: page, port: 9460, targetPort: page }]
+---
+# The login, and what is remembered across restarts.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

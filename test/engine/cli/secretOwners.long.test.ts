@@ -70,7 +70,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   "a dashboard by gossip": {
     line: `${SHELL_OF_AMS} lanekeeper dashboard $FRA_GOSSIP --token-file fra.token`,
-    until: /http:\/\/127\.0\.0\.1:\d+\/\w/,
+    until: /open this address/,
   },
   "rules by gossip": {
     line: `${SHELL_OF_AMS} lanekeeper firewall --allow $FRA_GOSSIP --token-file fra.token`,

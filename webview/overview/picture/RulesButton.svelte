@@ -12,20 +12,22 @@
   import MoreMenu from "../../controls/MoreMenu.svelte";
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../../vscodeApi.ts";
   import { endsText, isFederation, type GroupLink } from "./links.ts";
+  import { isOwn } from "./open.ts";
 
   let { link, onrules }: { link: GroupLink; onrules: (link: GroupLink) => void } = $props();
 
   const { whole, pool } = $derived(dashboard);
 </script>
 
-{#if pool.isLive && link.kind === "merge"}
+{#if pool.isLive && link.kind === "merge" && (!IS_BROWSER || isOwn(link.to.view))}
   <Button
     label={offersRules(link.to.view, link.finding) ? t`Block Traffic…` : t`How to Separate`}
     look="tool"
     onclick={() => onrules(link)}
   />
-{:else if pool.isLive && whole !== undefined && isFederation(link, whole)}
+{:else if pool.isLive && !IS_BROWSER && whole !== undefined && isFederation(link, whole)}
   <MoreMenu
     label={t`More actions for this link`}
     actions={[{ label: t`Block Traffic on ${endsText(link)}`, run: () => onrules(link) }]}

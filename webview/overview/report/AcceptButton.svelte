@@ -10,12 +10,19 @@
   import Button from "../../controls/Button.svelte";
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../../vscodeApi.ts";
 
   let { problem }: { problem: Problem } = $props();
 
   // What to accept, in the syntax of the command line's `--accept`: a name such as `web-7`, or a link such as
   // `fra:ams`.
   const conditions = $derived(problem.toAccept?.map(conditionText) ?? []);
+
+  /** A browser may be anybody's, so it asks why and for how long. */
+  function accept(): void {
+    if (IS_BROWSER) dashboard.service.toAccept = conditions;
+    else dashboard.send("accept", { conditions, isAccepted: true });
+  }
 </script>
 
 {#if conditions.length > 0 && dashboard.pool.isLive}
@@ -25,6 +32,6 @@
     title={t`Keeps it out of the headline and the notifications of this cluster.`}
     look="link"
     needsPool
-    onclick={() => dashboard.send("accept", { conditions, isAccepted: true })}
+    onclick={accept}
   />
 {/if}

@@ -30,6 +30,7 @@
     <Button
       label={t`Undo`}
       look="tool"
+      needsEditor
       onclick={() => dashboard.send("sayOnePool", { pool, finding, isMeant: false })}
     />
   </p>

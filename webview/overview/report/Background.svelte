@@ -7,14 +7,24 @@
    */
   import { conditionText } from "../../../engine/view/report/background.ts";
   import type { Report } from "../../../engine/view/report/report.ts";
+  import { momentText } from "../../../engine/view/text/formatting.ts";
   import Button from "../../controls/Button.svelte";
   import Sentence from "../../controls/Sentence.svelte";
   import { t } from "../../l10n.ts";
+  import type { AcceptedBy } from "../../protocol.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
 
   let { report }: { report: Report } = $props();
 
   const { accepted, backgroundLines } = $derived(report);
+
+  function acceptedText({ condition, by, why, untilMs }: AcceptedBy): string {
+    const who =
+      untilMs === undefined
+        ? t`${condition}, by ${by}`
+        : t`${condition}, by ${by}, until ${momentText(untilMs, dashboard.nowMs)}`;
+    return why === undefined ? who : t`${who}: ${why}`;
+  }
 </script>
 
 {#if backgroundLines.retired !== "" || accepted.length > 0}
@@ -34,6 +44,7 @@
           />
         {/each}
       </p>
+      {#each dashboard.service.accepted as each, at (at)}<p class="quiet">{acceptedText(each)}</p>{/each}
     {/if}
   </div>
 {/if}

@@ -6,6 +6,7 @@
   import Button from "../../controls/Button.svelte";
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../../vscodeApi.ts";
   import { checkMarks, type CheckAction } from "./checkMarks.ts";
 
   let { report, whole, max = Infinity }: { report: Report; whole: WholeCluster; max?: number } = $props();
@@ -19,13 +20,17 @@
   };
 
   /** The IP ranges in which members are listed, but which Lanekeeper doesn't contact until the user allows it. */
-  const ranges = $derived(dashboard.statusOf(whole.own.info.id)?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? []);
-  const commands = $derived([
-    ...(whole.own.problems.some(({ mayNeedVia }) => mayNeedVia) ? (["connectVia"] as const) : []),
-    ...checkMarks(whole, report)
-      .flatMap(({ action }) => action ?? [])
-      .filter((action) => !isAddedAlready(action)),
-  ]);
+  const ranges = $derived(
+    IS_BROWSER ? [] : (dashboard.statusOf(whole.own.info.id)?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? []),
+  );
+  const commands = $derived(
+    [
+      ...(whole.own.problems.some(({ mayNeedVia }) => mayNeedVia) ? (["connectVia"] as const) : []),
+      ...checkMarks(whole, report)
+        .flatMap(({ action }) => action ?? [])
+        .filter((action) => !isAddedAlready(action)),
+    ].filter((command) => !IS_BROWSER || command === "checkHealth"),
+  );
 
   /** Whether the user has just added an address or URL, whose first answer is still awaited. */
   function isAddedAlready(action: CheckAction): boolean {

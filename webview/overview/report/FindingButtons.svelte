@@ -18,6 +18,7 @@
   import { t } from "../../l10n.ts";
   import type { PoolCommand } from "../../protocol.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../../vscodeApi.ts";
   import { actionsOf, type FindingAction } from "./findingActions.ts";
 
   let { whole, finding }: { whole: WholeCluster; finding: FindingRow } = $props();
@@ -66,11 +67,15 @@
     timeline: [t`Show Timeline`, () => dashboard.goTo("timeline")],
   };
 
+  const IN_BROWSER: readonly FindingAction[] = ["copySummary", "checkHealth", "members", "timeline"];
+
   const actions = $derived(
-    actionsOf(source.view, source.finding, { ...situation, isOwn: source.view === own }).map((id) => {
-      const [label, run] = ACTIONS[id];
-      return { id, label, run };
-    }),
+    actionsOf(source.view, source.finding, { ...situation, isOwn: source.view === own })
+      .filter(isPossible)
+      .map((id) => {
+        const [label, run] = ACTIONS[id];
+        return { id, label, run };
+      }),
   );
   /** A merge that is in doubt is a question, whose other answer must be as near as the first. */
   const isInDoubt = $derived(finding.certainty === "possible");
@@ -80,6 +85,12 @@
       .filter(({ id }, at) => at === 0 || (id === "onePool" && isInDoubt) || (id === "rules" && isRulesNext))
       .slice(0, 2),
   );
+
+  /** Without the runbook's button before it, blocking would look like the first step. */
+  function isPossible(action: FindingAction): boolean {
+    if (!IS_BROWSER) return true;
+    return action === "rules" ? isIsolationNext(own, finding) : IN_BROWSER.includes(action);
+  }
 
   function acceptChange(): void {
     dashboard.send("acceptChange", { pool: source.view.info.id, change: source.finding.change ?? "" });

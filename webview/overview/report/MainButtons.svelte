@@ -28,6 +28,7 @@
   <Button
     label={t`Set Gossip Key…`}
     look="primary"
+    needsEditor
     onclick={() => dashboard.send("poolCommand", { command: "setKey" })}
   />
 {:else if main === "repair" && dashboard.cluster !== undefined}

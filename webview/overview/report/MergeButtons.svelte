@@ -37,11 +37,13 @@
       label={isMixed ? t`Start Runbook…` : t`Finish Separating…`}
       look="primary"
       needsPool
+      needsEditor
       onclick={() => dashboard.send("startRunbook", {})}
     />
     <Button
       label={mayBeClean ? t`I Checked: Both Sides Are Clean` : t`They Are Meant to Be One Pool`}
       needsPool
+      needsEditor
       onclick={forget}
     />
   {/if}

@@ -17,10 +17,12 @@
   import { datacentersIn } from "../../../engine/view/kinds/subject.ts";
   import type { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
   import Button from "../../controls/Button.svelte";
+  import CommandToCopy from "../../controls/CommandToCopy.svelte";
   import Sentence from "../../controls/Sentence.svelte";
   import { t, textOf } from "../../l10n.ts";
   import JoinLines from "../../remediation/JoinLines.svelte";
   import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../../vscodeApi.ts";
   import AcceptButton from "./AcceptButton.svelte";
   import type { MainButton } from "./banner.ts";
   import { hasJoinLines, runbookStepFor } from "./findingActions.ts";
@@ -66,7 +68,13 @@
         <p><TestStep cluster={dashboard.cluster} agents={revives} /></p>
       {:else if opens !== undefined && worst !== undefined}
         <p><Sentence {text} /> <OpenPortsButton problem={worst} /></p>
-      {:else if needsSource && lead !== undefined && hasRaft(whole.own.info.kind) && dashboard.pool.isLive}
+      {:else if
+        needsSource &&
+        !IS_BROWSER &&
+        lead !== undefined &&
+        hasRaft(whole.own.info.kind) &&
+        dashboard.pool.isLive
+      }
         <p>
           <Sentence {text} />
           <Button label={t`Show Recovery with peers.json`} look="tool" needsPool onclick={openRecovery} />
@@ -74,17 +82,7 @@
       {:else}
         <p class:is-urgent={caution === "urgent"}><Sentence {text} /></p>
         {#each commands.map((command) => textOf(command)) as line, index (index)}
-          <p class="step-command">
-            <code>{line}</code>
-            {#if dashboard.pool.isLive}
-              <Button
-                label={t`Copy`}
-                look="tool"
-                aria-label={t`Copy ${line}`}
-                onclick={() => dashboard.copy(line)}
-              />
-            {/if}
-          </p>
+          <CommandToCopy {line} />
         {/each}
       {/if}
     {/each}

@@ -17,6 +17,7 @@
   import Sentence from "../../controls/Sentence.svelte";
   import { t, textOf } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../../vscodeApi.ts";
 
   let { whole, shows = "both" }: { whole: WholeCluster; shows?: "text" | "answers" | "both" } = $props();
 
@@ -50,7 +51,7 @@
       {/if}
     </section>
   {/if}
-  {#if shows !== "text" && dashboard.pool.isLive}
+  {#if shows !== "text" && dashboard.pool.isLive && !IS_BROWSER}
     <div class="offers-row remedy" use:passFocus>
       <Button
         label={t`They Are Meant to Be One Pool`}

@@ -1,0 +1,144 @@
+/** `lanekeeper dashboard`: one process that watches clusters, pages for them, and serves their pages to browsers. */
+import { hostname } from "node:os";
+import path from "node:path";
+import { withPort } from "../../../base/hostPort.ts";
+import { t } from "../../../base/message.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import { statusOfCluster } from "../../../io/clusterControl.ts";
+import { usualStateFolder } from "../../../io/files/stateFolder.ts";
+import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
+import { runningAgents } from "../../../view/testCluster/testCluster.ts";
+import { namedClusters } from "../../input/namedClusters.ts";
+import { withDefaultPool } from "../../input/poolArguments.ts";
+import { exitWith, streams, warn, type CommandProblem } from "../../terminal.ts";
+import { sendTestAlarm } from "../observe/alarmReceiver.ts";
+import { openReceivers, wrongReceivers, type Receivers } from "../observe/receivers.ts";
+import { Login } from "./login.ts";
+import { OpenPages } from "./openPages.ts";
+import { parsePageAddress, type AddressOptions, type PageAddress } from "./pageAddress.ts";
+import { servePages } from "./pageServer.ts";
+import { ServedCluster, type ClusterOptions } from "./servedCluster.ts";
+
+export interface DashboardOptions extends ClusterOptions, AddressOptions {
+  readonly all?: boolean;
+  readonly clustersFile?: string;
+  /** Name of a test cluster that runs here; the dashboard shows its first pool. */
+  readonly cluster?: string | true;
+}
+
+/** Exit code: 0 after it was stopped, 1 if the given addresses did not answer, 2 for wrong use. */
+export async function runDashboard(
+  words: readonly string[],
+  options: DashboardOptions,
+  stopped: Promise<void>,
+): Promise<number> {
+  const address = parsePageAddress(options);
+  if (!address.ok) return exitWith(2, address.error);
+  const misuse = wrongReceivers(options);
+  if (misuse !== undefined) return exitWith(2, misuse);
+  if (options.webhookTest === true) return sendTestAlarm(options);
+  if (options.alarmOn !== undefined && options.webhook === undefined)
+    return exitWith(2, "--alarm-on needs --webhook");
+
+  const receivers = await openReceivers(options);
+  if (!receivers.ok) return exitWith(2, receivers.error);
+  try {
+    const clusters = await clustersOf(words, options, {
+      ...receivers.value,
+      publicUrl: address.value.publicUrl,
+    });
+    if (!clusters.ok) return exitWith(clusters.error.code, clusters.error.text);
+    return await serve(clusters.value, address.value, options, stopped);
+  } finally {
+    await receivers.value.metrics?.end();
+  }
+}
+
+async function clustersOf(
+  words: readonly string[],
+  options: DashboardOptions,
+  receivers: Receivers & Pick<PageAddress, "publicUrl">,
+): Promise<Result<ServedCluster[], CommandProblem>> {
+  if (options.cluster !== undefined) {
+    const addresses = await addressesOfTestCluster(options.cluster === true ? "test" : options.cluster);
+    if (!addresses.ok) return fail({ code: 1, text: addresses.error });
+    // In a test cluster of ours, all members may be asked.
+    const all = { ...options, cidr: ["127.0.0.0/8"], federation: true };
+    return listOf(await ServedCluster.atAddresses(addresses.value, all, receivers));
+  }
+
+  const named = await namedClusters(words, options);
+  if (!named.ok) return fail({ code: 2, text: named.error });
+  if (named.value.length === 0)
+    return listOf(await ServedCluster.atAddresses(words, await withDefaultPool(words, options), receivers));
+
+  if (named.value.length > 1 && (options.clusterName ?? options.accept) !== undefined)
+    return fail({
+      code: 2,
+      text: t`--cluster-name and --accept are for one cluster. With several, use \`lanekeeper accept NAME\``,
+    });
+  return ok(named.value.map((cluster) => ServedCluster.named(cluster, options, receivers)));
+}
+
+function listOf(cluster: Result<ServedCluster, CommandProblem>): Result<ServedCluster[], CommandProblem> {
+  return cluster.ok ? ok([cluster.value]) : cluster;
+}
+
+async function serve(
+  clusters: readonly ServedCluster[],
+  address: PageAddress,
+  { stateDir = usualStateFolder() }: DashboardOptions,
+  stopped: Promise<void>,
+): Promise<number> {
+  const login = new Login(path.resolve(stateDir));
+  const server = await servePages(address, login, new OpenPages(clusters, stopped));
+  try {
+    if (!server.ok) return exitWith(2, server.error);
+    for (const cluster of clusters) cluster.start();
+    announce(address, server.value.port, login);
+    await stopped;
+    return 0;
+  } finally {
+    await Promise.all([server.ok && server.value.end(), ...clusters.map((cluster) => cluster.end())]);
+    login.end();
+  }
+}
+
+/** What isn't a terminal may be a log that others read. */
+function announce({ host, port: wanted, isOpen, publicUrl }: PageAddress, port: number, login: Login): void {
+  const { stdout } = streams();
+  const isAnyAddress = host === "0.0.0.0" || host === "::";
+  const url = publicUrl?.href ?? `http://${withPort(isAnyAddress ? hostname() : host, port)}/`;
+  stdout.write(stdout.isTTY === true ? `${url}#login=${login.secret()}\n` : `${url}\n`);
+
+  if (stdout.isTTY === true)
+    warn(
+      t`open this address in a browser. Keep it private: it logs that browser in for good. Press Ctrl-C to stop.`,
+    );
+  else if (login.file !== undefined)
+    warn(t`open this address in a browser, and log in with the secret in ${login.file}`);
+  else
+    warn(
+      t`no browser can log in, since no file can hold the secret. Give --state-dir a folder that can be written.`,
+    );
+
+  if (wanted !== 0 && port !== wanted)
+    warn(t`port ${wanted} is taken, so this address lasts only for this run`);
+  if (publicUrl !== undefined) warn(t`listening at ${withPort(host, port)}`);
+  else if (isOpen)
+    warn(t`the page travels without TLS. For that, put a proxy in front, and add --public-url.`);
+}
+
+async function addressesOfTestCluster(name: string): Promise<Result<string[], string>> {
+  const status = await statusOfCluster(name);
+  if (!status.ok) return status;
+
+  const real = runningAgents(status.value);
+  if (real !== undefined) return ok(entryAddresses(real));
+
+  const { runs, agents } = status.value;
+  const address = runs === "sockets" ? agents.find(({ state }) => state === "running")?.address : undefined;
+  return address === undefined
+    ? fail(`${name} has no member on loopback that could be asked`)
+    : ok([address]);
+}

@@ -1,0 +1,89 @@
+/** The built command, with stand-ins for the clusters and for a webhook. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { json } from "node:stream/consumers";
+import { expect, it, onTestFinished } from "vitest";
+import { killed } from "../../../../promises/user.ts";
+import { eventually } from "../../../../support/agents/agents.ts";
+import { LOOPBACK } from "../../../../support/agents/loopback.ts";
+import { PageClient, startDashboard } from "../../../../support/dashboard.ts";
+import { runBuilt, serveApi } from "../../../../support/standInApi.ts";
+import { StandInCluster } from "../../../../support/standInCluster.ts";
+
+const HOUR_MS = 3_600_000;
+
+it("serves, pages and accepts for several clusters, while one hangs and one has a bad entry", async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-dashboard-"));
+  const prod = new StandInCluster("fra", `${LOOPBACK}.1`);
+  prod.agents.push({ name: "web-2", ip: `${LOOPBACK}.1.9`, datacenter: "fra", status: "failed" });
+  const staging = new StandInCluster("ams", `${LOOPBACK}.2`);
+  for (const { datacenter, token } of [prod, staging]) writeFileSync(path.join(folder, datacenter), token);
+
+  const file = path.join(folder, "clusters.yaml");
+  writeFileSync(
+    file,
+    `hung: { addresses: ["${await serveApi(() => undefined)}"] }
+prod: { addresses: ["${await prod.serve("fra-1")}"], token-file: fra, ask-servers: false }
+staging: { addresses: ["${await staging.serve("ams-1")}"], token-file: ams, ask-servers: false }
+typo: { adresses: [127.0.0.1] }`,
+  );
+  const alarms: Record<string, unknown>[] = [];
+  const webhook = await serveApi((request, response) => {
+    void json(request).then((alarm) => response.end(void alarms.push(alarm as Record<string, unknown>)));
+  });
+
+  const running = await startDashboard([
+    ...["--all", "--clusters-file", file, "--state-dir", folder],
+    ...["--webhook", webhook, "--public-url", "https://ops.example.com/lanes"],
+  ]);
+  onTestFinished(() => killed(running.child).then(() => rmSync(folder, { recursive: true })));
+  await eventually("its address", () => Promise.resolve(running.output().includes("listening at")));
+  const url = `http://${/listening at (\S+)/.exec(running.output())?.[1]}/`;
+  const page = await PageClient.open({ ...running, url }, "prod");
+  const headlines = async () =>
+    Object.fromEntries((await page.rows()).map((row) => [row.name, row.headline]));
+
+  await eventually(
+    "both answers",
+    async () => (await page.rows()).filter(({ members }) => members).length === 2,
+  );
+  expect(await headlines()).toMatchObject({
+    hung: expect.stringContaining("Can't tell") as string,
+    typo: expect.stringContaining("line 4") as string,
+    prod: expect.stringContaining("web-2") as string,
+  });
+  expect((await page.rows()).at(-1)?.name).toBe("staging");
+
+  const accept = (change: object) =>
+    page.ask("accept", {
+      conditions: ["leftovers=1"],
+      isAccepted: true,
+      why: "disk swap",
+      forMs: HOUR_MS,
+      ...change,
+    });
+  for (const wrong of [
+    { why: " " },
+    { forMs: 169 * HOUR_MS },
+    { conditions: ["fra-1"] },
+    { conditions: ["one-pool"] },
+  ])
+    expect(await accept(wrong), JSON.stringify(wrong)).toMatchObject({ kind: "error" });
+  expect(await page.ask("endMerge", { sinceMs: 0, isClean: true })).toMatchObject({ kind: "error" });
+  expect(await accept({})).toMatchObject({ kind: "reply" });
+
+  await eventually("the message", () => Promise.resolve(alarms.some(({ acceptance }) => acceptance)));
+  expect(alarms.filter(({ acceptance }) => acceptance)).toMatchObject([
+    {
+      cluster: "prod",
+      text: expect.stringMatching(/^prod: Accepted .* leftovers=1\. Reason: disk swap$/) as string,
+      url: "https://ops.example.com/lanes/?cluster=prod",
+    },
+  ]);
+  const { out } = await runBuilt(["accept", "prod", "--state-dir", folder]);
+  expect(out).toMatch(/^leftovers=1, by a browser at .*, until .*: disk swap\n$/);
+
+  expect([[...prod.tokens], [...staging.tokens]]).toEqual([[prod.token], [staging.token]]);
+  expect(`${running.output()}${JSON.stringify(alarms)}`).not.toContain(running.secret);
+});

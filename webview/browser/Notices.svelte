@@ -1,0 +1,51 @@
+<script lang="ts">
+  /** Above a cluster's pages in a browser: whether the process is gone, the alarm's incident, and worse news elsewhere. */
+  import { tabTitle, type PoolStatus } from "../../engine/incidents/poolStatus.ts";
+  import { entryText } from "../../engine/incidents/story.ts";
+  import { escapeControlChars, momentText } from "../../engine/view/text/formatting.ts";
+  import Button from "../controls/Button.svelte";
+  import { listed, t, textOf } from "../l10n.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
+  import { SHOWN_CLUSTER } from "../vscodeApi.ts";
+  import { clusterLink, linkedIncident } from "./links.ts";
+  import Offline from "./Offline.svelte";
+
+  let { status }: { status: PoolStatus | undefined } = $props();
+
+  let incident = $state(linkedIncident());
+  const { rows, isOffline } = $derived(dashboard.service);
+  const entries = $derived(
+    dashboard.story.filter((each) => each.kind === "incident" && each.incident === incident),
+  );
+  const troubled = $derived(
+    rows.filter(({ name, tone }) => name !== SHOWN_CLUSTER && ["outage", "merge", "silent"].includes(tone)),
+  );
+
+  $effect(() => {
+    document.title = status ? tabTitle(status) : `${SHOWN_CLUSTER} — Lanekeeper`;
+  });
+</script>
+
+<Offline />
+{#if incident !== null && status !== undefined && !isOffline}
+  <p class="message linked-incident">
+    {#each entries as entry, at (at)}
+      {t`The alarm's incident, from ${momentText(entry.fromMs, dashboard.nowMs)}:`}
+      <strong>{escapeControlChars(textOf(entryText(entry)))}</strong>.
+    {:else}
+      {t`This page shows the present. The Timeline has the last seven days.`}
+    {/each}
+    {#if dashboard.page !== "timeline"}
+      <Button label={t`Show Timeline`} look="link" onclick={() => dashboard.goTo("timeline")} />
+    {/if}
+    <Button label={t`Dismiss`} look="link" onclick={() => (incident = null)} />
+  </p>
+{/if}
+{#if troubled[0] !== undefined && !isOffline}
+  {@const [{ name, headline }, ...others] = troubled}
+  <p class="message other-cluster">
+    ⚠ <a href={clusterLink(name)}>{name}</a>
+    <span>{escapeControlChars(headline)}</span>
+    {#if others.length > 0}<a href="./">{t`Also ${listed(others.map((each) => each.name))}`}</a>{/if}
+  </p>
+{/if}

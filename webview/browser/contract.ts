@@ -1,0 +1,47 @@
+/**
+ * How a browser talks to `lanekeeper dashboard`:
+ *
+ *     GET  challenge    a random text, new in each run
+ *     POST login        `{ nonce }`, answered by a `Welcome`
+ *     POST updates      a `PageName`, answered by what that page hasn't been sent yet
+ *     POST messages     a `PageName` with a `message`, answered by its reply
+ *
+ * Each POST has the pass in a header. The secret itself never travels, so whoever takes the port while Lanekeeper is
+ * down gets nothing from an open page that would serve in the next run. All texts here stay English.
+ */
+import { hmac } from "@noble/hashes/hmac.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
+
+/** Not `Authorization`, which a proxy may need for its own accounts. */
+export const PASS_HEADER = "x-lanekeeper-pass";
+
+/** The answer to a wrong pass. Other refusals begin with "Lanekeeper". */
+export const LOG_IN_FIRST = "Log in first.";
+
+export interface Welcome {
+  /** Shows that the server has the secret too. */
+  readonly proof: string;
+  readonly version: string;
+  readonly clusters: readonly string[];
+}
+
+export interface PageName {
+  /** Random. A page that the server doesn't know gets everything from the start. */
+  readonly page: string;
+  /** Absent on the first page. */
+  readonly cluster?: string | undefined;
+}
+
+export function passFor(secret: string, challenge: string): string {
+  return signed(secret, `pass ${challenge}`);
+}
+
+export function proofFor(secret: string, nonce: string): string {
+  return signed(secret, `proof ${nonce}`);
+}
+
+/** Browsers offer no `crypto.subtle` to a page without TLS. */
+function signed(secret: string, text: string): string {
+  return bytesToHex(hmac(sha256, utf8ToBytes(secret), utf8ToBytes(text)));
+}

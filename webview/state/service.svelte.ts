@@ -1,0 +1,35 @@
+/** What only `lanekeeper dashboard` tells a page. In VS Code it stays empty. */
+import type { ClusterRow } from "../../engine/incidents/clusterRows.ts";
+import type { Hints } from "../../engine/view/report/inputs.ts";
+import { acceptWords } from "../../engine/view/text/commandWords.ts";
+import { setBundle } from "../l10n.ts";
+import type { AcceptedBy, PostedPush } from "../protocol.ts";
+
+export class ServiceState {
+  /** All of its clusters, the worst first. */
+  rows = $state.raw<readonly ClusterRow[]>([]);
+  /** When it last answered, by this browser's clock. */
+  heardAtMs = $state(0);
+  /** How far that clock is ahead of the process's. */
+  aheadMs = $state(0);
+  isOffline = $state(false);
+  /** The commands for the report's advice. */
+  hints = $state.raw<Hints>({});
+  accepted = $state.raw<readonly AcceptedBy[]>([]);
+  /** The conditions for which the user is being asked a reason. */
+  toAccept = $state.raw<readonly string[] | undefined>();
+
+  handle(push: PostedPush): void {
+    if (push.kind === "offline") this.isOffline = true;
+    else if (push.kind === "clusters") {
+      this.rows = push.rows;
+      this.heardAtMs = Date.now();
+      this.aheadMs = this.heardAtMs - push.atMs;
+      this.isOffline = false;
+    } else if (push.kind === "commands") {
+      setBundle(acceptWords(push.acceptCommand));
+      this.hints = push.hints;
+      this.accepted = push.accepted;
+    }
+  }
+}
