@@ -102,7 +102,9 @@ export function censusOf(
 
   // Five servers that expect three run, and gossip has forgotten what node-6 was.
   const untagged = pool.members.filter((member) => member.known === "nothing" && !isPresent(member)).length;
-  const mayBeTwoSets = untagged > 0 && enoughForTwo(pool, evidence, lanes, untagged).length > 0;
+  // An API forgets no tags. Such a member is from the catalog, which drops a server when Raft does.
+  const mayBeTwoSets =
+    untagged > 0 && pool.isFromApi !== true && enoughForTwo(pool, evidence, lanes, untagged).length > 0;
   return mayBeTwoSets ? { ...census, mayBeTwoSets } : census;
 }
 
