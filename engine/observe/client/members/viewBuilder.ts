@@ -3,7 +3,7 @@
  * Changes are tracked only if they go through the setters here.
  */
 import { formatAddress, type Address } from "../../../base/address.ts";
-import { isDown } from "../../../view/members/memberStates.ts";
+import { isDown, isGone } from "../../../view/members/memberStates.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
 import { copyColumns, ORIGINS, pickRows, type MemberOrigin } from "../../../view/pool/columns.ts";
 import type { ViewDelta, WholeParts } from "../../../view/pool/delta.ts";
@@ -107,8 +107,8 @@ export class ViewBuilder {
       const wasJustDown =
         columns.wasDown[id] === 1 && nowMs - (columns.stateSinceMs[id] ?? 0) < RETURNED_WITHIN_MS;
       columns.wasDown[id] = Number(isDown(this.state(id)) || (state === "suspect" && wasJustDown));
-      const earlierMs =
-        state === "failed" && sinceMs === 0 ? this.failedAtMs.get(this.table.name(id)) : undefined;
+      // Autopilot marks a crashed server as left within seconds.
+      const earlierMs = isGone(state) && sinceMs === 0 ? this.failedAtMs.get(this.table.name(id)) : undefined;
       columns.stateSinceMs[id] = earlierMs ?? sinceMs;
     }
     if (state === "alive") columns.wasRemoved[id] = 0;
