@@ -102,6 +102,8 @@ export type IncidentEvent =
       readonly isUnlisted?: boolean;
       /** With `isUnlisted`: a sentence about what is left, such as "fra now has 3 servers." */
       readonly remains?: Message | undefined;
+      /** After an outage: the servers that are back. Its label names none, although the first page may have. */
+      readonly back?: readonly string[];
     };
 
 type StoredSymptom = Omit<Tracked, "kind"> & { readonly kind: string };

@@ -62,6 +62,11 @@ export function withReturns(
   };
 }
 
+/** The incident's servers that work again, and whose return hasn't been announced. */
+export function serversBack({ awaited = [] }: Incident, report: Report): string[] {
+  return awaited.filter((server) => works(server, report)).map(({ name }) => name);
+}
+
 function serversIn({ names, subject, harms }: Tracked): AwaitedServer[] {
   const place = placesOf(subject).join();
   return names.map((name) => ({ name, place })).filter((server) => harms.includes(harmOf(server)));

@@ -27,7 +27,7 @@ import { withProgress, withoutLapsed, type Acceptance } from "./acceptances.ts";
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
 import { fateOf, hasFullSet, headcountOf, removedOf } from "./missing.ts";
 import { areRead, readingsBehind, recoveryOf } from "./recovery.ts";
-import { withReturns } from "./returns.ts";
+import { serversBack, withReturns } from "./returns.ts";
 import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Symptom } from "./symptom.ts";
 import {
   followsRepair,
@@ -234,7 +234,6 @@ export function inherit(
     symptoms: incident.symptoms.map((each) => ({
       ...each,
       goodSinceMs: undefined,
-      fullSinceMs: undefined,
       isInherited: true,
     })),
     awaited: undefined,
@@ -394,6 +393,10 @@ function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
     isAccepted: isAccepted(incident, report),
     isUnlisted: isUnlisted(incident, report),
     remains: whatRemains(incident, report),
+    back:
+      incident.outageLabel !== undefined || incident.symptoms.some(isOutage)
+        ? serversBack(incident, report)
+        : [],
   };
 }
 
@@ -436,16 +439,19 @@ function readAgain(incident: Incident, report: Report, nowMs: number): Incident 
   // Stop waiting for vanished members after 72 hours: by then Consul would have dropped them from its list anyway.
   const isExpired = (symptom: Tracked): boolean =>
     nowMs - incident.startedAtMs >= LISTED_MS && fateOf(symptom, report) === "forgotten";
-  const symptoms = incident.symptoms.flatMap(({ fullSinceMs = nowMs, ...known }, at): Tracked | [] => {
+  const symptoms = incident.symptoms.flatMap(({ fullSinceMs: before, ...known }, at): Tracked | [] => {
     const removed = removedOf(known, report);
     const symptom = { ...known, removed: removed.length > 0 ? removed : undefined };
     if (states[at] === "bad") return { ...symptom, goodSinceMs: undefined, isInherited: false };
     if (states[at] === "unread") {
       // Its servers may have been retired: end the symptom once the rest has been a complete, healthy set for long
       // enough.
-      const isFull = hasFullSet(symptom, report) && areRead(symptom.needs, report);
-      if (isExpired(symptom) || (isFull && nowMs - fullSinceMs >= RETIRED_MS)) return [];
-      return { ...symptom, goodSinceMs: undefined, ...(isFull && { fullSinceMs }) };
+      const isRead = areRead(symptom.needs, report);
+      const isFull = isRead && hasFullSet(symptom, report);
+      if (isExpired(symptom) || (isFull && nowMs - (before ?? nowMs) >= RETIRED_MS)) return [];
+      // The first readings after a restart lack some facts, which must not start that time anew.
+      const kept = !isRead && symptom.isInherited ? before : undefined;
+      return { ...symptom, goodSinceMs: undefined, fullSinceMs: isFull ? (before ?? nowMs) : kept };
     }
 
     const { goodSinceMs = nowMs, isInherited, topic } = symptom;

@@ -119,13 +119,15 @@ export function endSentence({
   isAccepted,
   isUnlisted,
   remains,
+  back = [],
 }: IncidentEvent & { kind: "ended" }): Message {
   const label = incident.outageLabel ?? incident.label;
   if (isAccepted === true) return msg`Accepted: ${label}`;
   if (isUnlisted === true)
     return joinMessages([msg`No longer listed, and not seen to recover: ${label}.`, remains ?? ""]);
   // `blind`: the incident was that a pool or an API had stopped answering Lanekeeper.
-  return incident.topic === "blind"
-    ? msg`Lanekeeper reads the source again. It had reported: ${label}`
-    : msg`Over: ${label}`;
+  if (incident.topic === "blind") return msg`Lanekeeper reads the source again. It had reported: ${label}`;
+  return back.length === 0
+    ? msg`Over: ${label}`
+    : msg`Over: ${label}. ${listed(back)} ${back.length}{is|are} back.`;
 }

@@ -16,7 +16,12 @@ it("each outage pages once and ends once, no restart pages, and the last day's m
     ...outageDays.flatMap((day) => [
       // If gossip is slow to notice the servers, the page is about the missing leader.
       { day, text: expect.stringMatching(/writes (through it )?fail.*fra-srv-1.*fra-srv-3/) },
-      { day, text: expect.stringMatching(/^prod: Over: (Quorum lost in fra|fra-srv-2 knows no leader)$/) },
+      {
+        day,
+        text: expect.stringMatching(
+          /^prod: Over: (Quorum lost in fra|fra-srv-2 knows no leader)(\. fra-srv-1 and fra-srv-3 are back\.)?$/,
+        ),
+      },
     ]),
     { day: DAYS, text: expect.stringContaining("5 members of stage are in the LAN pool of fra") },
   ]);

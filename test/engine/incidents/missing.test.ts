@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { leadOf } from "../../../engine/incidents/lead.ts";
+import { inherit, startTracking } from "../../../engine/incidents/track.ts";
 import { endSentence, whatEnds } from "../../../engine/incidents/words.ts";
 import type { Report } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
@@ -102,7 +103,7 @@ describe("two failed servers of five", () => {
 
     const ends = playback.see(reportOn(fra(`${SERVERS} fra-s4 fra-s5`, 5)), 100);
     expect(ends.flatMap((event) => (event.kind === "ended" ? textOf(endSentence(event)) : []))).toEqual([
-      "Over: Quorum lost in fra",
+      "Over: Quorum lost in fra. fra-s4 and fra-s5 are back.",
     ]);
   });
 
@@ -123,6 +124,18 @@ describe("two failed servers of five", () => {
 
     expect(playback.see(three, 600)).toEqual([]);
     expect(playback.see(three, 1)).toMatchObject([{ kind: "ended", isUnlisted: true }]);
+  });
+
+  it("don't begin their ten minutes anew when the watcher restarts", () => {
+    const playback = new Playback();
+    const three = reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`));
+    playback.see(down, 30);
+    playback.see(three, 500);
+    playback.tracking = inherit(startTracking("prod"), playback.tracking.open);
+    playback.see(makeReport({}), 5);
+
+    expect(playback.see(three, 90)).toEqual([]);
+    expect(playback.see(three, 10)).toMatchObject([{ kind: "ended", isUnlisted: true }]);
   });
 
   it("get an end each, and page again after it", () => {

@@ -240,12 +240,12 @@ describe("an incident ends only on evidence", () => {
     expect(play(reportOn(withFinding(FRA, "slowMember", /web/)), reportOn(died))).toEqual(["opened", ""]);
   });
 
-  it("and repeats its name", () => {
+  it("and repeats its name, with the servers that are back", () => {
     const playback = new Playback();
     playback.see(NO_LEADER, 90);
     playback.see(QUORUM_LOST, 90);
     expect(playback.see(HEALTHY, 31).map((event) => textOf(incidentSentence(event, HEALTHY)))).toEqual([
-      "Over: Quorum lost in fra",
+      "Over: Quorum lost in fra. fra-s2 and fra-s3 are back.",
     ]);
   });
 
