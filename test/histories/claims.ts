@@ -38,6 +38,7 @@ export function tellsOf(claim: Claim, { kind, datacenter, member }: Trouble): bo
         (isOfServers && SCENE_TROUBLES.datacenterUnreachable.names.includes(claim.kind))
       );
     case "datacenterForgotten":
+    case "datacenterPruned":
       return false;
     // A server that Consul has forgotten has no name.
     case "serverDown":

@@ -52,6 +52,10 @@ const RESTARTS_SEED = 1_000_000_000;
 const CLIENTS = 12;
 const SPARE_SERVERS = servers(HOME, 5).slice(3);
 
+export function isDownAt(restarts: NonNullable<History["restarts"]>, atS: number): boolean {
+  return restarts.some((each) => atS >= each.atS && atS <= each.atS + each.downS);
+}
+
 export function drawHistory(seed: number): History {
   const history = new Drawing(seed).history();
   return { ...history, restarts: drawRestarts(seed, history.lengthS) };

@@ -32,6 +32,7 @@ export function timeline(history: History, course: Course, failures: readonly Fa
   const lines: Line[] = [
     ...history.episodes.flat().map((act) => ({ atS: act.atS, truth: `> ${describeAct(act)}` })),
     ...(course.restarts ?? []).map(({ atS, downS }) => ({ atS, said: `> the watcher stops for ${downS} s` })),
+    ...(course.moves ?? []).map(({ atS, to }) => ({ atS, said: `> the watcher moves on to ${to}` })),
     ...truthLines(course),
     ...saidLines(course, failures),
     ...failures.map((failure) => ({ atS: failure.atS, said: `^^^ ${kindOf(failure)}` })),
@@ -46,8 +47,8 @@ export function timeline(history: History, course: Course, failures: readonly Fa
 }
 
 /** Drops one episode after the other, until each that is left is needed. A fault keeps its repair. */
-export async function shrink(history: History, kind: string): Promise<Failing> {
-  let least = await playFor(history, kind);
+export async function shrink(history: History, kind: string, forgets = false): Promise<Failing> {
+  let least = await playFor(history, kind, forgets);
   if (least === undefined) throw new Error(`seed ${history.seed} doesn't fail with ${kind}`);
   const lengthS = Math.min(history.lengthS, least.failure.atS + AFTERMATH_S);
   least = { ...least, history: { ...history, lengthS } };
@@ -56,14 +57,14 @@ export async function shrink(history: History, kind: string): Promise<Failing> {
     before = least.history.episodes.length;
     for (const episode of least.history.episodes) {
       const episodes: History["episodes"] = least.history.episodes.filter((each) => each !== episode);
-      least = (await playFor({ ...history, episodes, lengthS }, kind)) ?? least;
+      least = (await playFor({ ...history, episodes, lengthS }, kind, forgets)) ?? least;
     }
   }
   return least;
 }
 
-async function playFor(history: History, kind: string): Promise<Failing | undefined> {
-  const course = await play(history);
+async function playFor(history: History, kind: string, forgets: boolean): Promise<Failing | undefined> {
+  const course = await play(history, forgets);
   const failure = findFailures(history.source, course).find((each) => kindOf(each) === kind);
   return failure && { history, course, failure };
 }

@@ -44,10 +44,10 @@ it.runIf(NIGHT)("tonight's histories have no new kind of failure", { timeout: LI
 });
 
 itInLongRun("a failure is cut down to the acts that it needs", async () => {
-  const printed = await histories("k96", "--kind=missedPage sourceLost");
-  expect(printed).toContain("with 1 of its 5 acts");
-  expect(printed.match(/(?<=> ).*/g)).toEqual(["crash fra-srv-2"]);
-  expect(printed).toMatch(/\+ sourceLost.*\^\^\^ missedPage sourceLost/s);
+  const printed = await histories("k116", "--forget", "--kind=wrongAllClear");
+  expect(printed).toContain("with 3 of its 7 acts");
+  expect(printed.match(/(?<=\d {2}> )\w+/g)).toEqual(["merge", "crash", "prune"]);
+  expect(printed).toMatch(/\+ twinMerged.*\^\^\^ wrongAllClear twinMerged/s);
 });
 
 itInLongRun("a restart breaks the rules if the watcher forgets", async () => {

@@ -13,9 +13,7 @@ const command = new Command("histories")
   .option("--kind <words...>", "explain only the failures that have these words, such as earlyEnd")
   .option("--keep", "add what is explained to the histories that CI plays")
   .option("--timeline", "print each whole history")
-  .addOption(
-    new Option("--forget", "empty the state folder at each restart").conflicts(["explain", "kind", "keep"]),
-  )
+  .addOption(new Option("--forget", "empty the state folder at each restart").conflicts("keep"))
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();
 const flags = command.opts<{
@@ -39,7 +37,7 @@ for (const [seed, history] of histories) {
     seedsByKind.set(kind, [...(seedsByKind.get(kind) ?? []), seed]);
     if (!(flags.kind?.some((words) => kind.includes(words)) ?? flags.explain ?? flags.keep)) continue;
 
-    const least = await shrink(history, kind);
+    const least = await shrink(history, kind, flags.forget);
     console.log(`\n${explain(history, least)}\n`);
     if (flags.keep) keep(least.history, kind);
   }

@@ -67,6 +67,17 @@ it("the page about a second server must end when that one is back", () => {
   expect(kindsFor(Infinity)).toEqual(["noOwnEnd serverDown"]);
 });
 
+it("a pruned datacenter excuses a doubt, but no error", () => {
+  const pruned = moments.map(() => [
+    { kind: "datacenterPruned", datacenter: "ams", mayBeOver: true } as const,
+  ]);
+  const checks = [check(200, 2, "unknown"), check(300, 1, "trouble")];
+
+  expect(findFailures(SOURCE, { moments: pruned, pages: [], checks })).toEqual([
+    { rule: "needlessError", about: "check", atS: 300 },
+  ]);
+});
+
 it("a source that can't show a trouble must say what it hasn't checked", () => {
   const far = moments.map(() => [{ kind: "farServerDown", datacenter: "ams", member: "ams-srv-1" } as const]);
   const silent = check(200, 0, "well");

@@ -3,7 +3,7 @@ import { groupBy } from "../../engine/base/collections.ts";
 import { overlap, ROWS, TROUBLES as SCENE_TROUBLES } from "../scenes/rules.ts";
 import { HOME, identify } from "./acts.ts";
 import { mayExplain, tellsOf } from "./claims.ts";
-import type { Source } from "./draw.ts";
+import { isDownAt, type Source } from "./draw.ts";
 import type { Check, Course } from "./play/play.ts";
 import type { Claim, Page } from "./play/receiver.ts";
 import {
@@ -53,22 +53,24 @@ type IsDown = (atS: number) => boolean;
 const LAG_S = 45;
 /** Elections within this time are in a row. */
 const IN_A_ROW_S = 300;
+const CANT_TELL = 2;
 
-export function findFailures(source: Source, { moments, pages, checks, restarts = [] }: Course): Failure[] {
-  const isDown = (atS: number): boolean =>
-    restarts.some((each) => atS >= each.atS && atS <= each.atS + each.downS);
+export function findFailures(source: Source, course: Course): Failure[] {
+  const { moments, momentsAtUrl = moments, pages, checks, restarts = [] } = course;
+  const isDown = (atS: number): boolean => isDownAt(restarts, atS);
   const spans = spansOf(moments, isDown);
+  const spansAtUrl = spansOf(momentsAtUrl, isDown);
   const pageable = spans.filter(({ trouble }) => mayPage(trouble));
   const incidents = [...groupBy(pages, ({ incident }) => incident).values()];
 
   return [
-    ...checks.flatMap((check) => wrongGoodNews(check, spans, source)),
+    ...checks.flatMap((check) => wrongGoodNews(check, spansAtUrl, source)),
     ...pageable.flatMap((span) => missingPage(span, pages, spans, source)),
     ...unfoundedPages(incidents, pageable, spans),
     ...pageable.flatMap((span) => earlyEnd(span, pages)),
     ...incidents.flatMap((incident) => lateEnd(incident, moments, isDown)),
     ...incidents.flatMap((incident) => missingOwnEnd(incident, moments, isDown)),
-    ...checks.flatMap((check) => needlessError(check, moments)),
+    ...checks.flatMap((check) => needlessError(check, momentsAtUrl)),
   ].sort((a, b) => a.atS - b.atS);
 }
 
@@ -234,7 +236,9 @@ function calmAtS(
 /** Rule 4, for a single check. It can't date a failure, so any trouble that isn't accepted excuses an error. */
 function needlessError({ fromS, atS, code }: Check, moments: readonly Moment[]): Failure[] {
   const recent = moments.slice(Math.max(0, fromS - LAG_S), atS + 1).flat();
-  const isExcused = recent.some(({ acceptance }) => acceptance === undefined);
+  const isExcused = recent.some(
+    ({ kind, acceptance }) => acceptance === undefined && (kind !== "datacenterPruned" || code === CANT_TELL),
+  );
   return code !== 0 && !isExcused ? [{ rule: "needlessError", about: "check", atS }] : [];
 }
 

@@ -59,6 +59,8 @@ const ROWS = {
   datacenterUnreachable: { like: "datacenterUnreachable", shownBy: ALL, noticedS: 60, waitS: USUAL_S },
   /** It is still unreachable, but a server that may be asked has restarted and forgotten it. Another server knows it. */
   datacenterForgotten: { shownBy: ["clientCheck", "serverCheck"], noticedS: 5 },
+  /** No list has it, but Raft keeps it on record for an hour. One reading can't tell that from a forgotten one. */
+  datacenterPruned: { shownBy: [], noticedS: 5 },
   farServerDown: { like: "serverDown", shownBy: ["serverCheck", "federation"], noticedS: 60, waitS: USUAL_S },
 } as const satisfies Record<string, Row>;
 

@@ -28,10 +28,11 @@ const WAVE_MIN = 5;
 const LAPSE_SLACK_S = 60;
 
 export class Truth {
-  private readonly asked: Host;
+  /** The agent that is read. A watcher may move on to another. */
+  asked: Host;
   private readonly home: Datacenter;
   private readonly usualClients: number;
-  /** How long the accepted datacenter has been back, and how much of that the asked agent could show. */
+  /** How long the accepted datacenter has been back, and how much of that a watcher could read. */
   private readonly back = { forS: 0, awayS: 0, shownS: 0 };
   private acceptance: NonNullable<Trouble["acceptance"]> = "holds";
   /** For the servers that are gone: since when the rest has been a full set, with and without breaks, and whether it was ever too few. */
@@ -49,7 +50,7 @@ export class Truth {
   }
 
   /** Call it once a second. */
-  look(): Moment {
+  look(isWatched = true): Moment {
     this.noteWitnesses();
     const outages = this.outages();
     const atHome = [
@@ -61,7 +62,11 @@ export class Truth {
     const far = [...this.model.datacenters].flatMap(([name, datacenter]) =>
       name === HOME
         ? []
-        : this.withAcceptance(name, this.ofFarDatacenter(name, datacenter), outage === undefined),
+        : this.withAcceptance(
+            name,
+            this.ofFarDatacenter(name, datacenter),
+            isWatched && outage === undefined,
+          ),
     );
 
     return [...atHome, ...far].map((trouble) =>
@@ -138,7 +143,7 @@ export class Truth {
 
       // A check can't tell a finished replacement from a loss.
       const isHidden = since.firstS < Infinity || (isEnough && !home.lan.listOf(asked).has(server));
-      const isReplaced = isEnough && since.wasShort;
+      const isReplaced = isEnough && since.wasShort && trouble.kind !== "notFollowing";
       const mayBeOver = isPruned || isReplaced || network.nowS - since.firstS >= RETIRED_AFTER_S;
       return { ...trouble, isHidden, mayBeOver, isInDoubt: isEnough };
     });
@@ -199,7 +204,9 @@ export class Truth {
     if (servers.every(({ removal }) => removal !== undefined)) {
       // A client has no WAN list, and can't tell whether its server has restarted.
       const isSeen = this.asked.role === "server" && servers.every((server) => this.sawRemoval(server, wan));
-      return isSeen ? [] : [{ kind: "datacenterUnreachable", datacenter: name, mayBeOver: true }];
+      if (!isSeen) return [{ kind: "datacenterUnreachable", datacenter: name, mayBeOver: true }];
+      const isListed = servers.some((server) => wan.listOf(this.asked).has(server));
+      return isListed ? [] : [{ kind: "datacenterPruned", datacenter: name, mayBeOver: true }];
     }
 
     const knows = (server: Host): boolean => this.model.routesTo(name, server).length > 0;

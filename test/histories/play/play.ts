@@ -15,7 +15,7 @@ import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
 import { redirectedStreams, type StandardStreams } from "../../../engine/cli/terminal.ts";
 import { assess, type Assessment } from "../../scenes/answer.ts";
 import { identify } from "../acts.ts";
-import type { History, Source } from "../draw.ts";
+import { isDownAt, type History, type Source } from "../draw.ts";
 import { Api, TOKEN } from "../model/api.ts";
 import { Federation } from "../model/federation.ts";
 import { Truth, type Moment } from "../truth.ts";
@@ -32,8 +32,11 @@ export interface Check {
 
 /** What happened, and what we said. Times count from the start of the watch. */
 export interface Course {
-  /** One for each second. */
+  /** One for each second, at the agent that the watcher reads. */
   readonly moments: readonly Moment[];
+  /** The same at the URL. Single checks stay there when the watcher moves on. */
+  readonly momentsAtUrl?: readonly Moment[];
+  readonly moves?: readonly { readonly atS: number; readonly to: string }[];
   readonly restarts?: History["restarts"];
   readonly pages: readonly Page[];
   readonly checks: readonly Check[];
@@ -47,19 +50,21 @@ const REACH = { url: [], federation: ["--federation"], cidr: ["--cidr=127.77.0.0
 /** With `forgets`, the state folder is emptied at each restart. */
 export function play(history: History, forgets = false): Promise<Course> {
   // Virtual timers fire in this context, so it takes all that the watcher prints.
-  return redirectedStreams.run(streamsTo(new PassThrough().resume()), () =>
-    inVirtualTime(() => run(history, forgets)),
+  const stderr = new PassThrough();
+  return redirectedStreams.run({ ...streamsTo(new PassThrough().resume()), stderr }, () =>
+    inVirtualTime(() => run(history, forgets, stderr)),
   );
 }
 
-async function run(history: History, forgets: boolean): Promise<Course> {
+async function run(history: History, forgets: boolean, stderr: PassThrough): Promise<Course> {
   const { source } = history;
   const model = new Federation(history.agents, history.seed, history.expected);
   model.perform({ kind: "crash", agents: history.longDead });
   model.advance(LONG_AGO_S);
 
   const api = new Api(model);
-  const truth = new Truth(model, source);
+  const [truth, truthAtUrl] = [new Truth(model, source), new Truth(model, source)];
+  const moves = followMoves(stderr, model, truth);
   const receiver = new Receiver();
   connectTo(({ url, headers, body }) =>
     url.origin === WEBHOOK
@@ -74,13 +79,16 @@ async function run(history: History, forgets: boolean): Promise<Course> {
     XDG_STATE_HOME: state,
   };
 
+  const restarts = (history.restarts ?? []).filter(({ atS, downS }) => atS + downS < history.lengthS);
   const moments: Moment[] = [];
+  const momentsAtUrl: Moment[] = [];
   const checks: Promise<Check>[] = [];
   const playActs = async (): Promise<void> => {
     const acts = history.episodes.flat();
     for (let atS = 0; atS < history.lengthS; atS += 1) {
       for (const act of acts) if (act.atS === atS) model.perform(act);
-      moments.push(truth.look());
+      moments.push(truth.look(!isDownAt(restarts, atS)));
+      momentsAtUrl.push(truthAtUrl.look());
       if (history.checksAtS.includes(atS)) checks.push(check(source));
       await sleep(1_000);
       model.advance(1);
@@ -88,17 +96,34 @@ async function run(history: History, forgets: boolean): Promise<Course> {
   };
 
   const acts = playActs();
-  const restarts = (history.restarts ?? []).filter(({ atS, downS }) => atS + downS < history.lengthS);
   for (const { atS, downS } of [...restarts, { atS: history.lengthS, downS: 0 }]) {
+    truth.asked = truthAtUrl.asked;
     const code = await watch(source, downS === 0 ? acts : sleep(1_000 * (atS - secondsSoFar())));
     if (moments.length < atS) throw new Error(`observe ended with ${code} in seed ${history.seed}`);
     if (forgets && downS > 0) rmSync(state, { recursive: true, force: true });
     await sleep(1_000 * downS);
   }
 
-  const course = { moments, restarts, pages: receiver.pages, checks: await Promise.all(checks) };
+  const said = { pages: receiver.pages, checks: await Promise.all(checks) };
   rmSync(state, { recursive: true, force: true });
-  return course;
+  return { moments, momentsAtUrl, moves, restarts, ...said };
+}
+
+/** When the watcher says that it reads another server, it owes what that one shows. */
+function followMoves(
+  stderr: PassThrough,
+  { network }: Federation,
+  truth: Truth,
+): NonNullable<Course["moves"]> {
+  const moves: { atS: number; to: string }[] = [];
+  stderr.on("data", (printed: Buffer) => {
+    const [, url] = /so this watch reads (\S+)/.exec(String(printed)) ?? [];
+    const host = [...network.hosts.values()].find(({ name }) => urlOf({ asked: name }) === url);
+    if (host === undefined) return;
+    truth.asked = host;
+    moves.push({ atS: secondsSoFar(), to: host.name });
+  });
+  return moves;
 }
 
 function watch(source: Source, stopped: Promise<void>): Promise<number> {
@@ -141,7 +166,7 @@ function acceptances({ acceptedLeftovers, acceptedDatacenter }: Source): string[
   ];
 }
 
-export function urlOf({ asked }: Source): string {
+export function urlOf({ asked }: Pick<Source, "asked">): string {
   return `http://${identify(asked).ip}:8500`;
 }
 
