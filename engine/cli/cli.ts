@@ -1,7 +1,7 @@
 /** The command line: reads argv and picks a command. Data goes to stdout, messages for people to stderr. */
 import { Command } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
-import { HELP } from "./help.ts";
+import { firstScreen, HELP } from "./help.ts";
 import { exitWith, setCommandWords, warn } from "./terminal.ts";
 import { noteTypedCommand } from "./typedCommand.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
@@ -15,9 +15,10 @@ import { secretFiles } from "../io/files/secretFiles.ts";
 type Load = () => Promise<{ addCommand(program: Command): void }>;
 type Group = Readonly<Record<string, readonly [summary: string, load: Load]>>;
 
-/** The commands, in the groups and the words of `--help`. A command's code is loaded only when it is needed. */
+/** The commands, in the groups and the words of `help --all`. A command's code is loaded only when it is needed. */
 const COMMANDS: Readonly<Record<string, Group>> = {
   "see a pool": {
+    connect: ["give a cluster a name that other commands take", () => import("./commands/connect/index.ts")],
     "check-pool": [
       "is the pool all right? finds merges, outages, blocked ports",
       () => import("./commands/checkPool/index.ts"),
@@ -65,6 +66,10 @@ const COMMANDS: Readonly<Record<string, Group>> = {
   },
 };
 
+/** The commands of daily work, in the order of the first help screen. */
+const DAILY =
+  "connect check-pool dashboard observe accept history lint cluster firewall force-leave unmix".split(" ");
+
 /** Runs the process. A bug or a promise that never settles exits with 2, where Node would use 1 ("found") or 0. */
 export async function lanekeeper(): Promise<void> {
   watchOutputStreams();
@@ -93,6 +98,8 @@ async function parseAndRun(words: readonly string[]): Promise<number> {
   // `help lint` is about `lint`.
   const called = words.find((word) => word !== "help" && word !== "--") ?? "";
   const program = await programFor(called);
+  const wantsAll = words.includes("--all") && words.every((word) => /^(?:help|--help|-h|--all)$/.test(word));
+  if (!wantsAll) program.configureHelp(firstScreen(DAILY));
   noteTypedCommand(words);
   program.hook("preAction", () => startProgress(called));
   if (process.platform === "win32") {
@@ -102,7 +109,7 @@ async function parseAndRun(words: readonly string[]): Promise<number> {
   const noteEmpty = (file: string): void => warn(`note: ${file} is empty, so no token from it is sent`);
   secretFiles.once("empty", noteEmpty);
   try {
-    await program.parseAsync(words, { from: "user" });
+    await program.parseAsync(wantsAll ? ["--help"] : words, { from: "user" });
     return Number(process.exitCode ?? 0);
   } catch (error) {
     return exitCodeForError(error);
@@ -132,7 +139,7 @@ export async function programFor(called: string): Promise<Command> {
 
   program
     .helpCommand(true)
-    .showHelpAfterError("(`observe` shows a pool, `check-pool` checks it, and --help lists the rest)");
+    .showHelpAfterError("(`observe` shows a pool, `check-pool` checks it, and `help --all` lists the rest)");
   hintAtOptions(program);
   refuseLostValues(program);
   return program;

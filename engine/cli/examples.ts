@@ -2,6 +2,11 @@
 
 /** Examples by the command's words, one line each. */
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
+  connect: [
+    "lanekeeper connect prod",
+    "lanekeeper connect prod https://10.1.0.4:8501 --token-file token.txt --ca-file ca.pem --key-file key.txt",
+    "lanekeeper connect logs --kube prod/loki --yes",
+  ],
   observe: [
     "lanekeeper observe 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
     "lanekeeper observe https://10.1.0.4:8501 --token-file token.txt --once --format json",
@@ -23,6 +28,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   history: ["lanekeeper history prod --since 12h", "lanekeeper history prod --verbose --format json"],
   "check-pool": [
+    "lanekeeper check-pool prod",
+    "lanekeeper check-pool --all",
     "lanekeeper check-pool http://127.0.0.1:8500",
     "lanekeeper check-pool https://10.1.0.1:8501 --ok-to-stop --wait 5m",
     "lanekeeper check-pool 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
@@ -109,7 +116,9 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 export const EXIT_CODES: Readonly<Record<string, string>> = {
   observe:
     "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged, 4 other trouble; if you also type --alarm-on trouble, 5 can't tell or only failed clients",
-  "check-pool": "0 healthy, 1 a problem, 2 can't tell or wrong use",
+  connect: "0 saved, 1 refused or no answer, 2 wrong use",
+  "check-pool":
+    "0 healthy, 1 a problem, 2 can't tell or wrong use; for several clusters, 1 if any has a problem",
   "check-join": "0 already one cluster or an intended join, 1 can't tell, 2 wrong use, 3 two clusters",
   diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",
   lint: "0 no findings, 1 findings, 2 a join among several clusters that can't be followed, wrong use or unreadable input",
@@ -127,6 +136,7 @@ const BY_API = `${BY_GOSSIP}; for a URL, a token with read access to agent_prefi
 
 /** The credentials that each command needs in a cluster with encryption and ACLs. */
 export const RIGHTS: Readonly<Record<string, string>> = {
+  connect: BY_API,
   observe: BY_API,
   dashboard: BY_API,
   diagnose:

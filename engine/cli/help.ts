@@ -7,9 +7,35 @@ export const HELP: HelpConfiguration = { formatHelp, optionDescription };
 
 const CONNECTING =
   `--http --token-file --ca-file --client-cert-file --client-key-file --tls-server-name --rpc --auth-file
-  --kube --kube-context --key-file --label --plane --ring --no-ring --cidr --no-ask-servers --via`.split(
+  --kube --kube-context --key-file --label --plane --ring --no-ring --cidr --no-ask-servers --via --clusters-file`.split(
     /\s+/,
   );
+
+/** The program's help with only these commands. */
+export function firstScreen(names: readonly string[]): HelpConfiguration {
+  return {
+    ...HELP,
+    formatHelp(program, help) {
+      const commands = names.flatMap((name) => program.commands.filter((each) => each.name() === name));
+      const sections = [
+        `Usage: ${help.commandUsage(program)}`,
+        help.boxWrap(help.commandDescription(program), help.helpWidth ?? 80),
+        table(
+          "Commands:",
+          commands.map((each) => [each.name(), help.subcommandDescription(each)]),
+          help,
+        ),
+        table(
+          "Options:",
+          help.visibleOptions(program).map((each) => [each.flags, each.description]),
+          help,
+        ),
+        "`lanekeeper help COMMAND` explains one, and `lanekeeper help --all` lists the rest.",
+      ];
+      return `${sections.join("\n\n")}\n`;
+    },
+  };
+}
 
 function formatHelp(command: Command, help: Help): string {
   if (command.commands.length > 0) return Help.prototype.formatHelp.call(help, command, help);

@@ -25,7 +25,7 @@ export class RenamedOption extends Option {
 }
 
 const DEFAULT_POOL = "(default: CONSUL_HTTP_ADDR, NOMAD_ADDR, SERF_RPC_ADDR, or the local agent)";
-export const POOL_FORMS = `HOST:PORT of a member's gossip port, the URL of an HTTP API, or rpc://HOST:PORT of a Serf agent ${DEFAULT_POOL}`;
+export const POOL_FORMS = `a named cluster, HOST:PORT of a member's gossip port, the URL of an HTTP API, or rpc://HOST:PORT of a Serf agent ${DEFAULT_POOL}`;
 export const SAME_AS_FROM = `the same as --from ${DEFAULT_POOL}`;
 
 export const LINT_FORMATS = ["stylish", "json", "sarif", "github", "junit"] as const;
@@ -157,7 +157,7 @@ export function refuseLostValues(command: Command): void {
 
 const FROM = "--from <source...>";
 const SOURCES =
-  "files with pasted member lists, - for standard input, or a live pool as HOST:PORT, URL or rpc://HOST:PORT";
+  "files with pasted member lists, - for standard input, or a live pool as NAME, HOST:PORT, URL or rpc://HOST:PORT";
 
 export function ringOption(): Option {
   return new Option("--ring", "the pool belongs to Loki, Tempo or Mimir, which gossip over TCP only");
@@ -184,6 +184,7 @@ function readingOptions(command: Command): Command {
       "put a member on side a or b, or on neither: NAME=a, NAME=b, NAME=apart",
       [],
     )
+    .addOption(clustersFileOption())
     .addOption(viaOption())
     .addOption(keyFileOption())
     .addOption(labelOption())

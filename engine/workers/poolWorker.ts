@@ -10,6 +10,7 @@ import {
   type MemberPlan,
 } from "../io/network/attach.ts";
 import { checkPool } from "../io/network/checkPool.ts";
+import { attachAtAnyServer } from "../io/network/rememberedServers.ts";
 import { pingResult } from "../observe/check/reportText.ts";
 import { isTransient } from "../observe/client/connection/problems.ts";
 import { contactable } from "../observe/client/connection/ranges.ts";
@@ -135,7 +136,7 @@ async function check({
 async function attach(request: AttachRequest): Promise<void> {
   await pool?.detach();
   const trace = request.isTraced === true ? (line: string) => reply({ kind: "traced", line }) : undefined;
-  const attached = await attachPool(request, trace);
+  const attached = await (request.spares ? attachAtAnyServer(request) : attachPool(request, trace));
 
   // A pool that is down may come back. A wrong key won't fix itself, and each try leaves an error in a log.
   if (attached.ok || !isTransient(attached.error)) return watch(attached);

@@ -6,9 +6,10 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { userInfo } from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, assert, describe, expect, it } from "vitest";
 import { parseEarlierAlerts } from "../../engine/cli/commands/observe/earlierAlerts.ts";
 import { parseJournal } from "../../engine/io/files/runbookFolder.ts";
+import { readClustersFile } from "../../engine/io/network/access/clustersFile.ts";
 import { listening, STORED, User } from "./user.ts";
 import { toStoredJournal } from "../../engine/remediate/runbook/state/journal.ts";
 
@@ -32,6 +33,18 @@ describe("opens whole", () => {
     );
     expect(err.match(/holds: /g), err).toHaveLength(3);
     expect(code).toBe(0);
+  });
+
+  it("named clusters, with every key", async () => {
+    const file = await readClustersFile(path.join(STORED, "clusters.yaml"));
+    assert(file.ok);
+    const entries = [...file.value.entries.values()].map((entry) => (entry.ok ? entry.value : entry));
+    expect(entries.map((entry) => Object.keys(entry).length)).toEqual([9, 3, 4, 5]);
+    expect(entries[0]).toMatchObject({
+      addresses: ["https://127.93.1.1:8501", "https://127.93.1.2:8501", "127.93.1.1:8301"],
+      clusterId: ["2405b641-1d1d-fef8-ac68-c8a268597ec0"],
+      tokenFile: path.resolve("/etc/lanekeeper/prod.token"),
+    });
   });
 
   it("a runbook, with all that its journal has", async () => {

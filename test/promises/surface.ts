@@ -29,7 +29,7 @@ export async function surface(run: Run): Promise<ReadonlySet<string>> {
 
 /** A command with its options and their choices, and all commands below it. */
 async function commandLines(run: Run, command: string): Promise<string[]> {
-  const help = (await run(`${command} --help`)).out;
+  const help = (await run(command === "lanekeeper" ? "lanekeeper help --all" : `${command} --help`)).out;
   // Long descriptions go on in lines that are indented further.
   const [options = "", commands = ""] = ["Options", "Commands"].map((title) =>
     (help.match(new RegExp(`(?<=^${title}:.*\n)(?: +.*\n)+`, "gm")) ?? [])

@@ -50,6 +50,7 @@ export class User {
         PATH: `${this.home}:${PATH}`,
         TMPDIR: this.home,
         XDG_STATE_HOME: `${this.home}/state`,
+        XDG_CONFIG_HOME: `${this.home}/config`,
         LANEKEEPER_NO_LOCAL_AGENT: "1",
         ...variables,
       },

@@ -17,16 +17,16 @@ import { Answers } from "../../observe/monitor/answers.ts";
 import { withShortNames } from "../../observe/monitor/knownNames.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { parseCondition, type Condition } from "../../view/report/background.ts";
-import { findKept, parseDuration } from "../input/keptArguments.ts";
-import { stateDirOption } from "../options.ts";
+import { findKept, parseDuration, type KeptOptions } from "../input/keptArguments.ts";
+import type { ClusterIndex } from "../input/keptClusters.ts";
+import { clustersFileOption, stateDirOption } from "../options.ts";
 import { exitWith, streams, warn } from "../terminal.ts";
 
-interface AcceptOptions {
+interface AcceptOptions extends KeptOptions {
   /** In ms. */
   readonly for?: number;
   readonly why?: string;
   readonly undo?: boolean;
-  readonly stateDir?: string;
 }
 
 const NOTHING_TO_ANSWER: Readonly<Record<string, string>> = {
@@ -38,12 +38,12 @@ const NOTHING_TO_ANSWER: Readonly<Record<string, string>> = {
     "the watcher has seen no new ID. If a single check has, use the command that it prints",
 };
 
-type Folder = FolderStore<StoredParts>;
+type Folder = FolderStore<StoredParts & { index: ClusterIndex }>;
 
 export function addCommand(program: Command): void {
   program
     .command("accept")
-    .argument("<cluster>", "the --cluster-name of a watcher, or one of its addresses")
+    .argument("<cluster>", "a named cluster, the --cluster-name of a watcher, or one of its addresses")
     .argument(
       "[condition]",
       "what --accept takes; or one-pool, both-clean or new-id, for a merge or a changed ID; without it, list what is accepted",
@@ -55,6 +55,7 @@ export function addCommand(program: Command): void {
     .option("--why <text>", "the reason, which the list shows")
     .option("--undo", "stop accepting it")
     .addOption(stateDirOption())
+    .addOption(clustersFileOption())
     .action(async (cluster: string, condition: string | undefined, options: AcceptOptions) => {
       const lines = await accept(cluster, condition, options);
       if (lines.ok)
@@ -69,9 +70,9 @@ async function accept(
   condition: string | undefined,
   options: AcceptOptions,
 ): Promise<Result<string[], string>> {
-  const kept = await findKept(cluster, options.stateDir);
+  const kept = await findKept(cluster, options);
   if (!kept.ok) return kept;
-  const { folder } = kept.value;
+  const { folder, index } = kept.value;
   const store: Folder = new FolderStore(folder, { mayWrite: () => true, warn });
 
   if (condition === undefined) {
@@ -83,6 +84,13 @@ async function accept(
 
   const words = condition.split(",").map((word) => word.trim());
   const change = options.undo === true ? () => takeBack(words, store) : () => give(words, store, options);
+  if (index === undefined && options.undo !== true)
+    store.write("index", { name: cluster, ways: [], readAtMs: 0 });
+  if (!index?.ways.length)
+    warn(
+      t`note: no watcher keeps ${cluster} in this state folder yet. To tell one that runs elsewhere, add its --state-dir, and run this as its user.`,
+    );
+
   const locked = await withLock(path.join(folder, "answers.lock"), change);
   const failure = locked.ok ? store.failure : locked.error;
   return locked.ok && failure === undefined

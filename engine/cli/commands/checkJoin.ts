@@ -7,17 +7,27 @@ import { formatAddress, parseHostPort } from "../../base/address.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { jsonText } from "../../base/json.ts";
 import { withoutLogin } from "../../protocol/products/apiUrl.ts";
-import { joinMessages, msg, textOf } from "../../base/message.ts";
+import { joinMessages, msg, t, textOf } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { NOMAD, SERF } from "../../base/products.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/examine/joinCheck.ts";
 import { withoutCredentials } from "../../io/network/access/logins.ts";
 import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { readJoinSide, type JoinAccess } from "../input/joinSide.ts";
-import { keyFileOption, labelOption, planeOption, ringOption, viaOption } from "../options.ts";
+import { oneCluster, withoutSpares } from "../input/namedClusters.ts";
+import {
+  clustersFileOption,
+  keyFileOption,
+  labelOption,
+  planeOption,
+  ringOption,
+  viaOption,
+} from "../options.ts";
 import { exitWith, streams } from "../terminal.ts";
 
 interface CheckJoinOptions extends Omit<PoolAccess, "cidr"> {
+  readonly clustersFile?: string;
   readonly toKeyFile?: string;
   readonly toLabel?: string;
   readonly toTokenFile?: string;
@@ -34,7 +44,10 @@ const EXIT_CODES: Readonly<Record<JoinAnswer["verdict"], number>> = {
 export function addCommand(program: Command): void {
   program
     .command("check-join")
-    .argument("<from>", "the agent that would join: HOST:PORT of its gossip port, or the URL of its HTTP API")
+    .argument(
+      "<from>",
+      "the agent that would join: HOST:PORT of its gossip port, the URL of its HTTP API, or a named cluster",
+    )
     .argument("<to>", "the address that it would join, in the same forms; rpc://HOST:PORT asks a Serf agent")
     .description("find out whether a join would merge two clusters, without joining anything")
     .addOption(viaOption())
@@ -53,23 +66,36 @@ export function addCommand(program: Command): void {
     )
     .addOption(planeOption("which pools would be joined; wan for `consul join -wan`"))
     .addOption(ringOption())
+    .addOption(clustersFileOption())
     .addOption(new Option("--format <format>", "output format").choices(["text", "json"]).default("text"))
     .action(async (from: string, to: string, options: CheckJoinOptions) => {
       process.exitCode = await runCheckJoin(from, to, options);
     });
 }
 
-export async function runCheckJoin(from: string, to: string, options: CheckJoinOptions): Promise<number> {
-  const { keyFile, toKeyFile = keyFile, label, toLabel = label, tokenFile, toTokenFile, mcpPools } = options;
+export async function runCheckJoin(
+  fromWord: string,
+  toWord: string,
+  options: CheckJoinOptions,
+): Promise<number> {
+  const { keyFile, label, tokenFile, toKeyFile, toLabel, toTokenFile, mcpPools } = options;
+  const joining = await sideOf(fromWord, joinAccess(options, { keyFile, label, tokenFile }));
+  if (!joining.ok) return exitWith(2, joining.error);
+  const { place: from, access } = joining.value;
+
+  // A name has keys and files of its own. An address gets those of the agent that would join, except for its token.
+  const typedForTo = { keyFile: toKeyFile, label: toLabel, tokenFile: toTokenFile };
+  const joined = await sideOf(toWord, joinAccess(options, typedForTo));
+  if (!joined.ok) return exitWith(2, joined.error);
+  const { place: to } = joined.value;
+  const { named: _named, tokenFile: _token, authFile: _auth, ...shared } = access;
+  const toAccess = joined.value.access.named ? joined.value.access : { ...shared, ...joined.value.access };
+
   const [own, other] = await Promise.all([
-    readJoinSide(
-      from,
-      { ...joinAccess(options, { keyFile, label, tokenFile }), ...(mcpPools && { mcpPools }) },
-      process.env,
-    ),
+    readJoinSide(from, { ...access, ...(mcpPools && { mcpPools }) }, process.env),
     readJoinSide(
       withPort(to, from),
-      joinAccess(options, { keyFile: toKeyFile, label: toLabel, tokenFile: toTokenFile }),
+      toAccess,
       withoutCredentials(process.env),
       msg`The option for the token of ${withoutLogin(to)} is --to-token-file.`,
     ),
@@ -87,6 +113,20 @@ export async function runCheckJoin(from: string, to: string, options: CheckJoinO
     `${options.format === "json" ? jsonText(answerJson(answer, sides)) : answerText(answer)}\n`,
   );
   return EXIT_CODES[answer.verdict];
+}
+
+/** A name stands for its first address alone, because the answer is about one agent. */
+async function sideOf(
+  word: string,
+  typed: JoinAccess,
+): Promise<Result<{ place: string; access: JoinAccess }, string>> {
+  const cluster = await oneCluster([word], typed);
+  if (!cluster.ok) return cluster;
+
+  const [place] = cluster.value.addresses;
+  return place === undefined
+    ? fail(t`${word} is read through kubectl. Give the address of one of its agents`)
+    : ok({ place, access: { ...withoutSpares(cluster.value.options), cidr: [] } });
 }
 
 /** Adds the port that `consul join` and its relatives assume: the gossip port of the joining agent. */
@@ -109,11 +149,11 @@ const GOSSIP_PORTS: ReadonlyMap<number, number> = new Map([
 ]);
 
 function joinAccess(
-  { caFile, plane, ring, via }: CheckJoinOptions,
+  { caFile, plane, ring, via, clustersFile }: CheckJoinOptions,
   own: Readonly<Record<"keyFile" | "label" | "tokenFile", string | undefined>>,
 ): JoinAccess {
   const given = Object.fromEntries(
-    Object.entries({ ...own, caFile, ring, via }).filter(([, value]) => value !== undefined),
+    Object.entries({ ...own, caFile, ring, via, clustersFile }).filter(([, value]) => value !== undefined),
   );
   return { ...given, plane, cidr: [] };
 }

@@ -1,5 +1,6 @@
 /** `lanekeeper completion SHELL`: prints a script made from the commands that exist. */
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
+import { clusterNames } from "../input/namedClusters.ts";
 import { exitWith } from "../terminal.ts";
 import { verbatim } from "../secretGuard.ts";
 
@@ -10,13 +11,18 @@ export interface ShellCompletion {
   readonly words: readonly string[];
 }
 
+/** Prints the names of clusters when Tab is pressed, since they change more often than the script is written. */
+const NAMES = "lanekeeper completion bash --names 2>/dev/null";
+
 export function addCommand(program: Command): void {
   program
     .command("completion")
     .argument("<shell>", "bash, zsh or fish")
     .description("print a shell completion script")
-    .action((shell: string) => {
-      process.exitCode = printCompletion(program, shell);
+    .addOption(new Option("--names").hideHelp())
+    .action(async (shell: string, { names = false }: { readonly names?: boolean }) => {
+      if (names) for (const name of await clusterNames({})) process.stdout.write(`${name}\n`);
+      else process.exitCode = printCompletion(program, shell);
     });
 }
 
@@ -51,7 +57,10 @@ function bash(all: readonly ShellCompletion[]): string {
     .filter(({ command }) => command !== "")
     // Longer commands first: `unmix plan` must match before `unmix`.
     .sort((a, b) => b.command.length - a.command.length)
-    .map(({ command, words }) => `    "${command} "*) words="${words.join(" ")}" ;;`);
+    .map(
+      ({ command, words }) =>
+        `    "${command} "*) words="${words.join(" ")}${takesNames(words) ? ` $(${NAMES})` : ""}" ;;`,
+    );
   return `_lanekeeper() {
   local words at line=""
   for ((at = 1; at < COMP_CWORD; at++)); do line+="\${COMP_WORDS[at]} "; done
@@ -71,7 +80,12 @@ function fish(all: readonly ShellCompletion[]): string {
       // One test per word: given several words, this fish function matches any one of them.
       const seen = command.split(" ").map((word) => `__fish_seen_subcommand_from ${word}`);
       const when = command === "" ? "__fish_use_subcommand" : seen.join("; and ");
-      return `complete -c lanekeeper -n "${when}" -a "${words.join(" ")}"\n`;
+      const names = takesNames(words) ? ` (${NAMES})` : "";
+      return `complete -c lanekeeper -n "${when}" -a "${words.join(" ")}${names}"\n`;
     })
     .join("");
+}
+
+function takesNames(words: readonly string[]): boolean {
+  return words.includes("--clusters-file");
 }

@@ -19,6 +19,7 @@ import {
   readSides,
   sourcesOf,
   suggestionText,
+  withNamedSource,
   withSources,
   type RosterOptions,
   type SideOptions,
@@ -117,7 +118,9 @@ export function addCommand(program: Command): void {
     )
     .action(async (sources: string[], given: GivenOptions, command: Command) => {
       const hasFormat = command.getOptionValueSource("firewallFormat") !== "default";
-      process.exitCode = await runFirewall(await withSources(sources, given), hasFormat);
+      process.exitCode = await withNamedSource(await withSources(sources, given), (options) =>
+        runFirewall(options, hasFormat),
+      );
     });
 
   for (const option of firewallCommand.options)

@@ -27,10 +27,12 @@ import {
   forgottenText,
   readRoster,
   readSides,
+  withNamedSource,
   withSources,
   type RosterOptions,
   type RosterSource,
 } from "../input/rosterSource.ts";
+import { clusterNames } from "../input/namedClusters.ts";
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import {
@@ -103,31 +105,36 @@ async function runForceLeave(words: readonly string[], given: ForceLeaveOptions)
   const { askServers: _askServers, ...options } = given;
   const isScript = (given.a ?? given.b ?? given.filter) !== undefined;
   const [name, ...sources] = words;
-  if (isScript) return forceLeave(await withSources(words, options));
-  if (name === undefined || !sources.every(isSource))
+  if (isScript) return withNamedSource(await withSources(words, options), forceLeave);
+  if (name === undefined || !(await areSources(sources, given)))
     return exitWith(
       2,
-      `name one member, and then a URL, HOST:PORT or an existing file: ${FOR_ONE}. For more members, use --failed, or --a and --b`,
+      `name one member, and then a named cluster, a URL, HOST:PORT or an existing file: ${FOR_ONE}. For more members, use --failed, or --a and --b`,
     );
   if ((given.output ?? given.format) !== undefined)
     return exitWith(
       2,
       `--output and --format are for scripts. Leave them out, or use --filter ${quoteIfNeeded(name)}`,
     );
-  return forceLeaveMember(name, await withSources(sources, options));
+  return withNamedSource(await withSources(sources, options), (each) => forceLeaveMember(name, each));
 }
 
 async function cleanUp(words: readonly string[], given: ForceLeaveOptions): Promise<number> {
-  if (!words.every(isSource))
-    return exitWith(2, `--failed takes a URL or HOST:PORT, and no names. For one member, use ${FOR_ONE}`);
+  if (!(await areSources(words, given)))
+    return exitWith(
+      2,
+      `--failed takes a named cluster, a URL or HOST:PORT, and no names of members. For one member, use ${FOR_ONE}`,
+    );
 
   const { forceLeaveFailed } = await import("./forceLeaveFailed.ts");
-  return forceLeaveFailed(await withSources(words, given));
+  return withNamedSource(await withSources(words, given), forceLeaveFailed);
 }
 
 /** After `force-leave n1 n2`, n2 must not be looked up as a host. */
-function isSource(word: string): boolean {
-  return /:|^-$/.test(word) || existsSync(word);
+async function areSources(words: readonly string[], options: ForceLeaveOptions): Promise<boolean> {
+  const others = words.filter((word) => !/:|^-$/.test(word) && !existsSync(word));
+  const names = others.length === 0 ? [] : await clusterNames(options);
+  return others.every((word) => names.includes(word));
 }
 
 const FOR_ONE = "`lanekeeper force-leave NAME [SOURCE]`";

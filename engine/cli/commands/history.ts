@@ -13,17 +13,16 @@ import type { StoredParts } from "../../observe/monitor/store.ts";
 import { eventSentence } from "../../view/text/eventWords.ts";
 import { momentText } from "../../view/text/formatting.ts";
 import { HistoryFolder } from "../input/historyFolder.ts";
-import { findKept, parseDuration } from "../input/keptArguments.ts";
-import { formatOption, stateDirOption } from "../options.ts";
+import { findKept, parseDuration, type KeptOptions } from "../input/keptArguments.ts";
+import { clustersFileOption, formatOption, stateDirOption } from "../options.ts";
 import { eventJson } from "../poolOutput.ts";
 import { exitWith, streams, warn } from "../terminal.ts";
 
-interface HistoryOptions {
+interface HistoryOptions extends KeptOptions {
   /** In ms. */
   readonly since?: number;
   readonly format: "text" | "json";
   readonly verbose?: boolean;
-  readonly stateDir?: string;
 }
 
 export function addCommand(program: Command): void {
@@ -39,13 +38,14 @@ export function addCommand(program: Command): void {
     .option("--verbose", "also list the members' events")
     .addOption(formatOption())
     .addOption(stateDirOption())
+    .addOption(clustersFileOption())
     .action(async (cluster: string, options: HistoryOptions) => {
       process.exitCode = await printHistory(cluster, options);
     });
 }
 
 async function printHistory(cluster: string, options: HistoryOptions): Promise<number> {
-  const kept = await findKept(cluster, options.stateDir);
+  const kept = await findKept(cluster, options);
   if (!kept.ok) return exitWith(2, kept.error);
 
   const { since = HISTORY_MS, format, verbose = false } = options;

@@ -1,6 +1,6 @@
 /** `lanekeeper peers-json`: prints the recovery from a lost quorum. Exit codes: 0 printed, 1 refused, 2 wrong use. */
 import type { Command } from "commander";
-import { t, textOf } from "../../base/message.ts";
+import { joinMessages, t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
 import { parseClusterAccess, type ClusterAccess } from "../../io/network/access/clusterAccess.ts";
@@ -10,9 +10,17 @@ import {
   withLeadersOf,
 } from "../../remediate/runbook/lostQuorum/lostQuorum.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
-import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
+import { withoutSpares } from "../input/namedClusters.ts";
+import { readRoster, withNamedSource, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../input/watchedCluster.ts";
-import { apiOptions, cidrOption, keyFileOption, kubeOptions, viaOption } from "../options.ts";
+import {
+  apiOptions,
+  cidrOption,
+  clustersFileOption,
+  keyFileOption,
+  kubeOptions,
+  viaOption,
+} from "../options.ts";
 import { exitWith, problemText, streams, terminalOf, warn } from "../terminal.ts";
 import { statusOfCluster } from "../../io/clusterControl.ts";
 import { runningAgents } from "../../view/testCluster/testCluster.ts";
@@ -21,7 +29,7 @@ export function addCommand(program: Command): void {
   kubeOptions(apiOptions(program.command("peers-json")))
     .argument(
       "[source...]",
-      "the URL of a server, a gossip address, or both; or files with the member list and each server's Raft peers",
+      "a named cluster; the URL of a server, a gossip address, or both; or files with the member list and each server's Raft peers",
     )
     .description(
       "print peers.json for the servers that are left after a lost quorum, and the steps to recover with it",
@@ -29,19 +37,28 @@ export function addCommand(program: Command): void {
     .addOption(cidrOption("IP ranges of the servers, which are then asked too"))
     .addOption(viaOption())
     .addOption(keyFileOption())
+    .addOption(clustersFileOption())
     .action(async (sources: string[], options: RosterOptions) => {
-      process.exitCode = await printRecovery(await withSources(sources, { ...options, askServers: true }));
+      process.exitCode = await withNamedSource(await withSources(sources, options), (given) =>
+        printRecovery({ ...withoutSpares(given), askServers: true }),
+      );
     });
 }
 
 async function printRecovery(options: RosterOptions): Promise<number> {
   const source = await readRoster(options, readTogether);
-  if (!source.ok) return exitWith(2, source.error);
+  const { named } = options;
+  const atSpare =
+    named &&
+    t`This command uses no spare. \`lanekeeper check-pool ${named.words}\` prints it with an address that answers.`;
+  if (!source.ok) return exitWith(2, joinMessages([source.error, atSpare ?? ""]));
 
   const { roster, view } = source.value;
   // A pool of Nomad has the servers of all regions.
   const region =
-    view?.info.attach === "api" && roster.kind === "nomad" ? process.env["NOMAD_REGION"] : undefined;
+    view?.info.attach === "api" && roster.kind === "nomad" && !options.named
+      ? process.env["NOMAD_REGION"]
+      : undefined;
   const found = serversToRecover(source.value, region);
   if (!found.ok) return exitWith(2, textOf(found.error));
 

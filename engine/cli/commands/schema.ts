@@ -343,6 +343,24 @@ export const OUTPUT_SCHEMA = {
         ["eventsFrom", "events"],
       ),
     ),
+    checkPoolAll: about(
+      "check-pool --all --format json, and with several names: the worst first",
+      record({
+        version,
+        clusters: list(
+          record(
+            {
+              name: text,
+              verdict: { enum: ["healthy", "problem", "unknown"] },
+              status: { enum: MARKS },
+              headline: text,
+              check: about("as in checkPool; absent if the cluster wasn't read", { type: "object" }),
+            },
+            ["check"],
+          ),
+        ),
+      }),
+    ),
     checkJoin: about(
       "check-join --format json",
       record({

@@ -63,16 +63,20 @@ export class PoolWords {
 
   /** For commands that read the pool. */
   reading(view?: PoolView): string {
+    return this.name === undefined ? this.readingAtAddress(view) : `--from ${this.name}`;
+  }
+
+  private readingAtAddress(view?: PoolView): string {
     return this.place === undefined ? joined(wordsOf(API, this.access), this.plane) : this.gossip(view);
   }
 
-  /** For `unmix plan`, which asks the servers only in the ranges that it is given. */
+  /** For `unmix plan`, which asks the servers only in the ranges that it is given. A runbook keeps addresses. */
   planning(view?: PoolView): string {
     const { cidr, askServers } = this.access;
-    if (askServers === false) return joined(this.reading(view), "--no-ask-servers");
+    if (askServers === false) return joined(this.readingAtAddress(view), "--no-ask-servers");
     const wereAsked =
       this.place !== undefined && cidr.length > 0 && (view === undefined || view.raftAnswers !== undefined);
-    return joined(this.reading(view), wereAsked ? `--cidr ${cidr.join(",")}` : "");
+    return joined(this.readingAtAddress(view), wereAsked ? `--cidr ${cidr.join(",")}` : "");
   }
 
   /** For `check-pool`, which takes the address as an argument. `moreIps` are to be in its ranges too. */
@@ -80,10 +84,11 @@ export class PoolWords {
     const { place, access } = this;
     const { members } = rosterOfView(view);
     const running = members.find(({ state, ip }) => state === "alive" && ip !== "");
-    const ranges = [
-      ...access.cidr,
-      ...rangesToType([...members.map(({ ip }) => ip), ...moreIps], access.cidr),
-    ];
+    const missing = rangesToType([...members.map(({ ip }) => ip), ...moreIps], access.cidr);
+    if (this.name !== undefined && this.hasGossipEntry)
+      return joined(this.name, missing.length > 0 ? `--cidr ${missing.join(",")}` : "");
+
+    const ranges = [...access.cidr, ...missing];
     const address =
       place === undefined ? running && formatAddress(running) : bestInformedAddress(view, place);
 
@@ -100,6 +105,7 @@ export class PoolWords {
   /** For `observe`, which takes the address as an argument. */
   observing(): string {
     const { place, access } = this;
+    if (this.name !== undefined) return this.name;
     if (place === undefined) return joined(wordsOf(API, access), this.plane);
     return joined(
       quoteIfNeeded(place),
@@ -121,13 +127,14 @@ export class PoolWords {
         ? wordsOf(API, access)
         : joined(quoteIfNeeded(place), wordsOf(GOSSIP, access), access.ring === true ? "--ring" : "", ranges);
 
+    const toEntry = access.named === undefined ? "" : t` to the addresses of ${access.named.name}`;
     const mendable = whole?.own.problems.find(({ kind, advice }) => kind === "partial" && advice !== "");
     const hasAllServers = whole === undefined || missingRanges(serverIpsIn(whole), access.cidr).length === 0;
     return {
       ...(!hasAllServers && !isInKubernetes && { links: this.howToPing(whole) }),
       ...(mendable && { toSettle: [{ text: mendable.advice }] }),
-      leader: place === undefined ? undefined : t`add the URL of an agent`,
-      wan: t`add the URL of a server`,
+      leader: place === undefined ? undefined : t`add the URL of an agent${toEntry}`,
+      wan: t`add the URL of a server${toEntry}`,
       network: isInKubernetes
         ? t`in a pod, run \`lanekeeper check-pool POD-IP:PORT --cidr POD-RANGE\``
         : whole && this.howToPing(whole),
@@ -146,6 +153,8 @@ export class PoolWords {
   /** For commands that read the cluster in every way that the user gave. */
   private wholeCluster(): string {
     const { place, others, access } = this;
+    if (this.name !== undefined) return this.name;
+
     const addresses = [place ?? [], others]
       .flat()
       .map((address) => quoteIfNeeded(apiOf(address) ? withoutLogin(address) : address));
@@ -165,8 +174,14 @@ export class PoolWords {
     const hasKey = (access.keyFile ?? view.info.testCluster?.real?.keyFile) !== undefined;
     const needsKey =
       view.info.attach === "api" && !hasKey && view.info.encrypted !== false && !isRingView(view);
+    if (this.name !== undefined && access.via === undefined) {
+      if (needsKey) return t`run \`lanekeeper connect ${this.name} --key-file FILE\``;
+      if (this.hasGossipEntry)
+        return t`run \`lanekeeper check-pool ${this.checking(view, serverIpsIn(whole))}\``;
+    }
+
     // A tunnel carries no UDP.
-    const direct = { ...access, via: undefined };
+    const { named: _named, ...direct } = { ...access, via: undefined };
 
     const gossip = place ?? others.find((each) => apiOf(each) === undefined);
     // A bare `--http` would look like a lost argument.
@@ -194,6 +209,21 @@ export class PoolWords {
     const from =
       place === undefined ? "HOST:PORT" : quoteIfNeeded(view ? bestInformedAddress(view, place) : place);
     return joined("--from", from, wordsOf(GOSSIP, access), this.plane, access.ring === true ? "--ring" : "");
+  }
+
+  /** The name of the cluster, with its options. Undefined for another pool that was found along with it. */
+  private get name(): string | undefined {
+    const { place, access } = this;
+    if (access.named === undefined) return undefined;
+
+    const { words, spares, plane } = access.named;
+    if (place === undefined) return plane === access.plane ? words : joined(words, this.plane);
+    return [...spares].flat(2).includes(place) ? words : undefined;
+  }
+
+  private get hasGossipEntry(): boolean {
+    const { named, plane } = this.access;
+    return named?.plane === plane && [...named.spares.keys()].some((address) => apiOf(address) === undefined);
   }
 
   private get plane(): string {

@@ -1,8 +1,8 @@
 /** Reads one address once, without joining its pool. */
 import { ok, type Result } from "../../base/result.ts";
-import { attachPool } from "../../io/network/attach.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import { attachOrSpare } from "./spares.ts";
 
 /** What one address has answered, or why it hasn't. */
 export interface AddressAnswer {
@@ -12,7 +12,7 @@ export interface AddressAnswer {
 }
 
 export async function askOnce(request: AttachRequest): Promise<Result<PoolView, PoolProblem>> {
-  const attached = await attachPool(request);
+  const attached = await attachOrSpare(request);
   if (!attached.ok) return attached;
 
   const view = attached.value.snapshot();

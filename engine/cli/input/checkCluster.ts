@@ -2,33 +2,40 @@
 import type { Address } from "../../base/address.ts";
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { attachPool } from "../../io/network/attach.ts";
 import {
   parseClusterAccess,
   requestsOf,
   type ClusterAccess,
   type PoolAccess,
 } from "../../io/network/access/clusterAccess.ts";
+import type { CheckRequest } from "../../io/network/checkPool.ts";
 import { makeReport, type Readings } from "../../judge/makeReport.ts";
+import { checkJson } from "../../observe/check/checkJson.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
 import { NO_BACKGROUND, type Background, type Condition } from "../../view/report/background.ts";
 import { isRaftOnly, mayLackMembers } from "../../view/members/poolFacts.ts";
+import { idsIn } from "../../view/pool/clusterIds.ts";
+import type { Report } from "../../view/report/report.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import { countsServers } from "../../view/kinds/findingKinds.ts";
-import { memberRow, type MemberRow, type PoolProblem } from "../../view/pool/poolView.ts";
+import { memberRow, type MemberRow } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
 import { ClusterFolder, type StateOptions } from "./clusterFolder.ts";
 import type { LocalSession } from "./localSession.ts";
 import { otherDatacenters } from "./otherDatacenters.ts";
+import { attachOrSpare } from "./spares.ts";
 import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
 export interface CheckPoolOptions extends PoolAccess, StateOptions {
+  readonly clustersFile?: string;
+  readonly all?: boolean;
   readonly onePool?: boolean;
   readonly accept?: readonly Condition[];
   readonly federation?: boolean;
@@ -40,7 +47,7 @@ export interface CheckPoolOptions extends PoolAccess, StateOptions {
 export interface CheckedCluster {
   readonly run: CheckRun;
   readonly readings: Readings;
-  /** Of several URLs, those that have answered for this cluster. */
+  /** The addresses, with a spare in place of one that is silent. Of several URLs, those that have answered for this cluster. */
   readonly answering?: readonly string[];
 }
 
@@ -56,22 +63,15 @@ export async function checkCluster(
   const access = await parseClusterAccess(addresses, options);
   if (!access.ok) return access;
 
-  const gossip = requestsOf(access.value).filter(({ api }) => api === undefined);
-  if (gossip.length > CHECKED_MAX)
-    return fail(t`give the addresses of 1 to ${CHECKED_MAX} members, or --kube`);
-  const pings = gossip[0] && {
-    ...gossip[0],
-    isOnePool: options.onePool,
-    seeds: gossip.map(({ seed }) => seed),
-  };
-  const refusal = pings && (await loadPings()).refusalToCheck(pings);
-  if (refusal !== undefined) return fail(problemText(refusal));
+  const planned = await pingsOf(access.value, options);
+  if (!planned.ok) return planned;
+  const pings = planned.value;
 
   const withLinks = async (
     { run, readings }: CheckedCluster,
     wanAddresses?: readonly Address[],
   ): Promise<CheckedCluster> => {
-    const host = (pings ?? requestsOf(access.value)[0])?.seed.host ?? "";
+    const host = (pings?.seeds[0] ?? access.value.ways[0]?.seed)?.host ?? "";
     const spentMs = Date.now() - startedAtMs;
     const links = await checkLinks(
       { host, options, gossip: pings, cluster: readings.cluster, wanAddresses, spentMs },
@@ -86,36 +86,69 @@ export async function checkCluster(
     const background = reading?.readings.background ?? { ...NO_BACKGROUND, accepted: options.accept ?? [] };
     for (const note of notesOn(cluster, reading?.whole)) warn(note);
 
+    const current = addresses.map((address, at) => cluster.named[at]?.movedAddress ?? address);
+
     // There is no gossip address, or none answers.
     if (reading?.whole?.own.info.attach === "api") {
       const { whole, readings } = reading;
       const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
-      return ok({ ...checked, answering: addresses.filter((_, at) => isReadIn(whole, cluster.named[at])) });
+      return ok({ ...checked, answering: current.filter((_, at) => isReadIn(whole, cluster.named[at])) });
     }
-    if (pings === undefined) return fail(failureText(failuresIn(cluster)));
+    if (pings === undefined || (reading === undefined && options.named)) return fail(failureText(cluster));
 
     const known = { missingServers: missingIn(reading?.whole), readRaft: () => raftIn(cluster) };
     const observers = reading?.whole?.own.observers?.map(({ name }) => name);
     const { onListed, onProgress } = pingProgress(background);
     const { checkPool } = await loadPings();
-    const run = await checkPool({ ...pings, ...known, observers, onProgress }, stopped, onListed);
+    const run = await checkPool(
+      { ...pings, ...known, seeds: gossipSeeds(cluster), observers, onProgress },
+      stopped,
+      onListed,
+    );
     if (!run.ok) return fail(problemText(run.error));
 
     const checked = {
       run: run.value,
       readings: { ...readSessions(cluster)?.readings, background, examined: run.value.examined },
     };
-    return ok(pings.plane === "wan" ? checked : await withLinks(checked, run.value.wanAddresses));
+    const all = pings.plane === "wan" ? checked : await withLinks(checked, run.value.wanAddresses);
+    return ok({ ...all, answering: current });
   } finally {
     await cluster.end();
   }
+}
+
+export function reportJson({ run, readings }: CheckedCluster, report: Report): unknown {
+  return checkJson(run, report, idsIn(readings.cluster?.pools.flatMap(({ view }) => view.raftAnswers ?? [])));
+}
+
+/** Undefined without a gossip address. */
+async function pingsOf(
+  access: ClusterAccess,
+  { onePool }: CheckPoolOptions,
+): Promise<Result<CheckRequest | undefined, string>> {
+  const gossip = requestsOf(access).filter(({ api }) => api === undefined);
+  if (gossip.length > CHECKED_MAX)
+    return fail(t`give the addresses of 1 to ${CHECKED_MAX} members, or --kube`);
+
+  const pings = gossip[0] && { ...gossip[0], isOnePool: onePool, seeds: gossip.map(({ seed }) => seed) };
+  const refusal = pings && (await loadPings()).refusalToCheck(pings);
+  return refusal === undefined ? ok(pings) : fail(problemText(refusal));
+}
+
+function gossipSeeds({ named }: WatchedCluster): AttachRequest["seed"][] {
+  return named.filter(({ pool }) => !pool.api).map(({ request, movedTo }) => (movedTo ?? request).seed);
 }
 
 function isReadIn({ pools }: WholeCluster, session: LocalSession | undefined): boolean {
   return pools.some(({ view }) => view.info.id === session?.view?.info.id);
 }
 
-function openCluster(access: ClusterAccess, options: CheckPoolOptions): Promise<WatchedCluster> {
+/** Reads a cluster once, with what its watchers remember. The caller must `end` it. */
+export function openCluster(
+  access: ClusterAccess,
+  options: Omit<CheckPoolOptions, "format">,
+): Promise<WatchedCluster> {
   const { onePool, accept, federation } = options;
   return WatchedCluster.open(access, {
     state: ClusterFolder.open(requestsOf(access), "check", options),
@@ -125,12 +158,13 @@ function openCluster(access: ClusterAccess, options: CheckPoolOptions): Promise<
     ...otherDatacenters(access, federation),
     isOneLook: true,
     // A guest reads only the list at its address, and leaves the other members to the pings.
-    attach: (request) => attachPool(request.api === undefined ? { ...request, confirmedCidrs: [] } : request),
+    attach: (request, onMove) =>
+      attachOrSpare(request.api === undefined ? { ...request, confirmedCidrs: [] } : request, onMove),
   });
 }
 
 /** What the cluster's sessions show now. Undefined if none has answered. */
-function readSessions({ watch, named }: WatchedCluster): ObservedCluster<LocalSession> | undefined {
+export function readSessions({ watch, named }: WatchedCluster): ObservedCluster<LocalSession> | undefined {
   const answering = watch.clusters().filter(({ whole }) => whole !== undefined);
   const guests = answering.filter(({ main }) => main.pool.api === undefined);
   const found = guests.find(({ parts }) => parts.length > 0) ?? guests[0] ?? answering[0];
@@ -165,13 +199,9 @@ function raftIn(cluster: WatchedCluster): readonly RaftAnswer[] | undefined {
   return main && cluster.watch.raftFor(main).answers;
 }
 
-/** Why the addresses that the user gave didn't answer. */
-function failuresIn(cluster: WatchedCluster): PoolProblem[] {
-  return cluster.named.flatMap(({ problem }) => problem ?? []);
-}
-
-/** The command for one API that got no token serves the others too. */
-function failureText(problems: readonly PoolProblem[]): string {
+/** Why the addresses that the user gave didn't answer. The command for one API that got no token serves the others too. */
+export function failureText({ named }: WatchedCluster): string {
+  const problems = named.flatMap(({ problem }) => problem ?? []);
   const unproved = problems.filter(({ unprovedApi }) => unprovedApi?.isHomeUnread);
   return (unproved.length > 0 ? unproved.slice(0, 1) : problems).map(problemText).join(" ");
 }

@@ -6,6 +6,7 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { HISTORY_MS, type ClusterHistory } from "../../incidents/history.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { WriterLock } from "../../io/files/writerLock.ts";
+import type { NamedAccess } from "../../io/network/access/clusterAccess.ts";
 import { wordOf } from "../../observe/monitor/answer.ts";
 import { holdingAmong } from "../../observe/monitor/answers.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
@@ -23,8 +24,10 @@ import {
   isDevAgent,
   isLasting,
   keptCluster,
+  keptForEntry,
   memberPlacesOf,
   placeOf,
+  placesOf,
   removeExpired,
   warnOnce,
   type ClusterIndex,
@@ -36,6 +39,7 @@ import type { LocalSession } from "./localSession.ts";
 export interface StateOptions {
   readonly stateDir?: string;
   readonly clusterName?: string;
+  readonly named?: NamedAccess;
   readonly mcpPools?: readonly string[];
 }
 
@@ -66,7 +70,10 @@ export class ClusterFolder {
     const root = clustersFolder(options.stateDir);
     if (role === "watcher") removeExpired(root);
     const reach = role === "check" ? "anyMember" : "watched";
-    const kept = keptCluster(root, options.clusterName, requests.map(placeOf), reach);
+    const kept =
+      options.named === undefined
+        ? keptCluster(root, options.clusterName, requests.map(placeOf), reach)
+        : keptForEntry(root, options.clusterName ?? options.named.name, requests.flatMap(placesOf), reach);
     return role === "check" && kept.index === undefined
       ? undefined
       : new ClusterFolder(requests, role, options, kept);
@@ -178,8 +185,9 @@ export class ClusterFolder {
       answers.length > 0 ? msg`your answers (${listed([...new Set(answers.map(wordOf))])})` : [],
     ].flat();
     const age = durationText(Date.now() - earlier.readAtMs);
-    return parts.length === 0
-      ? undefined
+    if (parts.length === 0) return undefined;
+    return earlier.ways.length === 0
+      ? msg`using ${listed(parts, parts.length)}`
       : msg`using what a watcher remembered ${age} ago: ${listed(parts, parts.length)}`;
   }
 

@@ -5,7 +5,17 @@ import { listed, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { parseGoDurationMs } from "../../base/time.ts";
 import { attachRequest } from "../../io/network/access/clusterAccess.ts";
-import { clustersFolder, keptCluster, keptNames, placeOf, type KeptCluster } from "./keptClusters.ts";
+import { entryRequests, withoutFiles } from "../../io/network/access/clusterEntry.ts";
+import { readClustersFile } from "../../io/network/access/clustersFile.ts";
+import {
+  clustersFolder,
+  keptCluster,
+  keptForEntry,
+  keptNames,
+  placeOf,
+  placesOf,
+  type KeptCluster,
+} from "./keptClusters.ts";
 
 /** As Go writes a duration, or with days. In ms. */
 export function parseDuration(text: string): number {
@@ -15,13 +25,26 @@ export function parseDuration(text: string): number {
   return durationMs;
 }
 
-export async function findKept(
-  cluster: string,
-  stateDir: string | undefined,
-): Promise<Result<KeptCluster, string>> {
-  const root = clustersFolder(stateDir);
+export interface KeptOptions {
+  readonly stateDir?: string;
+  readonly clustersFile?: string;
+}
+
+/** A name of `clusters.yaml` that no watcher has used yet gets a folder without an index. */
+export async function findKept(cluster: string, options: KeptOptions): Promise<Result<KeptCluster, string>> {
+  const root = clustersFolder(options.stateDir);
   const named = keptCluster(root, cluster, []);
   if (named.index !== undefined) return ok(named);
+
+  const file = await readClustersFile(options.clustersFile);
+  const entries = file.ok ? file.value.entries : undefined;
+  const entry = entries?.get(cluster);
+  if (entry !== undefined) {
+    const requests = entry.ok ? await entryRequests(cluster, withoutFiles(entry.value)) : entry;
+    return requests.ok
+      ? ok(keptForEntry(root, cluster, requests.value.flatMap(placesOf), "anyMember"))
+      : requests;
+  }
 
   const request = await attachRequest(cluster, { plane: "lan", cidr: [] }, {});
   const byPlace = keptCluster(
@@ -32,7 +55,9 @@ export async function findKept(
   );
   if (byPlace.index !== undefined) return ok(byPlace);
 
-  const names = keptNames(root);
+  if (!file.ok) return file;
+
+  const names = [...new Set([...(entries?.keys() ?? []), ...keptNames(root)])];
   const others = names.length === 0 ? "" : t` It has ${listed(names, 10)}.`;
   return fail(
     t`${path.dirname(root)} has no cluster ${cluster}.${others} For a watcher with another folder, add its --state-dir, and run this as its user or as root.`,

@@ -85,6 +85,24 @@ export function keptCluster(
   return found ?? { folder: path.join(root, folder), index: undefined };
 }
 
+/**
+ * The folder of a cluster in `clusters.yaml`. What was learned at its addresses before it had that name still holds. A
+ * watcher takes over only a folder that has no other name.
+ */
+export function keptForEntry(
+  root: string,
+  name: string,
+  places: readonly string[],
+  reach: "watched" | "anyMember",
+): KeptCluster {
+  const own = keptCluster(root, name, places);
+  if (own.index !== undefined) return own;
+
+  const earlier = keptCluster(root, undefined, places, reach);
+  const isFree = earlier.index !== undefined && (reach === "anyMember" || earlier.index.name === undefined);
+  return isFree ? earlier : own;
+}
+
 /** The names of the clusters that are kept, and the first address of each that has no name. */
 export function keptNames(root: string): string[] {
   const kept = allIn(root).filter(({ index }) => !isExpired(index));
@@ -108,6 +126,11 @@ export function placeOf({ api, seed, via }: Pick<AttachRequest, "api" | "seed" |
   const scheme = api === undefined ? "" : "rpc://";
   const address = api !== undefined && "url" in api ? api.url : `${scheme}${hostPort}`;
   return via === undefined ? address : `${address}@${formatVia(via)}`;
+}
+
+/** With those of its spares. */
+export function placesOf(request: AttachRequest): string[] {
+  return (request.spares?.ways ?? [request]).map((way) => placeOf({ ...request, ...way }));
 }
 
 /** Where the pool's members answer, the servers first: by gossip, and at the port of this request's API. */

@@ -1,13 +1,13 @@
 /** One pool that a command reads, in the command's own thread. */
 import type { Result } from "../../base/result.ts";
-import type { Way } from "../../io/network/rememberedServers.ts";
+import { addressOfWay } from "../../io/network/spareAddresses.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import type { PoolAddress } from "../../observe/cluster/session.ts";
 import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import { PoolMirror } from "../../view/pool/poolMirror.ts";
-import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, Way } from "../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { MonitoredSession } from "../../observe/monitor/monitor.ts";
@@ -58,6 +58,11 @@ export class LocalSession implements MonitoredSession {
     private readonly keepsTrying = false,
   ) {
     this.firstTry = this.tryToAttach();
+  }
+
+  /** The address that is read in place of the requested one. */
+  get movedAddress(): string | undefined {
+    return this.movedTo && addressOfWay(this.movedTo);
   }
 
   get view(): PoolView | undefined {

@@ -1,13 +1,17 @@
 /** The one place where a word on the command line becomes the name of a cluster in `clusters.yaml`, or stays an address. */
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { groupBy } from "../../base/collections.ts";
 import { listed, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { apiOf, hasApi } from "../../io/network/access/apiAccess.ts";
 import type { NamedAccess } from "../../io/network/access/clusterAccess.ts";
-import { ENTRY_KEYS, isClusterName, type ClusterEntry } from "../../io/network/access/clusterEntry.ts";
+import {
+  entryAccess,
+  ENTRY_KEYS,
+  isClusterName,
+  type ClusterEntry,
+} from "../../io/network/access/clusterEntry.ts";
 import { readClustersFile, type ClustersFile } from "../../io/network/access/clustersFile.ts";
 import { resolveHost } from "../../io/network/transport/addresses.ts";
 
@@ -81,6 +85,19 @@ export async function oneCluster<Options extends NameOptions>(
   return first?.given ?? ok({ addresses: words, options });
 }
 
+/** For a command that must not read another agent than the one that it says: it gets the first addresses alone. */
+export function withoutSpares<Options extends NameOptions>(options: Options): Options {
+  return options.named === undefined
+    ? options
+    : { ...options, named: { ...options.named, spares: new Map() } };
+}
+
+/** The names in the file, also those of bad entries. None if it can't be read. */
+export async function clusterNames({ clustersFile }: NameOptions): Promise<string[]> {
+  const file = await readClustersFile(clustersFile);
+  return file.ok ? [...file.value.entries.keys()].filter(isClusterName) : [];
+}
+
 /** The file is read only if a word has the form of a name, so that a fault in it never stops a command with addresses. */
 async function findNames(
   words: readonly string[],
@@ -106,28 +123,25 @@ async function findNames(
 
 function argumentsOf<Options extends NameOptions>(
   name: string,
-  { addresses = [], clusterId, ...entry }: ClusterEntry,
+  entry: ClusterEntry,
   options: Options,
 ): ClusterArguments<Options> {
   const typed = typedOptions(options);
-  const cidr = [...new Set([...(entry.cidr ?? []), ...(options.cidr ?? [])])];
+  const cidr = [...new Set([...(entry.cidr ?? []), ...(typed.cidr ?? [])])];
 
   // The gossip ports of an entry are those of its own plane.
-  const apis = addresses.filter((address) => apiOf(address) !== undefined);
+  const apis = entry.addresses?.filter((address) => apiOf(address) !== undefined) ?? [];
   const isOtherPlane = typed.plane !== undefined && typed.plane !== entry.plane && apis.length > 0;
-  const kinds = groupBy(isOtherPlane ? apis : addresses, (address) =>
-    Object.keys(apiOf(address) ?? {}).join(),
-  );
-  const spares = new Map([...kinds.values()].map(([first = "", ...others]) => [first, others]));
 
   const file =
     options.clustersFile === undefined ? [] : ["--clusters-file", path.resolve(options.clustersFile)];
   const words = [name, ...file, ...optionWords(typed)].map(quoteIfNeeded).join(" ");
-  const named = { name, words, spares, clusterId };
-  return {
-    addresses: [...spares.keys()],
-    options: { ...options, ...entry, ...typed, cidr, clusterName: options.clusterName ?? name, named },
-  };
+  const given = entryAccess(
+    name,
+    { ...entry, ...typed, cidr, ...(isOtherPlane && { addresses: apis }) },
+    words,
+  );
+  return { ...given, options: { ...options, ...given.options, clusterName: options.clusterName ?? name } };
 }
 
 /** The options for connecting that the user has typed. */

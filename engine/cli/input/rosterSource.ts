@@ -42,7 +42,8 @@ import {
 import type { MergeKind } from "../../view/kinds/findingKinds.ts";
 import { capital } from "../../view/text/formatting.ts";
 import type { PoolKind, Plane, PoolView } from "../../view/pool/poolView.ts";
-import { problemText, warn, type CommandProblem } from "../terminal.ts";
+import { exitWith, problemText, warn, type CommandProblem } from "../terminal.ts";
+import { oneCluster } from "./namedClusters.ts";
 import { withDefaultPool } from "./poolArguments.ts";
 import { askAddress, type AddressAnswer } from "./askOnce.ts";
 import { withDeadInstances } from "./askRing.ts";
@@ -50,6 +51,7 @@ import { withDeadInstances } from "./askRing.ts";
 export interface RosterOptions extends Partial<PoolAccess> {
   /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
   readonly from?: string | readonly string[];
+  readonly clustersFile?: string;
   /** The pool at HOST:PORT, by default LAN; for a file, which lists count. */
   readonly plane?: Plane;
   /** The pasted page of a ring will do, although it lists instances and no members. */
@@ -89,6 +91,17 @@ export function withSources<Options extends RosterOptions>(
 ): Promise<Options> {
   const from = [...words, ...sourcesOf(options)];
   return withDefaultPool(from, { ...options, from });
+}
+
+/** Runs a command with the addresses and options of the cluster that its sources name, or else with those sources. */
+export async function withNamedSource<Options extends RosterOptions>(
+  options: Options,
+  run: (options: Options) => Promise<number>,
+): Promise<number> {
+  const cluster = await oneCluster(sourcesOf(options), options);
+  return cluster.ok
+    ? run({ ...cluster.value.options, from: cluster.value.addresses })
+    : exitWith(2, cluster.error);
 }
 
 /** Several files are read together, as `diagnose` reads them: one may have the members, and another the Raft peers. */

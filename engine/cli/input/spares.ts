@@ -1,14 +1,15 @@
-/** Keeps a watch going when the agent that it reads is gone: through another address of the command, or another server. */
+/** Keeps a watch going when the agent that it reads is gone: through another address of the command, a spare, or another server. */
 import { listed, t } from "../../base/message.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { attachElsewhere, type Way } from "../../io/network/rememberedServers.ts";
+import { attachAtAnyServer, attachElsewhere } from "../../io/network/rememberedServers.ts";
+import { addressOfWay } from "../../io/network/spareAddresses.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import { isNamed, namedId, type SessionGroup } from "../../observe/cluster/session.ts";
 import { showSamePool } from "../../view/cluster/sameCluster.ts";
 import { isAnswering, lastAnswerMs } from "../../view/members/poolFacts.ts";
-import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, PoolMemory, Way } from "../../view/requests/poolProtocol.ts";
 import { warn } from "../terminal.ts";
-import type { LocalSession } from "./localSession.ts";
+import type { Attacher, LocalSession } from "./localSession.ts";
 
 /** Longer than a quick restart, and shorter than the silence that pages. */
 const MOVE_AFTER_MS = 15_000;
@@ -31,8 +32,21 @@ export function sparesNotes(clusters: readonly SessionGroup<LocalSession>[]): st
   });
 }
 
-export function movedSentence(name: string, { api }: Way): string {
-  return t`${name} doesn't answer, so this watch reads ${api.url}`;
+export function movedSentence(name: string, way: Way): string {
+  return t`${name} doesn't answer, so Lanekeeper reads ${addressOfWay(way)}`;
+}
+
+/** If the address is down, tries its spares, and the servers that a watcher remembers. */
+export function attachAnywhere(request: AttachRequest, onMove?: (way: Way) => void): ReturnType<Attacher> {
+  return attachAtAnyServer(request, (way) => {
+    warn(movedSentence(request.poolName, way));
+    onMove?.(way);
+  });
+}
+
+/** For a single reading. An address that the user has typed has no stand-in, and is reported as down. */
+export function attachOrSpare(request: AttachRequest, onMove?: (way: Way) => void): ReturnType<Attacher> {
+  return request.spares === undefined ? attachPool(request) : attachAnywhere(request, onMove);
 }
 
 export class ServerMover {
@@ -44,11 +58,13 @@ export class ServerMover {
     for (const session of sessions) {
       const { pool, view } = session;
       const isLost = view !== undefined && !isAnswering(view) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
-      if (!isLost || !isNamed(pool) || pool.api === undefined || nowMs < (this.dueAtMs.get(session) ?? 0))
-        continue;
+      const canMove = isNamed(pool) && (pool.api ?? session.request.spares) !== undefined;
+      if (!isLost || !canMove || nowMs < (this.dueAtMs.get(session) ?? 0)) continue;
 
       this.dueAtMs.set(session, Infinity);
-      const along = sessions.filter((each) => each !== session && namedId(each.pool.id) === pool.id);
+      const along = sessions.filter(
+        (each) => each !== session && each.pool.api && namedId(each.pool.id) === pool.id,
+      );
       void this.move(session, along).finally(() => this.dueAtMs.set(session, Date.now() + TRY_AGAIN_MS));
     }
   }
@@ -64,7 +80,7 @@ export class ServerMover {
     });
     if (moved === undefined) return;
 
-    warn(movedSentence(session.movedTo?.api.url ?? session.pool.name, moved.way));
+    warn(movedSentence(session.movedAddress ?? session.pool.name, moved.way));
     await session.moveTo(moved.way, moved.reader);
     for (const each of along) {
       const attached = await attachPool({ ...each.request, ...moved.way });

@@ -1,13 +1,13 @@
 /** Runs the engine's `Monitor` for a command or an MCP tool: one session for each way into the cluster. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { t } from "../../base/message.ts";
-import { attachAtAnyServer } from "../../io/network/rememberedServers.ts";
 import {
   NAME_THE_API,
   requestsOf,
   spareRequest,
   type ClusterAccess,
 } from "../../io/network/access/clusterAccess.ts";
+import type { NameComparison } from "../../observe/cluster/nameComparison.ts";
 import { isNamed, type PoolAddress } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productThatMayNeedTls } from "../../observe/cluster/spareApi.ts";
 import { Memory } from "../../observe/monitor/memory.ts";
@@ -17,11 +17,10 @@ import { isAnswering } from "../../view/members/poolFacts.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { Condition } from "../../view/report/background.ts";
 import type { AttachRequest, PoolMemory } from "../../view/requests/poolProtocol.ts";
-import type { PoolProblem } from "../../view/pool/poolView.ts";
-import { warn } from "../terminal.ts";
+import type { FindingRow, PoolProblem } from "../../view/pool/poolView.ts";
 import type { ClusterFolder } from "./clusterFolder.ts";
 import { addressOfRequest, LocalSession, type Attacher } from "./localSession.ts";
-import { movedSentence, ServerMover, sparesNotes } from "./spares.ts";
+import { attachAnywhere, ServerMover, sparesNotes } from "./spares.ts";
 
 export interface WatchOptions
   extends
@@ -37,6 +36,8 @@ export interface WatchOptions
   readonly arePeers?: boolean;
   readonly accepted?: readonly Condition[] | undefined;
   readonly attach?: Attacher;
+  /** The same for all named clusters of a command. */
+  readonly names?: NameComparison;
   /** Without it, nothing is known of earlier watchers, and nothing outlasts this process. */
   readonly state?: ClusterFolder | undefined;
 }
@@ -44,12 +45,6 @@ export interface WatchOptions
 /** Changes are gathered for this long before the watch acts on them, ms. */
 const RENEW_MS = 250;
 const WAN_LIST_MS_MAX = 5_000;
-
-const attachRemembered: Attacher = (request, onMove) =>
-  attachAtAnyServer(request, (way) => {
-    warn(movedSentence(request.poolName, way));
-    onMove(way);
-  });
 
 export class WatchedCluster implements MonitorHost<LocalSession> {
   readonly areStoredAsOne = (...ids: string[]): boolean =>
@@ -104,6 +99,14 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
         options,
       ),
     );
+
+    const { named } = access;
+    if (named !== undefined)
+      options.names?.add(named.name, () => {
+        const { view } =
+          this.named.find((each) => each.view && isAnswering(each.view)) ?? this.named[0] ?? {};
+        return view && { view, source: `--from ${named.words}` };
+      });
   }
 
   get watch(): Monitor<LocalSession>["watch"] {
@@ -156,6 +159,11 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     return this.state?.waysOf(poolId) ?? [];
   }
 
+  comparedWithOthers(): readonly FindingRow[] {
+    const { named } = this.access;
+    return (named && this.options.names?.findingsOf(named.name, Date.now())) ?? [];
+  }
+
   isKept(): boolean {
     return true;
   }
@@ -201,7 +209,9 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     const poolName = plane === "wan" ? "WAN" : pool.name;
     // Each of several clusters has a WAN pool.
     const poolId = named === this.named[0] || plane === "lan" ? poolName : `${namedId} ${poolName}`;
-    const own = { poolId, poolName, kind, plane, seed: { host, port }, ...named.movedTo };
+    // Only an API has further pools at the same address.
+    const moved = named.pool.api && named.movedTo;
+    const own = { poolId, poolName, kind, plane, seed: { host, port }, spares: undefined, ...moved };
     return Promise.resolve(
       this.start(pool, { ...named.request, ...own, seedMember: undefined, watch: "listOnly" }),
     );
@@ -240,7 +250,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
 
   private start(pool: PoolAddress, given: AttachRequest, options: WatchOptions = {}): LocalSession {
     const request = { ...given, memory: this.memoryToStart(given, pool.id) };
-    const session = new LocalSession(pool, request, options.attach ?? attachRemembered, options.keepsTrying);
+    const session = new LocalSession(pool, request, options.attach ?? attachAnywhere, options.keepsTrying);
     session.onChange = () => this.renewSoon();
     if (this.state?.isWatcher === true)
       session.onEvents = (events) => this.unlogged.push({ session, events });

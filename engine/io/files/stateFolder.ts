@@ -17,8 +17,8 @@ export function usualStateFolder(): string {
   return usualFolder(["XDG_STATE_HOME", "LOCALAPPDATA"], ".local/state");
 }
 
-export function usualConfigFolder(): string {
-  return usualFolder(["XDG_CONFIG_HOME", "APPDATA"], ".config");
+export function usualClustersFile(): string {
+  return path.join(usualFolder(["XDG_CONFIG_HOME", "APPDATA"], ".config"), "clusters.yaml");
 }
 
 /** A relative path in the environment is ignored, because it could lead into a cloned folder. */

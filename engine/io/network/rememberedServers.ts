@@ -1,48 +1,53 @@
 /**
- * Lets a watcher go on although the server at its URL is down, by reading another of the servers that it remembers. That
- * server gets the token only if it shows the remembered cluster ID without it.
+ * Goes on although the address that the user gave is down: with a spare of a named cluster, or with another of the servers
+ * that a watcher remembers. Such a server gets the token only if it shows the remembered cluster ID without it.
  */
 import { formatAddress } from "../../base/address.ts";
 import { ipOf } from "../../base/hostPort.ts";
-import { ok, type Result } from "../../base/result.ts";
+import { joinMessages, t, textOf } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import { askableServers } from "../../observe/client/connection/listedServers.ts";
 import { isSameApi } from "../../observe/client/connection/secretOwners.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isSameId } from "../../view/pool/clusterIds.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
-import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, Way } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { attachPool } from "./attach.ts";
-import type { HttpAccess } from "./chooseSecret.ts";
+import { provedSpares } from "./spareAddresses.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
-
-/** Where an API is asked. */
-export type Way = Pick<AttachRequest, "seed"> & { readonly api: HttpAccess };
 
 export async function attachAtAnyServer(
   request: AttachRequest,
-  onMove: (way: Way) => void,
+  onMove?: (way: Way) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
   const attached = await attachPool(request);
   const problem = attached.ok ? attached.value.snapshot().reporters[0]?.problem : attached.error;
   const moved = problem !== undefined && isTransient(problem) ? await attachElsewhere(request) : undefined;
-  if (moved === undefined) return attached;
+  if (moved === undefined) return attached.ok ? attached : fail(withSilentSpares(attached.error, request));
 
   if (attached.ok) await attached.value.detach();
-  onMove(moved.way);
+  onMove?.(moved.way);
   return ok(moved.reader);
 }
 
-/** Undefined if no other server proves to be of the cluster, and gives its members. */
+function withSilentSpares(problem: PoolProblem, { spares }: AttachRequest): PoolProblem {
+  if (spares === undefined || !isTransient(problem)) return problem;
+  const more = t`No spare address answers and proves to be of this cluster.`;
+  return { ...problem, message: textOf(joinMessages([problem.message, more])) };
+}
+
+/** Undefined if no other address proves to be of the cluster, and gives its members. */
 export async function attachElsewhere(
   request: AttachRequest,
 ): Promise<{ way: Way; reader: PoolSource } | undefined> {
-  for (const way of await provedServers(request)) {
-    const attached = await attachPool({ ...request, ...way });
-    if (attached.ok && attached.value.snapshot().count > 0) return { way, reader: attached.value };
-    if (attached.ok) await attached.value.detach();
-  }
+  for (const findWays of [provedSpares, provedServers])
+    for (const way of await findWays(request)) {
+      const attached = await attachPool({ ...request, ...way });
+      if (attached.ok && attached.value.snapshot().count > 0) return { way, reader: attached.value };
+      if (attached.ok) await attached.value.detach();
+    }
   return undefined;
 }
 

@@ -29,7 +29,10 @@ export class ClusterFinder {
   private readonly peers: PeerGroups;
 
   constructor(
-    private readonly host: Pick<SessionHost<Session>, "areStoredAsOne" | "namedAs" | "wereApart"> = {},
+    private readonly host: Pick<
+      SessionHost<Session>,
+      "areStoredAsOne" | "namedAs" | "wereApart" | "comparedWithOthers"
+    > = {},
   ) {
     this.peers = new PeerGroups(host);
   }
@@ -59,7 +62,8 @@ export class ClusterFinder {
     return mains.map((main, at) => {
       const parts = clusters[at]?.slice(1) ?? [];
       const compared = found[real.findIndex(({ view }) => view === main.view)] ?? [];
-      return { main, parts, compared };
+      const ofNames = at === 0 && main.view !== undefined ? (this.host.comparedWithOthers?.() ?? []) : [];
+      return { main, parts, compared: [...compared, ...ofNames] };
     });
   }
 

@@ -22,13 +22,17 @@ export class PoolComparison {
   constructor(private readonly findMore?: (a: NamedPool, b: NamedPool) => Finding | undefined) {}
 
   /** The findings about each pool, in the same order. Both pools of a pair get the same one. */
-  update(pools: readonly NamedPool[], nowMs: number): FindingRow[][] {
+  update(
+    pools: readonly NamedPool[],
+    nowMs: number,
+    shouldBeApart: (a: NamedPool, b: NamedPool) => boolean = () => true,
+  ): FindingRow[][] {
     const before = this.pairs;
     this.pairs = new Map();
     const found = new Map(pools.map((pool): [NamedPool, FindingRow[]] => [pool, []]));
 
     for (const [at, a] of pools.entries())
-      for (const b of pools.slice(at + 1)) {
+      for (const b of pools.slice(at + 1).filter((each) => shouldBeApart(a, each))) {
         const key = `${a.view.info.id}\n${b.view.info.id}`;
         const compared = this.compare(a, b, before.get(key), nowMs);
         this.pairs.set(key, compared);

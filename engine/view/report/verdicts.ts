@@ -116,6 +116,11 @@ export function gapsIn(report: Report): Problem[] {
 export const CHECK_CODES = { healthy: 0, problem: 1, unknown: 2 } as const;
 export type CheckVerdict = keyof typeof CHECK_CODES;
 
+/** The exit code for several clusters. A problem that was seen outranks "can't tell". */
+export function worstCheckCode(codes: readonly number[]): number {
+  return codes.includes(CHECK_CODES.problem) ? CHECK_CODES.problem : Math.max(...codes);
+}
+
 /** The verdict of `check-pool`. Without `--fail-on`, a warning is "can't tell", unless it is about a merge. */
 export function toCheckVerdict(report: Report, failOn?: "error" | "warning"): CheckVerdict {
   const { status, unproved, survey } = report;

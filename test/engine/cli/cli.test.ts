@@ -28,6 +28,16 @@ it("begins a command's help with examples and its own options, and ends with the
   expect(connecting).toContain("--token-file");
 });
 
+it("shows the commands of daily work first, and all of them with help --all", async () => {
+  const commandsIn = async (...words: string[]): Promise<string[]> =>
+    (await run(...words)).stdout.match(/(?<=^ {2})[a-z][\w-]*/gm) ?? [];
+  expect((await commandsIn("--help")).join(" ")).toBe(
+    "connect check-pool dashboard observe accept history lint cluster firewall force-leave unmix",
+  );
+  expect(await commandsIn("help", "--all")).toEqual(expect.arrayContaining(["connect", "peers-json", "mcp"]));
+  expect((await run("rehears")).stderr).toContain("Did you mean rehearse?");
+});
+
 it("prints its version, and completes the words of each command", async () => {
   expect((await run("--version")).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
   const script = (await run("completion", "bash")).stdout;

@@ -3,23 +3,35 @@ import { hideSecrets } from "../../../base/hideSecrets.ts";
 import { jsonText } from "../../../base/json.ts";
 import { t } from "../../../base/message.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
-import { checkJson } from "../../../observe/check/checkJson.ts";
 import { checkReportText, pingHints } from "../../../observe/check/reportText.ts";
-import { idsIn } from "../../../view/pool/clusterIds.ts";
 import type { Hints } from "../../../view/report/inputs.ts";
-import { CHECK_CODES, toCheckVerdict } from "../../../view/report/verdicts.ts";
+import { CHECK_CODES, toCheckVerdict, worstCheckCode } from "../../../view/report/verdicts.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
-import { checkCluster, type CheckedCluster, type CheckPoolOptions } from "../../input/checkCluster.ts";
+import {
+  checkCluster,
+  reportJson,
+  type CheckedCluster,
+  type CheckPoolOptions,
+} from "../../input/checkCluster.ts";
+import { namedClusters } from "../../input/namedClusters.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { usualApis, type UsualApi } from "../../input/poolArguments.ts";
 import { exitWith, streams, terminalOf, warn } from "../../terminal.ts";
 
 export async function runCheckPool(
-  addresses: readonly string[],
-  options: CheckPoolOptions,
+  words: readonly string[],
+  typed: CheckPoolOptions,
   stopped: Promise<void>,
 ): Promise<number> {
+  const named = await namedClusters(words, typed);
+  if (!named.ok) return exitWith(2, named.error);
+  const [first, another] = named.value;
+  if (typed.all === true || another !== undefined)
+    return (await import("./checkNames.ts")).checkNames(named.value, typed, stopped);
+  if (first?.given.ok === false) return exitWith(2, first.given.error);
+
+  const { addresses, options } = first?.given.value ?? { addresses: words, options: typed };
   if (new Set(addresses).size < addresses.length)
     warn(t`the same address is given twice, so a peer that you meant may go unchecked`);
 
@@ -37,7 +49,7 @@ export async function runCheckPool(
   const codes = reports.map(
     (report) => CHECK_CODES[report === undefined ? "unknown" : toCheckVerdict(report, options.failOn)],
   );
-  return codes.includes(CHECK_CODES.problem) ? CHECK_CODES.problem : Math.max(...codes);
+  return worstCheckCode(codes);
 }
 
 function announce({ name }: UsualApi, isHeading: boolean): void {
@@ -62,9 +74,8 @@ async function printCheck(
   const hints = isJson ? {} : await hintsOf(checked.value, answering, options);
   const report = makeReport(readings, { ...hints, isOneLook: true });
   const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };
-  const ids = idsIn(readings.cluster?.pools.flatMap(({ view }) => view.raftAnswers ?? []));
   const text = isJson
-    ? jsonText(checkJson(run, report, ids))
+    ? jsonText(reportJson(checked.value, report))
     : hideSecrets(checkReportText(run, report, layout));
   streams().stdout.write(`${text}\n`);
   return report;

@@ -10,6 +10,7 @@ import {
   apiOptions,
   askServersOption,
   cidrOption,
+  clustersFileOption,
   formatOption,
   keyFileOption,
   kubeOptions,
@@ -43,6 +44,12 @@ export function addCommand(program: Command): void {
     .addOption(onePoolOption())
     .addOption(acceptOption())
     .addOption(stateDirOption())
+    .addOption(clustersFileOption())
+    .addOption(
+      new Option("--all", "check every named cluster, and print one row for each, the worst first").conflicts(
+        ["okToStop", "verbose"],
+      ),
+    )
     .option(
       "--federation",
       "also count the failed clients of Consul's other datacenters, for the exit code and leftovers=N",
@@ -66,20 +73,25 @@ export function addCommand(program: Command): void {
     )
     .option("--verbose", "also print all findings with their evidence, all pings, and the traffic")
     .addOption(formatOption())
-    .action(async (addresses: string[], options: StopOptions & { readonly okToStop?: boolean }) => {
-      if (options.wait !== undefined && options.okToStop !== true) {
-        process.exitCode = exitWith(2, "--wait needs --ok-to-stop");
-        return;
-      }
+    .action(checkPool);
+}
 
-      const run =
-        options.okToStop === true
-          ? (await import("./okToStop.ts")).runOkToStop
-          : (await import("./checkPool.ts")).runCheckPool;
-      process.exitCode = await untilStopped((stopped) => run(addresses, options, stopped), {
-        ignoresClosedOutput: true,
-      });
-    });
+async function checkPool(
+  addresses: string[],
+  options: StopOptions & { readonly okToStop?: boolean },
+): Promise<void> {
+  if (options.wait !== undefined && options.okToStop !== true) {
+    process.exitCode = exitWith(2, "--wait needs --ok-to-stop");
+    return;
+  }
+
+  const run =
+    options.okToStop === true
+      ? (await import("./okToStop.ts")).runOkToStop
+      : (await import("./checkPool.ts")).runCheckPool;
+  process.exitCode = await untilStopped((stopped) => run(addresses, options, stopped), {
+    ignoresClosedOutput: true,
+  });
 }
 
 /** In ms. A bare number is seconds, as with `unmix next --wait`. */

@@ -6,6 +6,7 @@ import { joinMessages, msg, t, textOf } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { now } from "../../../io/clock.ts";
 import { ApiPool } from "../../../io/network/api/apiPool.ts";
+import { apiOf } from "../../../io/network/access/apiAccess.ts";
 import { attachPool } from "../../../io/network/attach.ts";
 import {
   parseClusterAccess,
@@ -19,6 +20,8 @@ import type { CheckPoolOptions } from "../../input/checkCluster.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { LiveReadings } from "../../../view/report/inputs.ts";
 import { ClusterFolder } from "../../input/clusterFolder.ts";
+import { PoolWords } from "../../input/accessArguments.ts";
+import { oneCluster, type ClusterArguments } from "../../input/namedClusters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
@@ -39,10 +42,15 @@ const BETWEEN_CHECKS_MS = 2_000;
 const GIVE_SERVER = msg`--ok-to-stop needs the URL of one Consul or Nomad server, such as https://HOST:8501. Give the one that you want to stop`;
 
 export async function runOkToStop(
-  addresses: readonly string[],
-  given: StopOptions,
+  words: readonly string[],
+  typed: StopOptions,
   stopped: Promise<void>,
 ): Promise<number> {
+  const cluster = await oneCluster(words, typed);
+  const server = cluster.ok ? serverOf(cluster.value) : cluster;
+  if (!server.ok) return exitWith(2, server.error);
+
+  const { addresses, options: given } = server.value;
   if (given.format === "json")
     return exitWith(2, t`--ok-to-stop answers with its exit code and one sentence; leave out --format`);
   if (given.accept !== undefined) warn(t`note: --accept doesn't apply to --ok-to-stop`);
@@ -68,6 +76,22 @@ export async function runOkToStop(
     `${escapeControlChars(hideSecrets(t`${OPENINGS[verdict]} ${reasonOf(answer.value)}`))}\n`,
   );
   return EXIT_CODES[verdict];
+}
+
+/** A name will do only if it has one URL. With several, the answer might be about another server than the one that is stopped. */
+function serverOf(given: ClusterArguments<StopOptions>): Result<ClusterArguments<StopOptions>, string> {
+  const { named } = given.options;
+  if (named === undefined) return ok(given);
+
+  const urls = given.addresses.filter((address) => apiOf(address)?.http !== undefined);
+  const [url = "URL"] = urls;
+  if (!named.spares.get(url)?.length) return ok({ ...given, addresses: urls });
+
+  const { named: _named, ...options } = given.options;
+  const command = `lanekeeper check-pool ${new PoolWords(url, options).observing()} --ok-to-stop`;
+  return fail(
+    t`${named.name} has several addresses. Give the URL of the server that you want to stop, as in \`${command}\``,
+  );
 }
 
 /** Each check connects anew, so that nothing that the server said before its restart counts. */

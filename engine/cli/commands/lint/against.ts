@@ -7,20 +7,25 @@ import { createSession, type SessionOptions } from "../../../lint/session.ts";
 import { attachGuest } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/access/clusterAccess.ts";
 import { problemText } from "../../terminal.ts";
+import { oneCluster } from "../../input/namedClusters.ts";
 import { refusalOfApi } from "../../input/poolArguments.ts";
+import { attachOrSpare } from "../../input/spares.ts";
+import { apiOf } from "../../../io/network/access/apiAccess.ts";
+import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 
 export interface AgainstOptions {
-  /** For each pool, the gossip address of one member. */
+  /** For each pool, its name, or the gossip address of one member. */
   readonly addresses: readonly string[];
   readonly plane: "lan" | "wan";
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
   readonly via?: string | undefined;
+  readonly clustersFile?: string | undefined;
 }
 
 /** Compares seeds and keys with the pool's; the error says why the pool could not be seen. */
 export async function findAgainst(
-  { addresses, plane, keyFile, label, via }: AgainstOptions,
+  { addresses, ...typed }: AgainstOptions,
   texts: ReadonlyMap<string, string>,
   options: SessionOptions,
 ): Promise<Result<LintFinding[], string>> {
@@ -30,15 +35,9 @@ export async function findAgainst(
   const pools: LivePool[] = [];
   let atMs = 0;
   for (const address of new Set(addresses)) {
-    const request = await attachRequest(address, {
-      plane,
-      cidr: [],
-      via,
-      ...(keyFile === undefined ? {} : { keyFile }),
-      ...(label === undefined ? {} : { label }),
-    });
+    const request = await requestAt(address, typed);
     if (!request.ok) return request;
-    const attached = await attachGuest(request.value);
+    const attached = await (request.value.spares ? attachOrSpare : attachGuest)(request.value);
     if (!attached.ok) return fail(problemText(attached.error));
 
     const view = attached.value.snapshot();
@@ -49,4 +48,18 @@ export async function findAgainst(
 
   const { fleet, sourceOf } = createSession(texts, { ...options, rules: [] });
   return ok(liveFindings(fleet, pools, sourceOf, atMs));
+}
+
+async function requestAt(
+  word: string,
+  typed: Omit<AgainstOptions, "addresses">,
+): Promise<Result<AttachRequest, string>> {
+  const given = Object.entries(typed).filter(([, value]) => value !== undefined);
+  const cluster = await oneCluster([word], { ...Object.fromEntries(given), plane: typed.plane });
+  if (!cluster.ok) return cluster;
+
+  const address = cluster.value.addresses.find((each) => apiOf(each) === undefined);
+  return address === undefined
+    ? fail(`${word} has no gossip address. To add one, run \`lanekeeper connect ${word} --key-file FILE\``)
+    : attachRequest(address, { ...cluster.value.options, cidr: [] });
 }

@@ -1,6 +1,6 @@
 /** The options of `lanekeeper lint`. */
 import { Option, type Command } from "commander";
-import { planeOption, repeatable, LINT_FORMATS } from "../../options.ts";
+import { clustersFileOption, planeOption, repeatable, LINT_FORMATS } from "../../options.ts";
 import type { LintArguments } from "./prepareRun.ts";
 
 type GivenOptions = Omit<LintArguments, "places" | "show" | "format"> & {
@@ -46,12 +46,13 @@ export function addCommand(program: Command): void {
     )
     .option(
       "--against <host:port>",
-      "compare join addresses and keys with a live pool, which is read once, as a guest",
+      "compare join addresses and keys with a named cluster or a live pool, which is read once, as a guest",
     )
     .addOption(planeOption("with --against: which gossip pool uses that address"))
     .option("--key-file <file>", "with --against: file with gossip keys in base64, one per line")
     .option("--label <label>", "with --against: memberlist label of the pool")
     .option("--via <url>", "with --against: connect through ssh://HOST or socks5://HOST:PORT")
+    .addOption(clustersFileOption())
     .option("--stdin-filename <path>", "file name to use for standard input (default: by its content)")
     .action(async (places: string[], options: GivenOptions) => {
       const show = options.show ?? (options.format === "json" ? "information" : "warning");

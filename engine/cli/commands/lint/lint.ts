@@ -92,11 +92,15 @@ async function readBase({ root, texts }: Workspace, ref: string | undefined): Pr
 
 async function compareWithLivePool(
   { workspace, options }: LintRun,
-  { against, plane = "lan", keyFile, label, via }: LintArguments,
+  { against, plane = "lan", keyFile, label, via, clustersFile }: LintArguments,
 ): Promise<Result<readonly LintFinding[], string>> {
   if (against === undefined) return ok([]);
   const { findAgainst } = await import("./against.ts");
-  return findAgainst({ addresses: against, plane, keyFile, label, via }, workspace.texts, options);
+  return findAgainst(
+    { addresses: against, plane, keyFile, label, via, clustersFile },
+    workspace.texts,
+    options,
+  );
 }
 
 function reportMisuse({ stderr }: Pick<StandardStreams, "stderr">, message: string): 2 {

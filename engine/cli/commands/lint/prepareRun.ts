@@ -46,6 +46,7 @@ export interface LintArguments {
   readonly plane?: "lan" | "wan" | undefined;
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
+  readonly clustersFile?: string;
   readonly via?: string | undefined;
   /** Ask DNS for the names in join lists. */
   readonly resolve: boolean;

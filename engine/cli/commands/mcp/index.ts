@@ -4,12 +4,23 @@
  */
 import type { Command } from "commander";
 import type { McpAccess } from "./tools.ts";
-import { askServersOption, cidrOption, keyFileOption, planeOption, viaOption } from "../../options.ts";
+import {
+  askServersOption,
+  cidrOption,
+  clustersFileOption,
+  keyFileOption,
+  planeOption,
+  viaOption,
+} from "../../options.ts";
+import { exitWith } from "../../terminal.ts";
 
 export function addCommand(program: Command): void {
   program
     .command("mcp")
-    .argument("[pool...]", "pools that the assistant may ask about: HOST:PORT, or the URL of an HTTP API")
+    .argument(
+      "[pool...]",
+      "pools that the assistant may ask about: named clusters, or HOST:PORT and URLs of HTTP APIs",
+    )
     .description(
       "answer questions of an assistant over standard input and output (MCP); every tool only reads",
     )
@@ -24,7 +35,16 @@ export function addCommand(program: Command): void {
     )
     .option("--ca-file <file>", "CA certificate for https addresses, PEM")
     .addOption(planeOption("which gossip pool uses these addresses"))
+    .addOption(clustersFileOption())
     .action(async (addresses: string[], options: McpAccess) => {
+      const { namedClusters } = await import("../../input/namedClusters.ts");
+      const named = await namedClusters(addresses, options);
+      const wrong = named.ok ? named.value.map(({ given }) => given).find((given) => !given.ok) : named;
+      if (wrong !== undefined) {
+        process.exitCode = exitWith(2, wrong.error);
+        return;
+      }
+
       const { serveMcp } = await import("./server.ts");
       await serveMcp(addresses, options);
     });

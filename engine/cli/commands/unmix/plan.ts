@@ -13,7 +13,8 @@ import { kindTitle } from "../../../remediate/runbook/screens/runbookText.ts";
 import { actionKey } from "../../../remediate/runbook/state/step.ts";
 import { runbookOf } from "../../../remediate/runbook/steps/index.ts";
 import { openingText } from "../../../remediate/runbook/screens/stepText.ts";
-import { readCase, sourcesOf, type CaseSourceOptions } from "../../input/rosterSource.ts";
+import { withoutSpares } from "../../input/namedClusters.ts";
+import { readCase, sourcesOf, withNamedSource, type CaseSourceOptions } from "../../input/rosterSource.ts";
 import { exitWith, terminalOf, warn } from "../../terminal.ts";
 import { rememberAccess, typedAccess, withKubeContext } from "./access.ts";
 import { FirstApi } from "./firstApi.ts";
@@ -25,7 +26,11 @@ export interface PlanOptions extends CaseSourceOptions {
   readonly output: string;
 }
 
-export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promise<number> {
+export function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promise<number> {
+  return withNamedSource(options, (given) => plan(withoutSpares(given), nowMs));
+}
+
+async function plan(options: PlanOptions, nowMs: number): Promise<number> {
   const { output } = options;
   if (hasRunbook(output))
     return exitWith(

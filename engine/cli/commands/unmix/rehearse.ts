@@ -23,6 +23,7 @@ import { ruleSetOf } from "../../../remediate/runbook/commands/ruleSet.ts";
 import type { Plane } from "../../../view/pool/poolView.ts";
 import { prepareReading } from "../lint/prepareRun.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
+import { oneCluster, withoutSpares } from "../../input/namedClusters.ts";
 import { readCase } from "../../input/rosterSource.ts";
 import { exitWith, warn, type CommandProblem } from "../../terminal.ts";
 
@@ -87,7 +88,13 @@ async function caseOf(
   }
   if (from === undefined || a === undefined || b === undefined)
     return fail({ code: 2, text: "name a runbook's folder, or --from, --a and --b" });
-  return readCase({ ...rest, from, a, b }, Date.now());
+
+  const cluster = await oneCluster([from].flat(), rest);
+  if (!cluster.ok) return fail({ code: 2, text: cluster.error });
+  return readCase(
+    { ...withoutSpares(cluster.value.options), from: cluster.value.addresses, a, b },
+    Date.now(),
+  );
 }
 
 async function whatIfOf(

@@ -53,6 +53,8 @@ export interface NamedAccess {
   readonly name: string;
   /** How a printed command reaches this cluster: its name, and the options that were typed beside it. */
   readonly words: string;
+  /** Of the pool that those words reach. */
+  readonly plane: Plane;
   /** For each address that is read, those that may stand in for it. */
   readonly spares: ReadonlyMap<string, readonly string[]>;
   readonly clusterId: ClusterId | undefined;
@@ -69,10 +71,11 @@ export interface ClusterAccess {
   readonly plane: Plane;
   readonly asksServers: boolean | undefined;
   readonly environment: PoolInfo["environment"];
+  readonly named?: NamedAccess | undefined;
 }
 
 /** An API with its CA and token, or a gossip address with its keys and label. */
-type Way = (ApiTarget | GossipAddress) & Pick<AttachRequest, "testCluster">;
+type Way = (ApiTarget | GossipAddress) & Pick<AttachRequest, "testCluster" | "spares">;
 
 interface GossipAddress extends Pick<
   AttachRequest,
@@ -115,8 +118,9 @@ export async function parseClusterAccess(
   const ways: Way[] = [];
   for (const place of all) {
     const way = await parseWay(place, { ...shared, ...(urls.length > 1 && { isUnpaired: true }) }, variables);
-    if (!way.ok) return way;
-    ways.push(way.value);
+    const whole = way.ok ? await withSpares(way.value, place, shared) : way;
+    if (!whole.ok) return whole;
+    ways.push(whole.value);
   }
   if (ways.length === 0) return fail(NAME_A_POOL);
 
@@ -137,7 +141,29 @@ export async function parseClusterAccess(
     plane: options.plane,
     asksServers: options.askServers,
     environment: options.environment ?? "unknown",
+    named: options.named,
   });
+}
+
+async function withSpares(
+  first: Way,
+  place: AgentLocation,
+  options: PoolAccess,
+): Promise<Result<Way, string>> {
+  const { spares, clusterId } = options.named ?? {};
+  const addresses = (typeof place === "string" && spares?.get(place)) || [];
+  if (addresses.length === 0) return ok(first);
+
+  const all = [first];
+  for (const address of addresses) {
+    const way = await parseWay(address, { ...options, commandApis: [], isUnpaired: true }, {});
+    if (!way.ok) return way;
+    all.push(way.value);
+  }
+  const ways = all.map((way) =>
+    way.api ? { seed: way.seed, api: way.api } : { seed: way.seed, seedMember: way.seedMember },
+  );
+  return ok({ ...first, spares: { ways, clusterId } });
 }
 
 /** The APIs of Consul, Nomad and Serf among several addresses. A test cluster's is left out, since it owns no secret. */

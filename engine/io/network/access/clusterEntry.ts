@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { parseCidr, parseHostPort } from "../../../base/address.ts";
+import { groupBy } from "../../../base/collections.ts";
 import { looksLikeIp } from "../../../base/hostPort.ts";
 import { series, t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -14,9 +15,10 @@ import { splitMember } from "../../../observe/client/connection/tunnels.ts";
 import { parseKubeTarget } from "../../../observe/client/kubernetes/kubeTarget.ts";
 import { parseApiUrl } from "../../../protocol/products/apiUrl.ts";
 import type { ClusterId } from "../../../view/pool/clusterIds.ts";
+import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import { homeFolder } from "../../files/stateFolder.ts";
 import { apiOf } from "./apiAccess.ts";
-import type { PoolAccess } from "./clusterAccess.ts";
+import { parseClusterAccess, requestsOf, type PoolAccess } from "./clusterAccess.ts";
 
 export interface ClusterEntry extends Partial<
   Omit<PoolAccess, "http" | "rpc" | "isUnpaired" | "commandApis" | "mcpPools" | "named">
@@ -75,6 +77,32 @@ export const NAME_FORM = "begin with a letter or a digit, and use only those, -,
 /** Whether a cluster could have this name. No address with a port has that form, and no path. */
 export function isClusterName(word: string): boolean {
   return /^[\p{L}\d][\p{L}\p{M}\w.-]{0,62}$/u.test(word) && !looksLikeIp(word);
+}
+
+/** The arguments for `parseClusterAccess`. `words` are for printed commands. */
+export function entryAccess(
+  name: string,
+  { addresses = [], clusterId, ...options }: ClusterEntry,
+  words = name,
+): { readonly addresses: string[]; readonly options: Partial<PoolAccess> } {
+  const kinds = groupBy(addresses, (address) => Object.keys(apiOf(address) ?? {}).join());
+  const spares = new Map([...kinds.values()].map(([first = "", ...others]) => [first, others]));
+  const named = { name, words, plane: options.plane ?? "lan", spares, clusterId };
+  return { addresses: [...spares.keys()], options: { ...options, named } };
+}
+
+export async function entryRequests(
+  name: string,
+  entry: ClusterEntry,
+): Promise<Result<AttachRequest[], string>> {
+  const { addresses, options } = entryAccess(name, entry);
+  const access = await parseClusterAccess(addresses, { plane: "lan", cidr: [], ...options });
+  return access.ok ? ok(requestsOf(access.value)) : access;
+}
+
+/** It still says where the cluster is, also to a user who can't read its secrets. */
+export function withoutFiles(entry: ClusterEntry): ClusterEntry {
+  return Object.fromEntries(Object.entries(entry).filter(([field]) => !field.endsWith("File")));
 }
 
 /** One key with its value, as a part of an entry. `folder` is the base of relative paths. */

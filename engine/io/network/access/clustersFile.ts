@@ -8,7 +8,7 @@ import { newerFormat } from "../../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { requireText } from "../../files/decodeText.ts";
 import { reasonOf } from "../../files/fileReason.ts";
-import { usualConfigFolder } from "../../files/stateFolder.ts";
+import { usualClustersFile } from "../../files/stateFolder.ts";
 import { entryFault, isClusterName, NAME_FORM, readSetting, type ClusterEntry } from "./clusterEntry.ts";
 
 export interface ClustersFile {
@@ -26,9 +26,13 @@ interface WrittenKey {
 const VERSION = 1;
 const BYTES_MAX = 1_048_576;
 
-export function usualClustersFile(): string {
-  return path.join(usualConfigFolder(), "clusters.yaml");
-}
+/** The failsafe schema reads every value as text, so the label 010 stays as it is. */
+export const YAML_OPTIONS = {
+  schema: "failsafe",
+  merge: true,
+  uniqueKeys: false,
+  prettyErrors: false,
+} as const;
 
 /** `given` is `--clusters-file`, and must exist. Without the usual file, there are no names. */
 export async function readClustersFile(given?: string): Promise<Result<ClustersFile, string>> {
@@ -50,12 +54,10 @@ async function readClustersText(file: string): Promise<Result<string, string>> {
   }
 }
 
-async function parseClusters(text: string, file: string): Promise<Result<ClustersFile, string>> {
+export async function parseClusters(text: string, file: string): Promise<Result<ClustersFile, string>> {
   const { isMap, isNode, isScalar, LineCounter, parseDocument } = await import("yaml");
   const lineCounter = new LineCounter();
-  // The failsafe schema reads every value as text, so the label 010 stays as it is.
-  const options = { schema: "failsafe", merge: true, uniqueKeys: false, prettyErrors: false } as const;
-  const document = parseDocument(text, { ...options, lineCounter });
+  const document = parseDocument(text, { ...YAML_OPTIONS, lineCounter });
   const at = (offset: number, fault: string): string =>
     t`${file}, line ${lineCounter.linePos(offset).line}: ${fault}`;
   const keyOf = (node: unknown): WrittenKey => ({

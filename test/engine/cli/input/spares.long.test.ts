@@ -23,7 +23,7 @@ it("a watch whose server goes reads another, and gives the token to no stranger 
   await printed(watcher, /Merges/);
   fra.kill("fra-3");
 
-  expect(await printed(watcher, /so this watch reads (\S+)/)).toBe(spare);
+  expect(await printed(watcher, /so Lanekeeper reads (\S+)/)).toBe(spare);
   expect(ams.paths).not.toEqual([]);
   expect([...ams.tokens]).toEqual([]);
 

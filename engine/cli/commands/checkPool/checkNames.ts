@@ -1,0 +1,120 @@
+/** `check-pool --all`, or with several names: checks the clusters at the same time, and prints one row for each. */
+import { Writable } from "node:stream";
+import type { Block } from "../../../base/document.ts";
+import { hideSecrets } from "../../../base/hideSecrets.ts";
+import { jsonText } from "../../../base/json.ts";
+import { t } from "../../../base/message.ts";
+import type { Result } from "../../../base/result.ts";
+import { toTerminal } from "../../../base/terminal.ts";
+import {
+  clusterRow,
+  rowFacts,
+  unreadRow,
+  worstFirst,
+  type ClusterRow,
+} from "../../../incidents/clusterRows.ts";
+import { makeReport, type Readings } from "../../../judge/makeReport.ts";
+import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
+import { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
+import type { FindingRow } from "../../../view/pool/poolView.ts";
+import { CHECK_CODES, toCheckVerdict, worstCheckCode } from "../../../view/report/verdicts.ts";
+import {
+  checkCluster,
+  reportJson,
+  type CheckedCluster,
+  type CheckPoolOptions,
+} from "../../input/checkCluster.ts";
+import type { NamedCluster } from "../../input/namedClusters.ts";
+import { redirectedStreams, streams, terminalOf } from "../../terminal.ts";
+
+interface CheckedName {
+  readonly name: string;
+  /** What a command needs to reach this cluster. Undefined for a bad entry. */
+  readonly words?: string | undefined;
+  readonly checked: Result<CheckedCluster, string>;
+}
+
+interface CheckedRow extends ClusterRow, Pick<CheckedName, "words"> {
+  readonly verdict: keyof typeof CHECK_CODES;
+  readonly check?: unknown;
+}
+
+export async function checkNames(
+  clusters: readonly NamedCluster<CheckPoolOptions>[],
+  { format, failOn }: CheckPoolOptions,
+  stopped: Promise<void>,
+): Promise<number> {
+  const all = await Promise.all(clusters.map((cluster) => checkQuietly(cluster, stopped)));
+
+  const comparison = new NameComparison();
+  for (const { name, words = name, checked } of all) {
+    const view = checked.ok ? checked.value.readings.cluster?.own : undefined;
+    comparison.add(name, () => view && { view, source: `--from ${words}` });
+  }
+
+  const rows = worstFirst(
+    all.map(({ name, words, checked }): CheckedRow => {
+      if (!checked.ok) return { ...unreadRow(name, checked.error), verdict: "unknown" };
+      const readings = withCompared(checked.value.readings, comparison.findingsOf(name, Date.now()));
+      const report = makeReport(readings, { isOneLook: true });
+      const check = format === "json" ? reportJson(checked.value, report) : undefined;
+      return { ...clusterRow(name, report), words, verdict: toCheckVerdict(report, failOn), check };
+    }),
+  );
+
+  streams().stdout.write(format === "json" ? `${jsonText(rowsJson(rows))}\n` : hideSecrets(rowsText(rows)));
+  return worstCheckCode(rows.map(({ verdict }) => CHECK_CODES[verdict]));
+}
+
+/** The notes of several checks would be mixed, and wouldn't say whose they are. The check of one name prints them. */
+async function checkQuietly(
+  { name, given }: NamedCluster<CheckPoolOptions>,
+  stopped: Promise<void>,
+): Promise<CheckedName> {
+  if (!given.ok) return { name, checked: given };
+
+  const { addresses, options } = given.value;
+  const { stdin, stdout } = streams();
+  const stderr = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const checked = await redirectedStreams.run({ stdin, stdout, stderr }, () =>
+    checkCluster(addresses, options, stopped),
+  );
+  return { name, words: options.named?.words, checked };
+}
+
+function withCompared(readings: Readings, compared: readonly FindingRow[]): Readings {
+  const [own, ...others] = readings.cluster?.pools ?? [];
+  if (own === undefined || compared.length === 0) return readings;
+  return { ...readings, cluster: new WholeCluster({ ...own, compared }, others) };
+}
+
+function rowsText(rows: readonly CheckedRow[]): string {
+  const nowMs = Date.now();
+  const width = Math.max(...rows.map(({ name }) => name.length));
+  const lines = rows.map((row): Block => {
+    const [, members] = rowFacts(row, nowMs);
+    const text = members === "" ? row.headline : t`${row.headline} (${members})`;
+    return { kind: "marked", mark: row.status, name: row.name.padEnd(width + 1), texts: [text] };
+  });
+
+  const { words } = rows.find((row) => row.status !== "ok" && row.words !== undefined) ?? {};
+  const next: Block[] =
+    words === undefined
+      ? []
+      : [{ kind: "paragraph", texts: [t`For the whole report, run \`lanekeeper check-pool ${words}\`.`] }];
+  return toTerminal([lines, next], terminalOf(streams().stdout));
+}
+
+/** The published shape; `version` grows when it changes. */
+function rowsJson(rows: readonly CheckedRow[]): unknown {
+  return {
+    version: 1,
+    clusters: rows.map(({ name, verdict, status, headline, check }) => ({
+      name,
+      verdict,
+      status,
+      headline,
+      check,
+    })),
+  };
+}

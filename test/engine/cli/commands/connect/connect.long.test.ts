@@ -1,0 +1,113 @@
+/** Named clusters as a user has them: `connect`, and then other commands with the name. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { User } from "../../../../promises/user.ts";
+import { LOOPBACK } from "../../../../support/agents/loopback.ts";
+import { StandInCluster } from "../../../../support/standInCluster.ts";
+
+let user: User;
+let fra: StandInCluster;
+let ams: StandInCluster;
+let urls: [string, string, string];
+
+const run = (line: string, variables = {}) =>
+  user.run(`lanekeeper() { command lanekeeper "$@" --clusters-file names.yaml; }; ${line}`, variables);
+const saved = (): string => readFileSync(`${user.folder}/names.yaml`, "utf8");
+const save = (text: string): void => writeFileSync(`${user.folder}/names.yaml`, text);
+const entry = (name: string, ...addresses: string[]): string =>
+  `${name}:\n  addresses: [${addresses.join(", ")}]\n  token-file: token.txt\n  cluster-id: aaaaaaaa-2222-3333-4444-555555555555\n`;
+
+/** An agent of ams answers at the address of fra-2. */
+beforeEach(async () => {
+  user = new User();
+  onTestFinished(() => user.leave());
+  [fra, ams] = [new StandInCluster("fra", `${LOOPBACK}.1`), new StandInCluster("ams", `${LOOPBACK}.2`)];
+  fra.meshId = "aaaaaaaa-2222-3333-4444-555555555555.consul";
+  ams.meshId = "bbbbbbbb-2222-3333-4444-555555555555.consul";
+  writeFileSync(`${user.folder}/token.txt`, fra.token);
+
+  const first = await fra.serve("fra-1");
+  const port = Number(new URL(first).port);
+  urls = [
+    first,
+    await ams.serve("ams-1", fra.agent("fra-2").ip, port),
+    await fra.serve("fra-3", undefined, port),
+  ];
+});
+
+it("saves only spares that prove to be of the cluster, and prints the command that saves a variable's token", async () => {
+  const variables = { CONSUL_HTTP_ADDR: urls[0], CONSUL_HTTP_TOKEN: fra.token };
+  const { code, out, err } = await run("lanekeeper connect prod --yes", variables);
+  expect(code, err).toBe(0);
+  expect(saved()).toContain(`addresses: [${urls[0]}, ${urls[2]}]\n  cidr: [${LOOPBACK}.1.0/24]\n`);
+  expect(saved() + out + err).not.toContain(fra.token);
+  expect([...ams.tokens]).toEqual([]);
+
+  const saveToken = /\(umask.*/.exec(out)?.[0] ?? "false";
+  const checked = await run(`${saveToken} && lanekeeper check-pool prod`, { CONSUL_HTTP_TOKEN: fra.token });
+  expect([checked.code, checked.out.split("\n")[0]], checked.err).toEqual([0, "[ OK ] fra is healthy"]);
+});
+
+it("saves nothing without an answer to its question, or while a merge is suspected", async () => {
+  save("# none\n");
+  const unasked = await run(`lanekeeper connect prod ${urls[0]} --token-file token.txt`);
+  expect([unasked.code, unasked.out]).toEqual([2, expect.stringContaining(`${LOOPBACK}.1.0/24`)]);
+
+  fra.agents.push(
+    ...new StandInCluster("fra", `${LOOPBACK}.3`).agents.map((each) => ({
+      ...each,
+      name: `other-${each.name}`,
+      raft: "removed" as const,
+    })),
+  );
+  const merged = await run(`lanekeeper connect prod ${urls[0]} --token-file token.txt --yes`);
+  expect([merged.code, merged.err]).toEqual([1, expect.stringContaining("members of another cluster")]);
+  expect(saved()).toBe("# none\n");
+});
+
+it("reads a spare when the first address is dead, and gives the token to none of another cluster", async () => {
+  save(entry("prod", ...urls));
+  fra.kill("fra-1");
+  fra.agent("fra-1").raft = "removed";
+  fra.agent("fra-3").raft = "leader";
+
+  const { code, out, err } = await run("lanekeeper check-pool prod");
+  expect([code, out, err]).toEqual([
+    1,
+    expect.stringContaining("fra-1"),
+    expect.stringContaining(`reads ${urls[2]}`),
+  ]);
+  expect([...ams.tokens]).toEqual([]);
+
+  const exact = await run("lanekeeper peers-json prod; lanekeeper check-pool prod --ok-to-stop");
+  expect(exact.out).toBe("");
+  expect(exact.err).toMatch(/uses no spare[^]*Give the URL of the server that you want to stop/);
+});
+
+it("prints one row for each name, and takes two names for one pool as a merge", async () => {
+  save(`${entry("prod", urls[0])}bad:\n  token: x\n`);
+  const { code, out } = await run("lanekeeper check-pool --all");
+  expect([code, out]).toEqual([
+    2,
+    expect.stringMatching(/\[ \?\? \] bad .* line 6: .*\n +\[ OK \] prod +fra is healthy/),
+  ]);
+
+  save(entry("prod", urls[0]) + entry("staging", urls[2]));
+  const both = await run("lanekeeper check-pool prod staging --format json");
+  const merged = { verdict: "problem", check: { assessment: { outcome: "merged" } } };
+  expect([both.code, JSON.parse(both.out)]).toMatchObject([1, { clusters: [merged, merged] }]);
+});
+
+it("accepts a condition for a name that no watcher has used, and completes names", async () => {
+  save(entry("prod", urls[0]));
+  fra.agents.push({ name: "web-1", ip: `${LOOPBACK}.1.9`, datacenter: "fra", status: "failed" });
+  const { out } = await run("lanekeeper accept prod web-1 && lanekeeper check-pool prod");
+  expect(out).toContain("Accepted: the absence of web-1.");
+
+  const tab =
+    'eval "$(lanekeeper completion bash)"; COMP_WORDS=(lanekeeper accept pr); COMP_CWORD=2; _lanekeeper; echo $COMPREPLY';
+  const completed = await user.run(
+    `mkdir lanekeeper && cp names.yaml lanekeeper/clusters.yaml && XDG_CONFIG_HOME=$PWD bash -c '${tab}'`,
+  );
+  expect(completed.out).toBe("prod\n");
+});
