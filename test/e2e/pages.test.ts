@@ -64,7 +64,7 @@ async function open(
   const view = pushes.find((push) => push.kind === "snapshot")?.view ?? merged;
   const done = () => Promise.resolve();
   const handlers = {
-    ...sheetHandlers({ whole: wholeOf(view), report: reportOn(view) }),
+    ...sheetHandlers({ whole: wholeOf(view), report: reportOn(view) }, {}),
     history: () => Promise.resolve(null),
     agentMetrics: () => Promise.resolve({ kind: "unknown", reason: "No agent's API is read." } as const),
     wireMessages: () =>

@@ -8,6 +8,7 @@ const FOLDERS = [
   ".vscode-test/agents/platforms/bin",
   ".vscode-test/agents/deployment/bin",
   ".vscode-test/agents/prometheus/usr/bin",
+  ".vscode-test/agents/nginx/usr/sbin",
   ...(process.env["PATH"] ?? "").split(":"),
 ];
 

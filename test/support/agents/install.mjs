@@ -105,6 +105,7 @@ function installPlatforms() {
   return (
     unpacked(suiteHere(), ".vscode-test/agents/prometheus", "prometheus") &&
     unpacked(suiteHere(), ".vscode-test/agents/seccomp", "python3-seccomp") &&
+    unpacked(suiteHere(), ".vscode-test/agents/nginx", "nginx") &&
     installFromConda(".vscode-test/agents/platforms", ...names) &&
     installFromConda(".vscode-test/agents/deployment", ...deployment)
   );

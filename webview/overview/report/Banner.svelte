@@ -13,6 +13,7 @@
   import { t, textOf } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS, TONE_KINDS } from "../signs.ts";
+  import { IS_BROWSER } from "../../vscodeApi.ts";
   import { furtherProblems, leadIn, mainButtonOf, secondLine, withoutCommand } from "./banner.ts";
   import { kindOf } from "./checkMarks.ts";
   import MainButtons from "./MainButtons.svelte";
@@ -52,6 +53,9 @@
   type Opened = "step" | "further" | undefined;
   let opened = $state<Opened>();
   const hasStep = $derived(leadIn(report) !== undefined && (report.step.length > 0 || main === "question"));
+  /** A browser has no button for these, so it leads to the advice, which has the command. */
+  const NEEDS_EDITOR = ["question", "merge", "finding", "setKey"];
+  const isStepMain = $derived(main === "step" || (IS_BROWSER && hasStep && NEEDS_EDITOR.includes(main)));
   const hasFurther = $derived(further.length + notes.length > 0);
   // A drawer whose news is over must not spring open with the next news.
   $effect(() => {
@@ -81,7 +85,7 @@
       {/if}
     </p>
     <p class="banner-links">
-      {#if hasStep && main !== "step"}<Button label={t`What to Do`} look="link" {...toggles("step")} />{/if}
+      {#if hasStep && !isStepMain}<Button label={t`What to Do`} look="link" {...toggles("step")} />{/if}
       {#if hasFurther}
         <Button
           label={
@@ -96,7 +100,7 @@
       {/if}
     </p>
     <div class="banner-buttons">
-      {#if main === "step"}
+      {#if isStepMain}
         <Button label={t`What to Do`} look="tool" class="is-primary" {...toggles("step")} />
       {:else}
         <MainButtons {main} {report} {whole} />

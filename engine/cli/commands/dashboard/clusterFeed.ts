@@ -1,6 +1,7 @@
 /** Keeps one browser page of a cluster current: first with all of it, and then with what has changed. */
 import type { PoolInfo } from "../../../view/pool/poolView.ts";
 import type { EarlierPings } from "../../../view/report/inputs.ts";
+import type { AllowFormat } from "../../../view/separation/commandSheet.ts";
 import { FederationFeed } from "../../../../webview/feeds/federationFeed.ts";
 import { PoolFeed } from "../../../../webview/feeds/poolFeed.ts";
 import { StatusFeed } from "../../../../webview/feeds/statusFeed.ts";
@@ -8,7 +9,14 @@ import type { Push, ShownResult } from "../../../../webview/protocol.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import { shownInfo, type ShownCluster } from "./shownCluster.ts";
 
+/** The formats of firewall rules that a page has chosen last. */
+export interface LastFormats {
+  allow?: AllowFormat;
+  block?: string;
+}
+
 export class ClusterFeed {
+  readonly lastFormats: LastFormats = {};
   private pool:
     | { readonly reader: LocalSession["reader"]; readonly info: PoolInfo; readonly feed: PoolFeed }
     | undefined;

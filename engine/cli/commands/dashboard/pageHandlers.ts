@@ -14,7 +14,7 @@ import type { Handlers } from "../../../../webview/protocol.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import type { ReadCluster } from "../../input/readCluster.ts";
 import { acceptInBrowser } from "./acceptances.ts";
-import type { ClusterFeed } from "./clusterFeed.ts";
+import type { ClusterFeed, LastFormats } from "./clusterFeed.ts";
 import type { HealthChecks } from "./healthChecks.ts";
 import type { ShownCluster } from "./shownCluster.ts";
 
@@ -53,21 +53,24 @@ export function pageHandlers(
       );
     },
     closeResult: () => Promise.resolve(feed.closeResult()),
-    ...(whole && sheetHandlers({ whole, report })),
+    ...(whole && sheetHandlers({ whole, report }, feed.lastFormats)),
   };
 }
 
 /** These only make commands and rules for the user to copy. */
-export function sheetHandlers({ whole, report }: ReadCluster): Partial<Handlers> {
+export function sheetHandlers({ whole, report }: ReadCluster, last: LastFormats): Partial<Handlers> {
   return {
     cleanUpCommands: ({ members }) => Promise.resolve(membersSheet(whole, report, members)),
-    allowRules: async ({ format = ALLOW_FORMATS[0], ...asked }) =>
-      (await hasOpenRunbook())
-        ? refuse(t`./unmix has an open runbook. Finish it before you open ports.`)
-        : portsSheet({ whole, report, addressTowards }, { ...asked, format }),
+    allowRules: async (asked) => {
+      if (await hasOpenRunbook())
+        return refuse(t`./unmix has an open runbook. Finish it before you open ports.`);
+      last.allow = asked.format ?? last.allow ?? ALLOW_FORMATS[0];
+      return portsSheet({ whole, report, addressTowards }, { ...asked, format: last.allow });
+    },
     previewRules: (asked) => {
       const view = whole.completed(whole.own);
-      const format = firewallFormatOf(asked.format ?? "") ?? FIREWALL_FORMATS[0];
+      last.block = asked.format ?? last.block ?? "";
+      const format = firewallFormatOf(last.block) ?? FIREWALL_FORMATS[0];
       const choices = { scope: "gossip" as const, ...asked, format };
       return Promise.resolve(previewRules(view, requestedSides(view, asked), choices, CAREFUL).preview);
     },
