@@ -24,7 +24,10 @@ const COMMANDS: Readonly<Record<string, Group>> = {
       () => import("./commands/checkPool/index.ts"),
     ],
     observe: ["show the members of a pool without joining it", () => import("./commands/observe/index.ts")],
-    dashboard: ["show a pool in a browser", () => import("./commands/dashboard/index.ts")],
+    dashboard: [
+      "show clusters in a browser, and page for them",
+      () => import("./commands/dashboard/index.ts"),
+    ],
     accept: ["tell a cluster's watcher what you already know", () => import("./commands/accept.ts")],
     history: ["list what a cluster's watcher has seen", () => import("./commands/history.ts")],
   },

@@ -17,7 +17,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper observe --webhook http://10.9.0.3:9093 --webhook-format alertmanager --webhook-test",
   ],
   dashboard: [
-    "lanekeeper dashboard 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
+    "lanekeeper dashboard prod staging",
+    "lanekeeper dashboard --all --webhook --metrics 9461 --public-url https://ops.example.com/lanes",
     "lanekeeper dashboard http://127.0.0.1:8500 10.1.0.4:8301 --federation --cidr 10.0.0.0/14",
     "lanekeeper dashboard --cluster",
   ],

@@ -62,7 +62,8 @@
       {#each plain ?? [{ place: "", lines }] as each, at (at)}
         <div>
           {#if each.place !== ""}<p class="quiet">{each.place}</p>{/if}
-          <pre>{each.lines.join("\n")}</pre>
+          <!-- svelte-ignore a11y_no_noninteractive_tabindex (long rules scroll) -->
+          <pre tabindex={plain === undefined ? undefined : 0}>{each.lines.join("\n")}</pre>
         </div>
       {/each}
     </div>
