@@ -19,7 +19,13 @@ import { msg } from "../base/message.ts";
 import type { Background, Condition } from "../view/report/background.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
-import { isAboutArrival, isOrWasMerge, type Problem, type Report } from "../view/report/report.ts";
+import {
+  isAboutArrival,
+  isOrWasMerge,
+  isWordOfCutOffAgent,
+  type Problem,
+  type Report,
+} from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { fullName, whereIs } from "../view/kinds/subject.ts";
 import { LISTED_MS } from "../view/members/timings.ts";
@@ -127,7 +133,7 @@ export function track(
       (earlier.some((each) => each.isAftermath) || followsRepair(problem, symptom, incidents, report));
     const isStaleList =
       mayBeStaleList(symptom) &&
-      (earlier.some((each) => each.isStaleList) || wasAskedAgentCutOff(problem, incidents));
+      (earlier.some((each) => each.isStaleList) || wasAskedAgentCutOff(problem, incidents, report));
     if (
       nowMs - sinceMs <
       (isAftermath || isStaleList ? WAIT_MS.aftermath : waitFor(problem, symptom, joined, report))
@@ -163,9 +169,12 @@ export function track(
   };
 }
 
-/** Of the problems that join one incident at once, only the first is announced. That must not be a lesser one. */
+/**
+ * Of the problems that join one incident at once, only the first is announced. That must not be a lesser one, nor come
+ * before the cut that explains it.
+ */
 function outagesFirst(problems: readonly Problem[]): Problem[] {
-  const outages = problems.filter((problem) => isOutage(symptomOf(problem)));
+  const outages = problems.filter((problem) => isOutage(symptomOf(problem)) && !isWordOfCutOffAgent(problem));
   return [...new Set([...outages, ...problems])];
 }
 

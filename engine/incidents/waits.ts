@@ -76,16 +76,23 @@ export function followsRepair(
 
 /** Whether an agent with outdated lists would report this symptom: members seem down, or other datacenters unreachable. */
 export function mayBeStaleList({ kind }: Symptom): boolean {
-  return kind === "serversDown" || kind === "forwardingFails" || isWaveKind(kind);
+  return ["serversDown", "forwardingFails", "wanUnreachable"].includes(kind) || isWaveKind(kind);
 }
 
 /**
  * Whether an open incident says that the agent whose API we ask is cut off, or doesn't follow the leader. That agent's
  * lists stay wrong for a minute or two after the repair.
  */
-export function wasAskedAgentCutOff({ live }: Problem, incidents: readonly Incident[]): boolean {
+export function wasAskedAgentCutOff(
+  { live }: Problem,
+  incidents: readonly Incident[],
+  { whole }: Report,
+): boolean {
+  // An agent gives its WAN list too, but is asked about Raft only with its LAN list.
+  const isWanList = live?.view.info.plane === "wan" && live.view.info.attach === "api";
+  const view = isWanList ? whole?.own : live?.view;
   // Only an answer from an API has a `proof` (a test request to the leader), so these are the agents whose APIs we ask.
-  const asked = (live?.view.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
+  const asked = (view?.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
   return incidents
     .flatMap(({ symptoms }) => symptoms)
     .some(

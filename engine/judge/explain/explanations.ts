@@ -328,4 +328,14 @@ export const EXPLANATIONS: readonly Explanation[] = [
   // An agent passes some of our requests, such as the one for peerings, to any server. They hang if that one is unreachable.
   { causes: ["notFollowing"], effects: ["gap"], share: "source", keepsRow: true },
   { causes: LEADERLESS, effects: ["clientsDown", "networkDown"], share: "datacenter", keepsRow: true },
+
+  // An agent that is cut off from its own datacenter is no witness for the others, and hears of no new server.
+  {
+    causes: ["cutOff"],
+    effects: ["datacenterCut", "forwardingFails", "wanUnreachable", "raftStranger"],
+    share: "askedAgent",
+    keepsRow: true,
+  },
+  // The last server of a datacenter is alone in the WAN pool as soon as the other datacenters are lost too.
+  { causes: ["quorumLost"], effects: ["cutOff"], share: "lanToWan", keepsRow: true },
 ];

@@ -13,7 +13,7 @@ import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { isDoubt } from "../../view/kinds/problemKinds.ts";
 import { areOneCut, whereIs, withoutDatacenter } from "../../view/kinds/subject.ts";
 import { memberName } from "../../view/pool/poolView.ts";
-import type { Reason } from "../reason.ts";
+import { fullNamesIn, type Reason } from "../reason.ts";
 import { areAllExcused, isExcused, isSplitAlongSides } from "./alongSides.ts";
 
 export const SHARED = {
@@ -48,8 +48,11 @@ export const SHARED = {
    * failed (its `accusers`).
    */
   accusation: isAccusedAcross,
-  /** The effect rests on the member list of one API, and the cause names that API's agent. */
+  /** The effect rests on a member list of one API, and the cause names that API's agent in its LAN pool. */
   askedAgent: isAboutAskedAgent,
+  /** The cause was seen in a LAN pool, and the effect in the WAN pool, about the same datacenter. */
+  lanToWan: (cause, effect) =>
+    cause.pool?.info.plane === "lan" && effect.pool?.info.plane === "wan" && shareDatacenter(cause, effect),
   /** The effect is a failed call in a log of the cause's datacenter, and the cause isn't just another failed call. */
   failedCall: (cause, effect) =>
     effect.finding?.isEffect === true && cause.finding?.isEffect !== true && shareDatacenter(cause, effect),
@@ -116,7 +119,10 @@ function isAboutAskedAgent(cause: Reason, effect: Reason): boolean {
   const { pool } = effect;
   const [{ member } = {}, another] = pool?.reporters ?? [];
   if (pool?.info.attach !== "api" || member === undefined || another !== undefined) return false;
-  return cause.names?.includes(memberName(pool, member)) === true && sharePool(cause, effect);
+
+  const name = memberName(pool, member);
+  if (pool.info.plane === "lan") return cause.names?.includes(name) === true && sharePool(cause, effect);
+  return cause.pool?.info.plane === "lan" && fullNamesIn(cause, ownDatacenter(cause.pool)).includes(name);
 }
 
 function isOnRoute(cause: Reason, { route = [] }: Reason): boolean {

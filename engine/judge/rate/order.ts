@@ -11,7 +11,7 @@
 import { MARKS } from "../../base/document.ts";
 import { CERTAINTIES } from "../../view/kinds/kindRow.ts";
 import { hasNature, isDoubt, isLeftovers, PROBLEMS } from "../../view/kinds/problemKinds.ts";
-import { isOrWasMerge, type Problem } from "../../view/report/report.ts";
+import { isOrWasMerge, isWordOfCutOffAgent, type Problem } from "../../view/report/report.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { roleOf } from "../../view/members/role.ts";
@@ -94,6 +94,7 @@ function tierOf({ reason, problem }: Rated, all: readonly Problem[], survey: Sur
   const { kind, tone, check, status, subject } = problem;
   if (hasNature(problem, "merge") || isMergeInDoubt(problem)) return "merge";
   if (isLeftovers(problem)) return "leftovers";
+  if (isWordOfCutOffAgent(problem)) return "wan";
 
   const isAtHome = datacentersIn(subject).length === 0 || isAbout(problem, homeOf(survey));
   if (reason.allMembersFailed !== undefined && !datacentersIn(subject).includes(homeOf(survey)))

@@ -216,6 +216,11 @@ export function isOrWasMerge(problem: Pick<Problem, "kind">): boolean {
   return hasNature(problem, "merge") || problem.kind === "pastMerge";
 }
 
+/** Whether only an agent that is cut off itself says this of another datacenter. Its own cut comes first. */
+export function isWordOfCutOffAgent({ check, explainedBy }: Problem): boolean {
+  return check === "wan" && explainedBy?.kind === "cutOff";
+}
+
 /** Whether the problem asks about a second whole set of servers that has just arrived. Only that question has names. */
 export function isAboutArrival({ kind, names }: Pick<Problem, "kind" | "names">): boolean {
   return kind === "question" && names.length > 0;

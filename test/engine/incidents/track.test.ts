@@ -164,6 +164,23 @@ it.each([
   expect([openings(80), openings(20)]).toEqual(expected);
 });
 
+it("what a cut-off server's WAN list says of another datacenter neither leads nor pages, unless it outlasts the cut", () => {
+  const raftAnswers = [{ from: "", member: "fra-s1", peers: [], proof: { outcome: "reached" } } as const];
+  const lan = { ...askedAt(FRA, "fra-s1", "api"), raftAnswers };
+  const wan = withFinding(askedAt(WAN, "fra-s1.fra", "api"), "wanUnreachable", /ams/, {
+    subject: { kind: "link", between: ["fra", "ams"] },
+  });
+  const cut = reportOn(withFinding(lan, "cutOff", /s1/), wan);
+  const playback = new Playback();
+  const openings = (report: Report, seconds: number) =>
+    playback.see(report, seconds).flatMap((event) => (event.kind === "opened" ? event.problem.kind : []));
+
+  expect(cut.problems.map(({ kind }) => kind)).toEqual(["cutOff", "datacenterCut"]);
+  expect(openings(cut, 200)).toEqual(["cutOff"]);
+  expect(openings(reportOn(lan, wan), 80)).toEqual([]);
+  expect(openings(reportOn(lan, wan), 20)).toEqual(["datacenterCut"]);
+});
+
 it.each([
   ["serversDown", []],
   ["quorumLost", ["worsened"]],

@@ -117,7 +117,7 @@ function followMoves(
 ): NonNullable<Course["moves"]> {
   const moves: { atS: number; to: string }[] = [];
   stderr.on("data", (printed: Buffer) => {
-    const [, url] = /so this watch reads (\S+)/.exec(String(printed)) ?? [];
+    const [, url] = /doesn't answer, so .* reads (\S+)/.exec(String(printed)) ?? [];
     const host = [...network.hosts.values()].find(({ name }) => urlOf({ asked: name }) === url);
     if (host === undefined) return;
     truth.asked = host;

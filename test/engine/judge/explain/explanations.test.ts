@@ -94,8 +94,13 @@ const EXAMPLES: Readonly<Record<Shared, readonly [cause: Facts, effect: Facts, u
   ],
   askedAgent: [
     { ...members("fra-s1"), pool: API },
-    { ...members("c"), pool: API },
+    { ...AMS, names: ["c"], pool: API },
     { ...members("c"), pool: LAN },
+  ],
+  lanToWan: [
+    { ...FRA, pool: LAN },
+    { ...members("fra-s1"), pool: WAN },
+    { ...AMS, names: ["c"], pool: WAN },
   ],
   source: [FRA, source("fra"), source("ams")],
   failedCall: [FRA, found({ isEffect: true }), { ...AMS, ...found({ isEffect: true }) }],
