@@ -21,6 +21,8 @@ import { askStartTime } from "../model/checks.ts";
 import { mergeOfServers } from "../model/raftGroups.ts";
 import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../model/words.ts";
 
+const SAME_MOMENT_MS = 1_000;
+
 export const poolClock: Detector = {
   *inPool(pool, all) {
     if (hasRaft(pool.product)) yield* serversAfterPause(pool, all);
@@ -45,13 +47,18 @@ function* joinedElsewhere(pool: Pool, sides: SidesByOrigin<Member>, all: Pools):
   const joiners = [...came, ...own].filter(({ origin }) => origin === "bridge" || origin === "inviter");
   // An API shows only a jump of the clock, and agents in a crash loop move it too.
   const isJump = came.some(({ origin }) => origin === "ahead");
+  // The clock places some members only seconds later. One that appeared in the same moment is counted at once.
+  const cameMs = firstSeen(came) ?? -Infinity;
+  const count =
+    came.length +
+    either.filter(({ firstSeenMs = 0 }) => Math.abs(firstSeenMs - cameMs) <= SAME_MOMENT_MS).length;
   yield {
     ...found,
     certainty: isJump ? "likely" : "certain",
     sentence: joinMessages([
       name === ""
-        ? msg`${came.length}{One member|# members} of another pool joined this pool of ${own.length}: two pools merged.`
-        : msg`${came.length}{One member|# members} of another pool, also called ${name}, joined this pool of ${own.length}: two pools merged.`,
+        ? msg`${count}{One member|# members} of another pool joined this pool of ${own.length}: two pools merged.`
+        : msg`${count}{One member|# members} of another pool, also called ${name}, joined this pool of ${own.length}: two pools merged.`,
       joiners.length === 1 ? msg`They probably came through ${namesOf(joiners)}.` : "",
     ]),
     evidence: [
