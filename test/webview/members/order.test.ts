@@ -2,10 +2,24 @@ import { expect, it } from "vitest";
 import { parseFilter } from "../../../engine/view/members/filter.ts";
 import { memberRow, stateOf } from "../../../engine/view/pool/poolView.ts";
 import { shownIds, sortedBy, sortIds } from "../../../webview/members/order.ts";
+import { wholeOf } from "../../engine/view/judged.ts";
+import { poolOf } from "../overview/scenes.ts";
 import { samplePool } from "../samplePool.ts";
 
 const view = samplePool(500);
 const all = shownIds(view, parseFilter(""), false);
+
+it("finds the leader of each datacenter", () => {
+  const led = (name: string) => ({
+    ...poolOf("lan", { [name]: `${name}-s1 ${name}-c1` }),
+    servers: [
+      { cluster: name, leader: `${name}-s1`, running: 1, size: 1, mayFail: 0, areFollowersRead: false },
+    ],
+  });
+  const whole = wholeOf(led("fra"), led("ams"));
+  const leaders = shownIds(whole.view, parseFilter("is:leader"), false, whole);
+  expect(leaders.map((id) => memberRow(whole.view, id).name)).toEqual(["fra-s1", "ams-s1"]);
+});
 
 it("sorts names as people count: web-2 before web-10", () => {
   const names = sortIds(view, [...all], [{ key: "name", isDescending: false }]).map(

@@ -7,7 +7,7 @@ import { toCheckVerdict, toObserveCode } from "../../../../engine/view/report/ve
 import { findingsIn } from "../../../../engine/view/report/report.ts";
 import { uncheckedBy } from "../../../../engine/view/report/unchecked.ts";
 import { rpcAddressOf } from "../../../../engine/view/members/role.ts";
-import { countStates, memberName, memberRow } from "../../../../engine/view/pool/poolView.ts";
+import { countStates, memberName, memberRow, stateCode } from "../../../../engine/view/pool/poolView.ts";
 import type { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { askedAt, namesakeOf, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 import { findingOutcome, reportOn, wholeOf } from "../../view/judged.ts";
@@ -27,6 +27,17 @@ it("counts the dead servers of another datacenter, and its own servers once", ()
   expect(memberRow(whole.view, 4)).toEqual({ ...memberRow(WAN, 3), id: 4 });
   expect(whole.placeOf(4)).toEqual({ view: WAN, id: 3 });
   expect([1, 3].map((id) => whole.rowOf({ view: WAN, id }))).toEqual([1, 4]);
+});
+
+it("takes one cut-off client for no split, although another member is suspected", () => {
+  const view = askedAt(poolOf("lan", { east: "east-s1 east-s2 east-c1:suspect east-c2:failed" }), "east-s1");
+  const [alive, failed] = [stateCode("alive"), stateCode("failed")];
+  const ofClient = { member: 3, address: "east-c2", states: Uint8Array.of(failed, failed, alive, alive) };
+  const reporters = view.reporters.flatMap((each) => [each, { ...each, ...ofClient }]);
+  const { problems, explained } = reportOn({ ...view, reporters });
+
+  const kinds = [...problems, ...explained].map(({ kind }) => kind);
+  expect([kinds.includes("oneApart"), kinds.includes("disagreement")]).toEqual([true, false]);
 });
 
 it("takes a server from its own LAN pool, if that is observed too", () => {
