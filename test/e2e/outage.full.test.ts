@@ -231,7 +231,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await expectOutage();
     await page.locator(".banner", { hasText: "Don't force-leave a server" }).waitFor();
     await look("4-quorum", "1 of 3 servers");
-    // Only the step's beginning is cut short. `scrollWidth` would round away what is missing.
+    // Only the step may be left out. `scrollWidth` would round away what is missing.
     const missing = await page.locator(".banner-time, .banner .is-caution").evaluateAll((parts) =>
       parts.map((part) => {
         const text = document.createRange();

@@ -198,6 +198,46 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await look(page, `still-${name.replaceAll(" ", "-")}`);
   });
 
+  it("shows the banner's step and its caution whole or not at all, in any width", async () => {
+    const step = [
+      { text: "Unless you have already recovered with peers.json, start fra-s2 and fra-s3 with their data." },
+      { text: "Don't force-leave a server.", caution: "always" },
+    ] as const;
+    const view = withFinding(
+      poolOf("lan", { fra: "fra-s1 fra-s2:failed fra-s3:failed" }),
+      "quorumLost",
+      /s[23]/,
+      {
+        brief: { names: ["fra-s2", "fra-s3"], step },
+      },
+    );
+    const page = await open(view.info.id, [snapshot(view)], "dark");
+    await page.locator(".banner-step").waitFor({ state: "attached" });
+    const shownShare = (part: Element): number => {
+      const text = document.createRange();
+      text.selectNodeContents(part);
+      const [{ x, y, width, height }, box] = [
+        text.getBoundingClientRect(),
+        part.parentElement?.getBoundingClientRect(),
+      ];
+      const shown = (from: number, size: number, start = 0, end = 0): number =>
+        Math.max(0, Math.min(from + size, end) - Math.max(from, start)) / size;
+      return (
+        Math.round(20 * shown(x, width, box?.left, box?.right) * shown(y, height, box?.top, box?.bottom)) / 20
+      );
+    };
+
+    const shares = new Set<number>();
+    for (const width of [300, 400, 600, 901, 1_000, 1_400]) {
+      await page.setViewportSize({ width, height: 800 });
+      shares.add(await page.locator(".banner-step").evaluate(shownShare));
+      expect(await page.locator(".banner .is-caution").evaluate(shownShare), String(width)).toBe(1);
+      await takePicture(page, `banner-${width}`);
+    }
+    expect([...shares].sort()).toEqual([0, 1]);
+    await page.close();
+  });
+
   it("tells who suspects a member when it has the focus, and pulses unless motion is unwanted", async () => {
     const [, suspected = []] = troublesIn(["fra"], 3, Date.now());
     const page = await open("a", suspected, "light");

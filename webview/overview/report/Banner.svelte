@@ -73,15 +73,17 @@
       <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[kind]}</span>
       <h2 title={headline}><Sentence text={headline} /></h2>
     </div>
-    <p class="banner-why" title={`${advice} ${cautions}`.trim()}>
-      <span class="banner-advice">
-        {#if time !== ""}<span class="banner-time">{time}</span>{/if}
-        {#if advice !== ""}
-          <span class={why[0]?.isReason ? "banner-reason" : "banner-step"}><Sentence text={advice} /></span>
-        {/if}
-      </span>
+    <p class="banner-why" title={`${cautions} ${advice}`.trim()}>
+      {#if time !== ""}
+        <span class="banner-when"><span class="banner-time">{time}</span></span>
+      {/if}
       {#if cautions !== ""}
         <span class="is-caution"><Sentence text={cautions} /></span>
+      {/if}
+      {#if advice !== ""}
+        <span class="banner-advice">
+          <span class={why[0]?.isReason ? "banner-reason" : "banner-step"}><Sentence text={advice} /></span>
+        </span>
       {/if}
     </p>
     <p class="banner-links">

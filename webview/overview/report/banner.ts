@@ -23,7 +23,7 @@ type BannerPart = StepPart & { readonly isReason?: true };
 
 /**
  * The sentences below the headline. They are the first of these that there is:
- * - The cautions that protect data. They follow what is urgent, or else the step's beginning, to which they may refer.
+ * - The cautions that protect data. They come with what is urgent, or else with the step's beginning.
  * - The reason for a diagnosis, or why something can't be read.
  * - The step's beginning.
  * - What wasn't checked.
