@@ -276,8 +276,11 @@ function whatRemains({ stage, withoutRules, near, far }: Separation, cure: Cure 
   if (stage === "onePool") return msg`Members of ${near.name} and ${far.name} still gossip in one pool.`;
 
   const [side, other] = near.stillLists.length > 0 ? [near, far] : [far, near];
-  if (side.stillLists.length > 0)
-    return msg`The pools were merged. Agents of ${side.name} still list ${listed(side.stillLists)} of ${other.name}, and keep trying to reconnect.`;
+  const byRunbook = new Set(cure?.stillListed);
+  const stillListed =
+    side.stillLists.length > 0 ? side.stillLists : other.members.filter((name) => byRunbook.has(name));
+  if (stillListed.length > 0)
+    return msg`The pools were merged. Agents of ${side.name} still list ${listed(stillListed)} of ${other.name}, and keep trying to reconnect.`;
   if (isClean(near) && isClean(far)) return msg`The pools were merged. Both sides have been read clean.`;
   if (cure?.isCleaned === true) return msg`The pools were merged. Both sides have been cleaned.`;
   if (!near.isRead) return msg`The pools were merged. No whole member list of ${near.name} was read.`;

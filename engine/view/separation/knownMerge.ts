@@ -75,6 +75,8 @@ export interface Cure {
   readonly alarm: Message;
   /** The force-leaves have worked on both sides, by the runbook's own readings or the user's word. */
   readonly isCleaned?: boolean;
+  /** The members that the runbook has seen as failed on the other side. It may read agents that the watch doesn't. */
+  readonly stillListed?: readonly string[];
 }
 
 /** How far apart the sides of a known merge are. */

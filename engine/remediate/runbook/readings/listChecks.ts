@@ -17,7 +17,14 @@ import { lineText } from "../../firewall/plainText.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { mayRun } from "../../firewall/roster.ts";
 import type { MemberState } from "../../../view/pool/poolView.ts";
-import { federatedServers, otherSide, wanAliases, type CaseMember, type RunbookCase } from "../state/case.ts";
+import {
+  federatedServers,
+  otherSide,
+  SIDES,
+  wanAliases,
+  type CaseMember,
+  type RunbookCase,
+} from "../state/case.ts";
 import { downMembers, type Journal } from "../state/journal.ts";
 import type { ListReading, Observation } from "../state/observation.ts";
 import type { StepCheck, RunbookContext, SideCount } from "../state/step.ts";
@@ -215,6 +222,27 @@ export function missingAgents(context: RunbookContext): CaseMember[] {
     ownSideSightings(context, 0, (state) => !takesPart(state)).map(({ member }) => member.id),
   );
   return agentsToRead(context.journal).filter(({ id }) => inactive.has(id) || !answering.has(id));
+}
+
+/**
+ * Says that a host lacks the rules, and which one if the lists show it. Such a host still answers the other side's
+ * probes, so every agent there lists it as the only running member of its side, or as one of a few.
+ */
+export function lackingRulesText(context: RunbookContext, sinceMs: number): Message {
+  const [few = [], ...others] = SIDES.map((side) => {
+    const running = agentsToRead(context.journal).filter((agent) => agent.side === side);
+    const byMember = groupBy(
+      otherSideSightings(context, sinceMs, () => true, otherSide(side)),
+      ({ member }) => member.id,
+    );
+    const reached = running.filter(({ id }) => byMember.get(id)?.some(({ state }) => takesPart(state)));
+    const isAgreed = reached.every(({ id }) => byMember.get(id)?.every(({ state }) => takesPart(state)));
+    return isAgreed && 2 * reached.length <= running.length ? reached : [];
+  }).filter((reached) => reached.length > 0);
+
+  return few.length === 0 || others.length > 0
+    ? msg`A host probably lacks the rules, so verify the rules on every host.`
+    : msg`${memberNames(few)} probably ${few.length}{lacks|lack} the rules, so verify them there first.`;
 }
 
 /** Whether an agent may be unread only because its turn hasn't come since the step began, or the editor started. */

@@ -12,13 +12,15 @@ import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
 import { distinctDatacenters } from "../../../view/kinds/subject.ts";
 import { isInPool } from "../../../view/members/memberStates.ts";
 import type { RunbookState } from "../driver.ts";
+import { otherSideSightings } from "../readings/listChecks.ts";
 import { caseSplit } from "../state/case.ts";
 
 /**
  * Undefined for a runbook that doesn't end with force-leaves on two sides, such as that for Loki, or for federated
  * datacenters.
  */
-export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | undefined {
+export function runbookMerge(state: RunbookState): RunbookMerge | undefined {
+  const { journal, status } = state;
   const { case: runbookCase, verified } = journal;
   if (!hasTwoSides(runbookCase) || !hasForceLeave(runbookCase.poolKind)) return undefined;
 
@@ -41,9 +43,14 @@ export function runbookMerge({ journal, status }: RunbookState): RunbookMerge | 
     return { ...merge, endedAtMs: Math.max(...Object.values(verified)) };
 
   const isCleaned = journal.leftAtMs !== undefined;
+  const failed = isCleaned ? [] : otherSideSightings(state, journal.stepSinceMs, (each) => each === "failed");
+  const stillListed = [...new Set(failed.map(({ member }) => member.name))];
 
   // A headline must not say "Remove the rules" before that is safe.
   const isTooEarly = status.current.id === "lift" && status.actions.length === 0;
   const nextStep = isTooEarly ? msg`Keep the rules, and wait` : status.current.title;
-  return { ...merge, cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, isCleaned } };
+  return {
+    ...merge,
+    cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, isCleaned, stillListed },
+  };
 }

@@ -3,7 +3,13 @@ import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { takesPart } from "../../../view/members/memberStates.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
-import { otherSideSightings, memberNames, ownSideSightings, sightingText } from "../readings/listChecks.ts";
+import {
+  lackingRulesText,
+  otherSideSightings,
+  memberNames,
+  ownSideSightings,
+  sightingText,
+} from "../readings/listChecks.ts";
 import { hasStatement, offeredAt, type Journal } from "../state/journal.ts";
 import { scriptOfStep } from "../commands/ruleSet.ts";
 import {
@@ -109,18 +115,15 @@ export function isolationRelapse(context: RunbookContext, stopped?: SideKey): Re
   if (lost.length > 0) {
     // One host without rules passes on the other side's gossip, in which all members of this side have failed.
     const isStillHeard = otherSideSightings(context, verified.isolate, takesPart).length > 0;
-    const ifRunning = isStillHeard
-      ? msg`If they run, verify the rules on every host: the sides still hear each other, and one host without rules spreads false failures. Only if every host has them, they block too much: then undo them at once.`
-      : msg`Only if they run, the rules block too much: then undo them at once.`;
-    return {
-      backTo: undefined,
-      reason: msg`Some of your own members failed: ${joinMessages(sightingText(lost))} If they are down, start them, or record them as stopped. ${ifRunning}`,
-    };
+    const failed = msg`Some of your own members failed: ${joinMessages(sightingText(lost))} If they are down, start them, or record them as stopped.`;
+    const reason = isStillHeard
+      ? msg`${lackingRulesText(context, verified.isolate)} The sides still hear each other, which spreads false failures. ${failed} Only if they run and every host has the rules, those block too much: then undo them at once.`
+      : msg`${failed} Only if they run, the rules block too much: then undo them at once.`;
+    return { backTo: undefined, reason };
   }
 
   const hole = openPair(context) ?? neverFailed(context);
-  if (hole !== undefined)
-    return { backTo: "isolate", reason: msg`The rules don't isolate the sides: ${hole}` };
+  if (hole !== undefined) return { backTo: "isolate", reason: hole };
 
   const sinceMs = journal.liftedAtMs ?? verified.waitFailed;
   if (sinceMs === undefined) return undefined;
@@ -146,5 +149,5 @@ function openPair({ journal }: RunbookContext): Message | undefined {
   const open = isolation.rows.find(({ verdict }) => verdict === "open");
   return open === undefined
     ? undefined
-    : msg`${nameOf(journal, open.helper)} and ${nameOf(journal, open.target)} reach each other.`;
+    : msg`The rules don't isolate the sides: ${nameOf(journal, open.helper)} and ${nameOf(journal, open.target)} reach each other.`;
 }

@@ -3,7 +3,12 @@ import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { takesPart } from "../../../view/members/memberStates.ts";
 import { STILL_HEARD } from "../isolation/isolationFaults.ts";
 import { federatedServers, largerFirst, wanCaseOf, type RunbookCase } from "../state/case.ts";
-import { everyAgentShows, otherSideSightings, sightingText } from "../readings/listChecks.ts";
+import {
+  everyAgentShows,
+  lackingRulesText,
+  otherSideSightings,
+  sightingText,
+} from "../readings/listChecks.ts";
 import { failedInWan } from "../readings/wanChecks.ts";
 import type { StepCheck, RunbookContext, RunbookStep } from "../state/step.ts";
 import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../../waitTimes.ts";
@@ -119,9 +124,9 @@ export function neverFailed(context: RunbookContext): Message | undefined {
   return alive.length === 0
     ? undefined
     : joinMessages([
-        msg`after the longest time that a failure takes, ${joinMessages(sightingText(alive))}`,
-        silentText(context) ||
-          msg`One host without the rules is enough for that, so verify them on every host.`,
+        silentText(context) === "" ? lackingRulesText(context, overMs) : "",
+        msg`The rules don't isolate the sides: after the longest time that a failure takes, ${joinMessages(sightingText(alive))}`,
+        silentText(context),
       ]);
 }
 

@@ -31,6 +31,10 @@ interface Lists {
   readonly queue?: MemberState;
   /** A member that its own side lists as failed. */
   readonly lost?: number;
+  /** A member that the other side lists as alive in any case. */
+  readonly reached?: number;
+  /** An agent that gives no list. */
+  readonly silent?: number;
 }
 
 class Repair {
@@ -90,11 +94,14 @@ class Repair {
     const listsOf = (own: number[], other: MemberState | undefined) =>
       other === undefined
         ? []
-        : own.map((agent) => ({
-            agent,
-            atMs: this.nowMs,
-            stateOf: (id: number) => (own.includes(id) ? atHome(id) : other),
-          }));
+        : own
+            .filter((agent) => agent !== this.lists.silent)
+            .map((agent) => ({
+              agent,
+              atMs: this.nowMs,
+              stateOf: (id: number) =>
+                own.includes(id) ? atHome(id) : id === this.lists.reached ? "alive" : other,
+            }));
     const lists = [...listsOf(CACHE, this.lists.cache), ...listsOf(QUEUE, this.lists.queue)];
     return new RunbookDriver(this.journal, this.nowMs, { ...NOTHING_SEEN, lists });
   }
@@ -131,6 +138,29 @@ describe("with both sides read", () => {
 
     repair.wait(10, { cache: "failed", queue: "failed", lost: 1 });
     expect(textOf(repair.state.status.alarm)).toContain("Only if they run, the rules block too much");
+  });
+
+  it("names that host first, if the other side reaches only it", () => {
+    const repair = new Repair({ cache: "alive", queue: "alive" });
+    repair.block({ cache: "alive", queue: "alive" });
+    repair.wait(40, { cache: "alive", queue: "failed", lost: 1, reached: 2 });
+    expect(repair.state.status.alarm).toMatch(/^cache-3 probably lacks the rules/);
+  });
+
+  it("suggests stopping an unread agent only once it has had the time to answer", () => {
+    const repair = new Repair({ cache: "alive", queue: "alive" });
+    const missing = (): string => repair.state.status.check.missing.map((each) => textOf(each)).join();
+    repair.block({ cache: "failed", queue: "failed", silent: 1 });
+    expect(missing()).toBe("This step still needs a new list from cache-2.");
+
+    repair.wait(60);
+    expect(missing()).toContain("Only if you can't: stop it");
+  });
+
+  it("tells the report whom a side still lists", () => {
+    const repair = new Repair({ cache: "alive", queue: "alive" });
+    repair.block({ cache: "left", queue: "failed" });
+    expect(runbookMerge(repair.state)?.cure?.stillListed).toEqual(["cache-1", "cache-2", "cache-3"]);
   });
 
   it("gives a force-leave for each side, and doesn't go on while one side isn't clean", () => {
