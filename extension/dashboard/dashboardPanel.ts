@@ -11,6 +11,7 @@ import type {
   RecordingCommand,
 } from "../../engine/index.ts";
 import { tabTitle } from "../../engine/incidents/poolStatus.ts";
+import type { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import { answerRequest, checksumOf, encodePush, isReceipt } from "../../webview/channel.ts";
 import { FederationFeed } from "../../webview/feeds/federationFeed.ts";
 import { getBundle, t } from "../../webview/l10n.ts";
@@ -214,6 +215,7 @@ export class DashboardPanel {
 
   handle(update: RecordingUpdate): void {
     if (update.kind === "playback") return this.push(update);
+    if (update.kind === "otherPools") return this.sendRelated();
     if (update.kind === "problem") return this.sendLack(problemPush(update.problem));
     if (update.kind === "ended") {
       const usual = update.hasStopped ? t`The test cluster has stopped.` : t`You detached from this pool.`;
@@ -249,6 +251,9 @@ export class DashboardPanel {
   private sendRelated(): void {
     const { statuses, sessions } = this.services;
     this.send("related", () => {
+      const recorded = this.recording?.otherPools;
+      if (recorded !== undefined) return recordedPools(recorded);
+
       const cluster = statuses.clusterOf(this.poolId);
       const pools = cluster === undefined ? [] : [cluster.main, ...cluster.parts];
       const related = pools.filter(({ pool }) => pool.id !== this.poolId);
@@ -366,6 +371,13 @@ export class DashboardPanel {
   private async post(message: FromExtension): Promise<void> {
     if (this.state !== "closed") await this.panel.webview.postMessage(inOneBuffer(message));
   }
+}
+
+/** A recording jumps in time, so its other pools are always sent whole. */
+function recordedPools(mirrors: readonly PoolMirror[]): Push {
+  const views = mirrors.flatMap(({ view }) => view ?? []);
+  const pastOf = (id: string) => mirrors.find(({ view }) => view?.info.id === id);
+  return new FederationFeed().next(views, 0, pastOf) ?? { kind: "federation", ids: [], changed: [] };
 }
 
 function whyNoView(session: PoolSession | undefined): Push {

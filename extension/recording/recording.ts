@@ -8,6 +8,7 @@ import {
   type RecordingRequest,
   type RecordedUpdate,
 } from "../../engine/index.ts";
+import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import { PoolSession, type SessionUpdate } from "../pools/poolSession.ts";
@@ -94,7 +95,10 @@ export class SessionRecording {
   }
 }
 
-export type RecordingUpdate = SessionUpdate | { readonly kind: "playback"; readonly playback: Playback };
+export type RecordingUpdate =
+  | SessionUpdate
+  | { readonly kind: "playback"; readonly playback: Playback }
+  | { readonly kind: "otherPools" };
 
 /** A file name that makes a recording open at `atMs` (ms since 1970), even after the file is copied. */
 export function nameAtMoment(atMs: number): string {
@@ -107,6 +111,8 @@ export class RecordingInEditor {
   playback: Playback | undefined;
   /** Replaced by a new one after every jump in time. */
   session: PoolSession;
+  /** The cluster's other pools at the moment that is shown. */
+  otherPools: readonly PoolMirror[] = [];
   /** The part of the file that was read, 0 to 1. */
   part = 0;
   private readonly thread: ThreadPort | undefined;
@@ -160,6 +166,15 @@ export class RecordingInEditor {
         this.session.handle({ kind: "events", events: reply.past.events });
         this.session.onUpdate((update) => this.onUpdate(update));
         return this.onUpdate({ kind: "view", view: reply.view });
+      case "otherPools":
+        this.otherPools = reply.pools.map(({ view, past }) => {
+          const mirror = new PoolMirror();
+          mirror.events.begin(past.fromMs);
+          mirror.handle({ kind: "view", view });
+          mirror.handle({ kind: "events", events: past.events });
+          return mirror;
+        });
+        return this.onUpdate({ kind: "otherPools" });
       case "pool":
         return this.session.handle(reply.reply);
       case "playback":

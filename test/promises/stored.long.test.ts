@@ -23,7 +23,8 @@ afterAll(async () => {
 });
 
 const stored = (name: string): string => readFileSync(path.join(STORED, name), "utf8");
-const NEWER = /a newer Lanekeeper wrote it, in format 2, and this one reads format 1; it is left as it is/g;
+const NEWER =
+  /a newer Lanekeeper wrote it, in format (?:2, and this one reads format 1|3, and this one reads format 2); it is left as it is/g;
 
 describe("opens whole", () => {
   it("a recording", async () => {
@@ -99,11 +100,11 @@ describe("opens whole", () => {
   });
 });
 
-/** Files of version 2, and the commands that read them or would write to them. */
-const OF_VERSION_2: readonly (readonly [name: string, text: string, lines: readonly string[]])[] = [
+/** Files of a newer version, and the commands that read them or would write to them. */
+const NEWER_FILES: readonly (readonly [name: string, text: string, lines: readonly string[]])[] = [
   [
     "newer.lkrec",
-    stored("pool.lkrec").replace('"version":1', '"version":2'),
+    stored("pool.lkrec").replace('"version":1', '"version":3'),
     ["replay newer.lkrec", "redact newer.lkrec"],
   ],
   [
@@ -129,7 +130,7 @@ const OF_VERSION_2: readonly (readonly [name: string, text: string, lines: reado
   ],
 ];
 
-describe.each(OF_VERSION_2)("a newer %s", (name, text, lines) => {
+describe.each(NEWER_FILES)("a newer %s", (name, text, lines) => {
   const file = path.join(user.folder, name);
   it.each(lines)("is left as it is by: lanekeeper %s", async (line) => {
     mkdirSync(path.dirname(file), { recursive: true });

@@ -161,7 +161,7 @@ export class Play {
 
     return {
       sources: [source],
-      json: endOfRecording(this.cluster.file(`${source}.lkrec`), this.background.accepted),
+      json: endOfRecording(this.cluster.file(`${source}.lkrec`)),
     };
   }
 

@@ -163,15 +163,16 @@ export async function replay(folder: string): Promise<Answer[]> {
   return answers;
 }
 
-/** The report at the end of a watch, as JSON. A recording doesn't say what the watch had accepted. */
-export function endOfRecording(file: string, accepted: readonly string[]): string {
+/** The report at the end of a watch, as JSON. */
+export function endOfRecording(file: string): string {
   const recording = openRecording(file);
   if (!recording.ok) return "";
 
   const played = new Replay(recording.value.first, recording.value.rest);
   played.moveTo(Infinity);
   recording.value.close();
-  return jsonOf(played.snapshot(), backgroundOf(accepted));
+  const readings = played.readings();
+  return jsonText(poolJson(readings.cluster.own, makeReport(readings)));
 }
 
 export function backgroundOf(texts: readonly string[]): Background {

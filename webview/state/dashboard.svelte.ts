@@ -114,8 +114,9 @@ class Dashboard {
   private readonly plainReport = $derived.by(() => {
     const { whole: cluster, pool } = this;
     const status = cluster && pool.isLive ? this.statusOf(cluster.own.info.id) : undefined;
+    const { gaps, background } = status ?? pool.playback?.facts ?? {};
     return makeReport(
-      { cluster, pings: status?.pings, gaps: status?.gaps, background: status?.background },
+      { cluster, pings: status?.pings, gaps, background },
       cluster && {
         ...pageHints(cluster, pool.isLive ? this.remedy.current : undefined),
         ...this.service.hints,
@@ -167,6 +168,15 @@ class Dashboard {
   /** Combines a view with the pool's status and the current time, which the view doesn't contain. */
   private observed(view: PoolView): ObservedPool {
     const { pool } = this;
+    if (pool.playback !== undefined) {
+      const { facts, atMs } = pool.playback;
+      return {
+        ...facts?.pools.find(({ id }) => id === view.info.id),
+        view,
+        nowMs: Math.max(view.atMs, atMs),
+      };
+    }
+
     const { meant = [], compared = [], isFailing = false } = this.statusOf(view.info.id) ?? {};
     const isDetached = this.service.isOffline || (view === pool.view && pool.lack?.kind === "detached");
     const nowMs = pool.isLive ? Math.max(view.atMs, this.judgedAtMs - pool.clockAheadMs) : view.atMs;

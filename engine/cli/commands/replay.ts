@@ -4,13 +4,13 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { jsonText } from "../../base/json.ts";
+import { textOf } from "../../base/message.ts";
 import { openRecording } from "../../io/files/recordings.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { parseAssertion, type Assertion } from "../../observe/recording/assertion.ts";
 import { Replay } from "../../observe/recording/replay.ts";
 import { verdictJson } from "../../view/report/verdicts.ts";
-import { countStates, type PoolView } from "../../view/pool/poolView.ts";
-import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { countStates } from "../../view/pool/poolView.ts";
 import { formatOption } from "../options.ts";
 import { eventText } from "../poolOutput.ts";
 import { exitWith, untilStopped, warn } from "../terminal.ts";
@@ -71,7 +71,7 @@ export async function runReplay(
 
   const problem = report();
   if (problem !== undefined) warn(`${path}: ${problem}`);
-  print(countsLine(replay.snapshot(), options.format));
+  print(countsLine(replay, options.format));
   for (const assertion of assertions) warn(assertion.verdict);
 
   if (!assertions.every(({ isTrue }) => isTrue)) return 1;
@@ -103,7 +103,7 @@ async function play(
   const stop = new AbortController();
   void stopped.then(() => stop.abort());
 
-  let shownMs = replay.snapshot().atMs;
+  let shownMs = replay.atMs;
   let steps = 0;
   for (const assertion of assertions) assertion.handleView(replay.snapshot());
 
@@ -134,11 +134,13 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-/** The end of a recording in one line: the number of members in each state. */
-function countsLine(view: PoolView, format: "json" | "text"): string {
-  const { atMs, findings } = view;
+/** The end of a recording in one line: the number of members in each state, and what is wrong. */
+function countsLine(replay: Replay, format: "json" | "text"): string {
+  const readings = replay.readings();
+  const { view } = readings.cluster;
+  const report = makeReport(readings);
   const counts = Object.entries(countStates(view)).filter(([, members]) => members > 0);
-  const time = new Date(atMs).toISOString();
+  const time = new Date(replay.atMs).toISOString();
   if (format === "json") {
     const states = Object.fromEntries(counts);
     return jsonText({
@@ -146,10 +148,11 @@ function countsLine(view: PoolView, format: "json" | "text"): string {
       end: {
         time,
         states,
-        findings: findings.length,
-        ...verdictJson(makeReport({ cluster: new WholeCluster({ view }) })),
+        findings: view.findings.length,
+        ...verdictJson(report),
       },
     });
   }
-  return `${time}  end  ${counts.map(([state, members]) => `${members} ${state}`).join(", ")}`;
+  const members = counts.map(([state, count]) => `${count} ${state}`).join(", ");
+  return `${time}  end  ${members}${report.problems.length === 0 ? "" : `  ${textOf(report.headline)}`}`;
 }

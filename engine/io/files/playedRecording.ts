@@ -17,6 +17,7 @@ export class PlayedRecording {
   private speed = 0;
   private timer: NodeJS.Timeout | undefined;
   private tickedAtMs = 0;
+  private hadOtherPools = false;
 
   constructor(
     private readonly lines: LineCursor,
@@ -50,8 +51,15 @@ export class PlayedRecording {
   }
 
   sendView(): void {
-    if (this.player !== undefined)
-      this.reply({ kind: "jump", view: this.player.view, past: this.player.past });
+    const { player } = this;
+    if (player === undefined) return;
+    this.sendOtherPools(player);
+    this.reply({ kind: "jump", view: player.view, past: player.past });
+  }
+
+  private sendOtherPools({ otherPools: pools }: Player): void {
+    if (pools.length > 0 || this.hadOtherPools) this.reply({ kind: "otherPools", pools });
+    this.hadOtherPools = pools.length > 0;
   }
 
   private tick(): void {
@@ -67,9 +75,10 @@ export class PlayedRecording {
   private show(move: (player: Player) => Move): void {
     const { player, reply } = this;
     if (player === undefined) return;
-    const { deltas, events, isJump } = move(player);
+    const { deltas, events, isJump, hasOtherNews } = move(player);
     if (isJump) this.sendView();
     else {
+      if (hasOtherNews) this.sendOtherPools(player);
       if (deltas === undefined) reply({ kind: "pool", reply: { kind: "snapshot", view: player.view } });
       else for (const delta of deltas) reply({ kind: "pool", reply: { kind: "delta", delta } });
       if (events.length > 0) reply({ kind: "pool", reply: { kind: "events", events } });

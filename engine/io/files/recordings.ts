@@ -1,4 +1,4 @@
-/** Recordings on disk: writes one of a watched pool, or reads one. */
+/** Recordings on disk: writes one of a watched cluster, or reads one. */
 import { randomBytes } from "node:crypto";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, t, textOf } from "../../base/message.ts";
@@ -7,7 +7,7 @@ import { LineFile, type WriteBytes } from "./lineFile.ts";
 import { LINE_LENGTH_MAX } from "../../observe/recording/lineSchemas.ts";
 import { RecordingReader } from "../../observe/recording/reader.ts";
 import { Redactor } from "../../observe/recording/redact.ts";
-import type { UpdateSink, RecordedUpdate, WatchedSource } from "../../observe/recording/updateSink.ts";
+import type { RecordingEntry } from "../../observe/recording/updateSink.ts";
 import type { RecordingRequest } from "../../observe/recording/recordingProtocol.ts";
 import { RECORDING_LENGTH_MAX, RecordingWriter } from "../../observe/recording/writer.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
@@ -21,39 +21,12 @@ const FILE_BYTES_MAX = 2 * RECORDING_LENGTH_MAX;
 
 export interface RunningRecording {
   /** Takes the updates to record. The first must be a view. */
-  readonly sink: UpdateSink;
+  readonly sink: Pick<RecordingWriter, "handle">;
   /** Characters written so far. */
   readonly length: () => number;
   readonly hasFailed: () => boolean;
   /** Ends the file properly. */
   stop(reason?: string): void;
-}
-
-/** Records a pool until it is stopped. `onEnd` is called if a limit or a failed write ends it before. */
-export function record(
-  source: WatchedSource,
-  path: string,
-  isRedacted: boolean,
-  nowMs: number,
-  onEnd: (message: string) => void,
-): Result<RunningRecording, string> {
-  const limits = { lengthMax: RECORDING_LENGTH_MAX, durationMsMax: Infinity };
-  const begun = startRecording({ path, isRedacted, startedAtMs: nowMs, ...limits }, (message) => {
-    remove();
-    onEnd(message);
-  });
-  if (!begun.ok) return begun;
-
-  const running = begun.value;
-  const remove = source.add(running.sink);
-  // A recording must begin with a full view.
-  source.snapshot();
-
-  const stop = (): void => {
-    remove();
-    running.stop();
-  };
-  return ok({ ...running, stop });
 }
 
 /** Creates the file. `onEnd` is called once, with the reason, if the recording ends without being stopped. */
@@ -105,7 +78,7 @@ export function startRecording(
 export interface OpenRecording {
   readonly first: PoolView;
   /** The entries after the first view; they can be read only once. */
-  readonly rest: Iterable<RecordedUpdate>;
+  readonly rest: Iterable<RecordingEntry>;
   readonly redacted: boolean;
   /** Describes any damage in the part that was read so far. */
   readonly report: () => string | undefined;
@@ -131,7 +104,7 @@ export function openRecording(path: string): Result<OpenRecording, string> {
 const NO_VIEW = msg`It has no view of a pool.`;
 
 /** All entries up to the end or the first problem. */
-function* readEntries(lines: LineCursor, reader: RecordingReader): Generator<RecordedUpdate, void> {
+function* readEntries(lines: LineCursor, reader: RecordingReader): Generator<RecordingEntry, void> {
   for (let text = lines.next(); text !== undefined; text = lines.next()) {
     const entry = reader.push(text);
     if (entry !== undefined) yield entry;

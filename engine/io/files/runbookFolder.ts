@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import * as v from "valibot";
 import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
+import type { WithAllFields } from "../../base/droppedFields.ts";
 import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { FIREWALL_FORMAT_IDS, type RuleFile } from "../../remediate/firewall/format.ts";
@@ -321,25 +322,13 @@ const journal = v.object({
   ),
 });
 
-/** The names of the fields, at any depth, that `Written` has and `Read` lacks. */
-type Dropped<Written, Read> = Written extends readonly (infer Item)[]
-  ? Dropped<Item, Read extends readonly (infer ReadItem)[] ? ReadItem : never>
-  : Written extends object
-    ? {
-        [Key in keyof Written]-?: Key extends keyof Read
-          ? Dropped<Written[Key], NonNullable<Read[Key]>>
-          : Key;
-      }[keyof Written]
-    : never;
-
 /**
  * `expect` and `origin` only help to find the sides, and only the editor has practice runbooks. `givenRules` must not be
  * read: a journal may come from anywhere, and these are scripts that the user runs as root.
  */
 type Unneeded = "expect" | "origin" | "isPractice" | "givenRules";
 
-/** A schema silently drops the optional fields that it lacks. With this type, the compiler names them. */
-type Whole<Read> = Read & Record<Exclude<Dropped<StoredJournal, Read>, Unneeded>, never>;
+type Whole<Read> = WithAllFields<Read, StoredJournal, Unneeded>;
 
 /**
  * Reads a runbook's journal from disk, and checks all of it before anything is used.

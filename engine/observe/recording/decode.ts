@@ -130,6 +130,8 @@ export class LineDecoder {
         census: census && decodeCensus(census),
         kind: undefined,
         sentences: undefined,
+        pool: undefined,
+        details: undefined,
       }),
       revision: this.revision,
       atMs: line.atMs,

@@ -9,10 +9,11 @@ import { COLUMN_LIST, type ColumnKind } from "../../view/pool/columns.ts";
 import { MEMBER_STATES } from "../../view/pool/poolView.ts";
 
 /** The version that we write; a reader refuses newer ones. */
-export const RECORDING_VERSION = 1;
+export const RECORDING_VERSION = 2;
 /** Limits for reading, so that no file can exhaust the memory. */
 export const LINE_LENGTH_MAX = 64 * 1_048_576;
 export const MEMBERS_MAX = 200_000;
+const POOLS_MAX = 10_000;
 const TEXT_LENGTH_MAX = 65_536;
 
 const text = v.pipe(v.string(), v.maxLength(TEXT_LENGTH_MAX));
@@ -25,6 +26,9 @@ const counts = v.array(count);
 /** One digit for each member. */
 const states = v.pipe(v.string(), v.regex(new RegExp(`^[0-${MEMBER_STATES.length - 1}]*$`)));
 
+/** Absent for the main pool. */
+const pool = v.optional(v.pipe(count, v.maxValue(POOLS_MAX)));
+
 const DEPTH_MAX = 16;
 
 /** A `Sentence` as it is stored. */
@@ -34,7 +38,7 @@ export interface LineSentence {
 }
 
 /** Each argument may appear only once in its pattern, so that a small line can't expand to a huge text. */
-function isLineSentence(value: unknown, depth = 0): value is LineSentence {
+export function isLineSentence(value: unknown, depth = 0): value is LineSentence {
   const { pattern, facts } = (value ?? {}) as Partial<Record<keyof LineSentence, unknown>>;
   if (typeof pattern !== "string" || !Array.isArray(facts)) return false;
   const placeholders = pattern.match(/\{\d+\}/g) ?? [];
@@ -90,7 +94,16 @@ const PROBLEM_KINDS = [
   ...["tunnel", "tunnelOnly", "via", "login", "onePartition"],
   ...["kubectl", "rights", "unlistedPods", "votersRefused", "raftOnly", "severalAgents"],
 ] as const;
-const problem = v.object({ kind: v.picklist(PROBLEM_KINDS), message: text, advice: text });
+const PROBLEM_CAUSES = [
+  ...["absent", "rpc", "ownKey", "disabled", "noServers", "noLeader", "unknownToken", "withheld"],
+] as const;
+const problem = v.object({
+  kind: v.picklist(PROBLEM_KINDS),
+  message: text,
+  advice: text,
+  cause: v.exactOptional(v.picklist(PROBLEM_CAUSES)),
+  fault: v.exactOptional(v.picklist(["network", "tls", "unstated"])),
+});
 
 const info = v.object({
   id: text,
@@ -126,7 +139,7 @@ export const subject = v.variant("kind", [
   v.object({ kind: v.literal("datacenter"), name: text }),
   v.object({ kind: v.literal("link"), between: v.tuple([text, text]) }),
   v.object({ kind: v.literal("sides"), datacenters: v.array(text) }),
-  v.object({ kind: v.literal("source"), address: text }),
+  v.object({ kind: v.literal("source"), address: text, datacenter: v.exactOptional(text) }),
 ]);
 
 const serverSummary = v.object({
@@ -245,6 +258,9 @@ const lists = {
   servers: v.optional(v.array(serverSummary)),
   coordinates: v.optional(v.array(v.tuple([member, coordinate]))),
   sentences,
+  pool,
+  /** `detailsSchema` checks them. */
+  details: v.optional(v.unknown()),
 };
 
 /** A whole view. */
@@ -289,11 +305,15 @@ const eventLine = v.object({
   fault: v.exactOptional(count),
   sequel: v.exactOptional(v.picklist(["undone", "confirms"])),
   sentences,
+  pool,
 });
 export type EventLine = v.InferOutput<typeof eventLine>;
+
+/** `factsSchema` checks the facts. */
+const clusterLine = v.object({ kind: v.literal("cluster"), atMs: time, facts: v.unknown() });
 
 /** The last line of a recording that was ended properly; `reason` says why it ended. */
 const endLine = v.object({ kind: v.literal("end"), atMs: time, reason: text });
 
-export const anyLine = v.variant("kind", [viewLine, deltaLine, eventLine, endLine]);
+export const anyLine = v.variant("kind", [viewLine, deltaLine, eventLine, clusterLine, endLine]);
 export type AnyLine = v.InferOutput<typeof anyLine>;

@@ -3,13 +3,14 @@
  * the index.
  */
 import { assert } from "../../base/assert.ts";
-import { ViewFold, type ViewDelta } from "../../view/pool/delta.ts";
+import type { ViewDelta } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import { DENSITY_PARTS, type Playback } from "../../view/requests/playback.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
+import { ClusterFold, partsAt } from "./clusterFold.ts";
 import type { LatestEvents, Past } from "./pastEvents.ts";
 import type { RecordingReader } from "./reader.ts";
-import { timeOf, type RecordedUpdate } from "./updateSink.ts";
+import { MAIN_POOL, timeOf, type RecordingEntry } from "./updateSink.ts";
 import type { Checkpoint, LineSource, RecordingIndex } from "./recordingIndex.ts";
 
 /** How a move changed the view. */
@@ -20,6 +21,14 @@ export interface Move {
   readonly events: readonly PoolEvent[];
   /** The player jumped instead of reading on, so the events until now are in `past`. */
   readonly isJump: boolean;
+  /** Whether `otherPools` may have changed. The fields above are about the main pool. */
+  readonly hasOtherNews: boolean;
+}
+
+export interface PlayedPool {
+  readonly view: PoolView;
+  /** The events up to the moment that is shown. */
+  readonly past: Past;
 }
 
 /** With more deltas than this, a new view is cheaper. */
@@ -28,14 +37,15 @@ const DELTAS_MAX = 32;
 const EVENTS_MAX = 1_000;
 
 export class Player {
-  private fold: ViewFold;
+  private fold: ClusterFold;
   private reader: RecordingReader;
   /** Time of the last entry read; the view is from then, even if the clock has gone on. */
   private readMs: number;
-  private pending: RecordedUpdate | undefined;
+  private pending: RecordingEntry | undefined;
   private deltas: ViewDelta[] | undefined = [];
   private events: PoolEvent[] = [];
   private isJump = false;
+  private hasOtherNews = false;
   private latest: LatestEvents;
   private readonly density: { all: number[]; trouble: number[] };
   atMs: number;
@@ -47,7 +57,7 @@ export class Player {
   ) {
     const [first] = index.checkpoints;
     assert(first !== undefined, "a recording that is shown has a view");
-    this.fold = new ViewFold(first.view);
+    this.fold = new ClusterFold(first.moment);
     this.reader = first.reader.copy();
     this.latest = first.latest.copy();
     lines.moveTo(first.offset);
@@ -56,12 +66,16 @@ export class Player {
   }
 
   get view(): PoolView {
-    return this.fold.view();
+    return this.fold.moment().own;
   }
 
   /** The events up to the moment that is shown. */
   get past(): Past {
-    return this.index.past.until(this.atMs, this.index.fromMs);
+    return this.pastOf(MAIN_POOL);
+  }
+
+  get otherPools(): PlayedPool[] {
+    return partsAt(this.fold.moment()).map(([pool, view]) => ({ view, past: this.pastOf(pool) }));
   }
 
   playback(speed: number): Playback {
@@ -70,6 +84,7 @@ export class Player {
       fromMs,
       toMs,
       atMs: this.atMs,
+      facts: this.fold.facts,
       speed,
       isRedacted,
       report: this.reader.problem ?? report ?? "",
@@ -93,16 +108,23 @@ export class Player {
     this.deltas = [];
     this.events = [];
     this.isJump = false;
+    this.hasOtherNews = false;
     const nearest = this.index.before(atMs);
     if (nearest !== undefined && (atMs < this.atMs || nearest.offset > this.lines.offset))
       this.begin(nearest);
     this.atMs = atMs;
     this.readOn(atMs);
-    return { deltas: this.deltas, events: this.events.slice(-EVENTS_MAX), isJump: this.isJump };
+    const { deltas, isJump, hasOtherNews } = this;
+    return { deltas, events: this.events.slice(-EVENTS_MAX), isJump, hasOtherNews };
   }
 
-  private begin({ view, reader, latest, offset, atMs }: Checkpoint): void {
-    this.fold = new ViewFold(view);
+  private pastOf(pool: number): Past {
+    const { past, fromMs } = this.index;
+    return past.get(pool)?.until(this.atMs, fromMs) ?? { fromMs, events: [] };
+  }
+
+  private begin({ moment, reader, latest, offset, atMs }: Checkpoint): void {
+    this.fold = new ClusterFold(moment);
     this.reader = reader.copy();
     this.latest = latest.copy();
     this.lines.moveTo(offset);
@@ -126,7 +148,7 @@ export class Player {
     }
   }
 
-  private nextEntry(): RecordedUpdate | undefined {
+  private nextEntry(): RecordingEntry | undefined {
     for (let text = this.lines.next(); text !== undefined; text = this.lines.next()) {
       const entry = this.reader.push(text);
       if (entry !== undefined) return entry;
@@ -135,18 +157,17 @@ export class Player {
     return undefined;
   }
 
-  private take(entry: RecordedUpdate): void {
-    if (entry.kind === "events") {
-      this.latest.add(this.readMs, entry.events);
+  private take(entry: RecordingEntry): void {
+    this.fold.apply(entry);
+    if (entry.kind === "events") this.latest.add(this.readMs, entry.events);
+
+    if (entry.kind === "cluster" || (entry.pool ?? MAIN_POOL) !== MAIN_POOL) this.hasOtherNews = true;
+    else if (entry.kind === "events") {
       this.events.push(...entry.events);
       if (this.events.length > 2 * EVENTS_MAX) this.events = this.events.slice(-EVENTS_MAX);
     } else if (entry.kind === "delta") {
-      this.fold.apply(entry.delta);
       this.deltas?.push(entry.delta);
       if ((this.deltas?.length ?? 0) > DELTAS_MAX) this.deltas = undefined;
-    } else {
-      this.fold = new ViewFold(entry.view);
-      this.deltas = undefined;
-    }
+    } else this.deltas = undefined;
   }
 }

@@ -56,8 +56,10 @@ export class Pseudonyms {
 
   /** The pseudonym of a tag's key or value; well-known words, numbers and versions stay. */
   ofTag(text: string): string {
+    // Even if a host is called "consul", that role must stay, or no member would be a server.
+    if (KEPT.has(text)) return text;
     if (this.known.has(text)) return this.of(text);
-    const isPlain = KEPT.has(text) || NUMBER.test(text) || (VERSION.test(text) && !parseIp(text).ok);
+    const isPlain = NUMBER.test(text) || (VERSION.test(text) && !parseIp(text).ok);
     return isPlain ? text : this.of(text);
   }
 

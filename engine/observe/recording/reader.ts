@@ -9,15 +9,33 @@ import { ENGLISH, msg, t, textOf, type Message } from "../../base/message.ts";
 import {
   anyLine,
   headerLine,
+  isLineSentence,
   LINE_LENGTH_MAX,
   RECORDING_VERSION,
   type AnyLine,
   type HeaderLine,
+  type LineSentence,
 } from "./lineSchemas.ts";
 import { decodeSentence, LineDecoder } from "./decode.ts";
-import { mapMessages, type RecordedUpdate } from "./updateSink.ts";
+import { withDetails } from "./details.ts";
+import { asRecordedFacts, detailsSchema, factsSchema, unchangedTexts } from "./reportSchemas.ts";
+import { MAIN_POOL, mapMessages, type RecordedUpdate, type RecordingEntry } from "./updateSink.ts";
 
 const NO_RECORDING = msg`it isn't a Lanekeeper recording`;
+
+const AS_READ = unchangedTexts(
+  v.union([
+    v.string(),
+    v.pipe(
+      v.custom<LineSentence>((value) => isLineSentence(value)),
+      v.transform(decodeSentence),
+    ),
+  ]),
+);
+const DETAILS = detailsSchema(AS_READ);
+const FACTS = factsSchema(AS_READ);
+
+type PoolLine = Exclude<AnyLine, { kind: "cluster" | "end" }>;
 
 export class RecordingReader {
   header: HeaderLine | undefined;
@@ -27,7 +45,7 @@ export class RecordingReader {
   endReason: string | undefined;
   private line = 0;
   private entries = 0;
-  private decoder = new LineDecoder();
+  private decoders = new Map<number, LineDecoder>();
 
   /** An independent reader that continues from the same position. */
   copy(): RecordingReader {
@@ -37,12 +55,12 @@ export class RecordingReader {
     copy.endReason = this.endReason;
     copy.line = this.line;
     copy.entries = this.entries;
-    copy.decoder = this.decoder.copy();
+    copy.decoders = new Map([...this.decoders].map(([pool, decoder]) => [pool, decoder.copy()]));
     return copy;
   }
 
   /** Reads the next line (without its line break) and returns its entry. Does nothing after a problem. */
-  push(text: string): RecordedUpdate | undefined {
+  push(text: string): RecordingEntry | undefined {
     if (this.problem !== undefined || this.endReason !== undefined) return undefined;
     this.line += 1;
     if (text.trim() === "") return undefined;
@@ -75,36 +93,64 @@ export class RecordingReader {
     return undefined;
   }
 
-  private readLine(json: unknown): RecordedUpdate | undefined {
-    const line = v.safeParse(anyLine, json);
-    if (!line.success) return this.stop(v.summarize(line.issues).split("\n")[0] ?? t`no known line`);
-    const entry = this.decode(line.output);
-    if (entry === undefined || line.output.kind === "end") return undefined;
-    this.entries += 1;
-    const sentences = new Map<Message, Message>(
-      line.output.sentences?.map(decodeSentence).map((each) => [textOf(each, ENGLISH), each]),
-    );
-    return sentences.size === 0 ? entry : mapMessages(entry, (text) => sentences.get(text) ?? text);
+  private readLine(json: unknown): RecordingEntry | undefined {
+    const line = this.check(anyLine, json);
+    if (line === undefined) return undefined;
+    if (line.kind === "end") return void (this.endReason = line.reason);
+
+    const entry = line.kind === "cluster" ? this.readFacts(line) : this.readUpdate(line);
+    if (entry !== undefined) this.entries += 1;
+    return entry;
   }
 
-  private decode(line: AnyLine): RecordedUpdate | undefined {
+  private readFacts({
+    kind,
+    atMs,
+    facts,
+  }: Extract<AnyLine, { kind: "cluster" }>): RecordingEntry | undefined {
+    const checked = this.check(FACTS, facts);
+    return checked && { kind, atMs, facts: asRecordedFacts(checked) };
+  }
+
+  private readUpdate(line: PoolLine): RecordingEntry | undefined {
+    const { pool = MAIN_POOL } = line;
+    const details = this.check(DETAILS, line.kind === "event" ? {} : (line.details ?? {}));
+    const decoder = this.decoders.get(pool) ?? new LineDecoder();
+    this.decoders.set(pool, decoder);
+    const plain = details && this.decode(line, decoder);
+    if (details === undefined || plain === undefined) return undefined;
+
+    const sentences = new Map<Message, Message>(
+      line.sentences?.map(decodeSentence).map((each) => [textOf(each, ENGLISH), each]),
+    );
+    const update = sentences.size === 0 ? plain : mapMessages(plain, (text) => sentences.get(text) ?? text);
+    const entry = { ...update, ...(pool !== MAIN_POOL && { pool }) };
+    if (entry.kind === "view") return { ...entry, view: withDetails(entry.view, details) };
+    return entry.kind === "delta" ? { ...entry, delta: withDetails(entry.delta, details) } : entry;
+  }
+
+  private decode(line: PoolLine, decoder: LineDecoder): RecordedUpdate | undefined {
     switch (line.kind) {
       case "view": {
-        const view = this.decoder.view(line);
+        const view = decoder.view(line);
         return view.ok ? { kind: "view", view: view.value } : this.stop(view.error);
       }
       case "delta": {
-        const delta = this.decoder.delta(line);
+        const delta = decoder.delta(line);
         return delta.ok ? { kind: "delta", delta: delta.value } : this.stop(delta.error);
       }
       case "event":
-        return { kind: "events", events: [this.decoder.event(line)] };
-      case "end":
-        this.endReason = line.reason;
-        return undefined;
+        return { kind: "events", events: [decoder.event(line)] };
       default:
         return unreachable(line);
     }
+  }
+
+  private check<Output>(schema: v.GenericSchema<unknown, Output>, json: unknown): Output | undefined {
+    const checked = v.safeParse(schema, json);
+    return checked.success
+      ? checked.output
+      : this.stop(v.summarize(checked.issues).split("\n")[0] ?? t`no known line`);
   }
 
   private stop(what: Message): undefined {

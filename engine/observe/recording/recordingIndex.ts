@@ -2,12 +2,11 @@
  * Reads a recording once and keeps what is needed to show any moment of it: the times of events, and full
  * views at checkpoints, within a memory limit. The file itself is never held in memory.
  */
-import { ViewFold } from "../../view/pool/delta.ts";
-import type { PoolView } from "../../view/pool/poolView.ts";
+import { ClusterFold, type ClusterMoment } from "./clusterFold.ts";
 import { EventTimes, LatestEvents, PastEvents } from "./pastEvents.ts";
 import { RecordingReader } from "./reader.ts";
 import { SizeMeter } from "./history.ts";
-import { timeOf, type RecordedUpdate } from "./updateSink.ts";
+import { isOpening, MAIN_POOL, timeOf, type RecordingEntry } from "./updateSink.ts";
 
 /** A file's lines, with random access. The meaning of offsets is up to the source. */
 export interface LineSource {
@@ -22,7 +21,7 @@ export interface LineSource {
 export interface Checkpoint {
   readonly atMs: number;
   readonly offset: number;
-  readonly view: PoolView;
+  readonly moment: ClusterMoment;
   /** Copy these two before reading on with them. */
   readonly reader: RecordingReader;
   readonly latest: LatestEvents;
@@ -35,13 +34,15 @@ const SPACING = 262_144;
 
 export class RecordingIndex {
   readonly eventTimes = new EventTimes();
-  readonly past = new PastEvents();
+  /** By the number of the pool. */
+  readonly past = new Map<number, PastEvents>();
   readonly checkpoints: Checkpoint[] = [];
   fromMs = 0;
   toMs = 0;
   private readonly reader = new RecordingReader();
   private readonly latest = new LatestEvents();
-  private fold: ViewFold | undefined;
+  private fold: ClusterFold | undefined;
+  private isOpening = true;
   private spacing = SPACING;
   private unkept = 0;
   /** Bytes of texts in views since the last checkpoint, which no other checkpoint shares. */
@@ -83,33 +84,48 @@ export class RecordingIndex {
     return found;
   }
 
-  private handle(entry: RecordedUpdate): void {
+  private handle(entry: RecordingEntry): void {
+    const isFirst = this.fold === undefined;
     if (entry.kind === "view") {
-      this.fold = new ViewFold(entry.view);
-      this.freshBytes = entry.view.strings.reduce((sum, text) => sum + 24 + 2 * text.length, 0);
-      if (this.checkpoints.length === 0) this.toMs = this.fromMs = entry.view.atMs;
-    } else if (entry.kind === "delta") this.fold?.apply(entry.delta);
+      this.fold ??= new ClusterFold({ own: entry.view, others: new Map() });
+      this.freshBytes += entry.view.strings.reduce((sum, text) => sum + 24 + 2 * text.length, 0);
+    }
     if (this.fold === undefined) return;
+    this.isOpening &&= (isFirst || isOpening(entry)) && this.fold.facts === undefined;
+    this.fold.apply(entry);
     this.toMs = Math.max(this.toMs, timeOf(entry) ?? 0);
+
+    if (this.isOpening) {
+      this.fromMs = this.toMs;
+      this.checkpoints.length = 0;
+      this.bytesOf.clear();
+    }
     // Events that came with the first view only describe the initial state.
     if (entry.kind === "events" && this.toMs > this.fromMs) {
       for (const { kind } of entry.events) this.eventTimes.add(this.toMs, kind);
       this.latest.add(this.toMs, entry.events);
-      this.past.add(this.toMs, entry.events);
+      const { pool = MAIN_POOL } = entry;
+      const past = this.past.get(pool) ?? new PastEvents();
+      past.add(this.toMs, entry.events);
+      this.past.set(pool, past);
     }
-    if (this.checkpoints.length === 0 || this.unkept > this.spacing) this.keep(this.fold.view());
+    if (this.checkpoints.length === 0 || this.unkept > this.spacing) this.keep(this.fold.moment());
   }
 
-  private keep(view: PoolView): void {
+  private keep(moment: ClusterMoment): void {
     const checkpoint = {
       atMs: this.toMs,
       offset: this.lines.offset,
-      view,
+      moment,
       reader: this.reader.copy(),
       latest: this.latest.copy(),
     };
     this.checkpoints.push(checkpoint);
-    this.bytesOf.set(checkpoint, new SizeMeter().view(view) + this.freshBytes);
+    const sizes = [moment.own, ...moment.others.values()].map((view) => new SizeMeter().view(view));
+    this.bytesOf.set(
+      checkpoint,
+      sizes.reduce((sum, bytes) => sum + bytes, this.freshBytes),
+    );
     this.unkept = 0;
     this.freshBytes = 0;
     while (this.bytes > this.bytesMax && this.checkpoints.length > 2) this.thin();

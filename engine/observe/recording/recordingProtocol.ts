@@ -6,7 +6,8 @@ import type { Playback } from "../../view/requests/playback.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
 import type { WorkerReply } from "../../view/requests/poolProtocol.ts";
 import type { Past } from "./pastEvents.ts";
-import type { RecordedUpdate } from "./updateSink.ts";
+import type { PlayedPool } from "./player.ts";
+import type { RecordingEntry } from "./updateSink.ts";
 
 export interface RecordingRequest {
   readonly path: string;
@@ -22,7 +23,7 @@ export type RecordingCommand =
   /** Answered by `recording`, which is repeated now and then, and finally by `ended`. */
   | { readonly kind: "record"; readonly request: RecordingRequest }
   /** The first entry is a view. */
-  | { readonly kind: "update"; readonly entry: RecordedUpdate }
+  | { readonly kind: "update"; readonly entry: RecordingEntry }
   | { readonly kind: "stop"; readonly reason: string }
   /** Answered by `reading`, then by `jump` and `playback`, or by `failed`. */
   | { readonly kind: "open"; readonly path: string }
@@ -45,6 +46,8 @@ export type RecordingReply =
   | { readonly kind: "reading"; readonly part: number }
   /** The view at another moment, and the events until then. */
   | { readonly kind: "jump"; readonly view: PoolView; readonly past: Past }
+  /** The cluster's other pools at the moment that is shown. */
+  | { readonly kind: "otherPools"; readonly pools: readonly PlayedPool[] }
   /** How the view continues from the moment before. */
   | { readonly kind: "pool"; readonly reply: WorkerReply }
   | { readonly kind: "playback"; readonly playback: Playback }

@@ -14,7 +14,7 @@ import type { ServerSummary } from "../../view/pool/raft.ts";
 import type { Subject } from "../../view/kinds/subject.ts";
 import type { MergeSide, PoolInfo, PoolView, ReportedRaft } from "../../view/pool/poolView.ts";
 import { Pseudonyms } from "./pseudonyms.ts";
-import { mapMessages, type RecordedUpdate } from "./updateSink.ts";
+import { MAIN_POOL, mapMessages, type RecordedUpdate } from "./updateSink.ts";
 
 type Lists = Partial<Omit<ViewDelta, "rows" | "strings" | "tagSets" | "coordinates">>;
 
@@ -23,7 +23,8 @@ const PLAIN_WORDS = new Set(["", "lan", "wan", "LAN", "WAN", "api", "rpc", "http
 
 export class Redactor {
   private readonly names: Pseudonyms;
-  private texts = 0;
+  /** How many strings the view of each pool has so far. */
+  private readonly texts = new Map<number, number>();
 
   /**
    * `salt` must be random, have at least 16 bytes and be stored nowhere; otherwise somebody could try all
@@ -34,20 +35,20 @@ export class Redactor {
   }
 
   /** Redacts an update. Sentences come last, when the names in the rows are known, and only their arguments change. */
-  entry(entry: RecordedUpdate): RecordedUpdate {
-    return mapMessages(this.data(entry), (message) => this.message(message));
+  entry(entry: RecordedUpdate, pool = MAIN_POOL): RecordedUpdate {
+    return mapMessages(this.data(entry, pool), (message) => this.message(message));
   }
 
   message(message: Message): Message {
     return mapArguments(message, (arg) => redactArgument(arg, this.names));
   }
 
-  private data(entry: RecordedUpdate): RecordedUpdate {
+  private data(entry: RecordedUpdate, pool: number): RecordedUpdate {
     switch (entry.kind) {
       case "view":
-        return { kind: "view", view: this.view(entry.view) };
+        return { kind: "view", view: this.view(entry.view, pool) };
       case "delta":
-        return { kind: "delta", delta: this.delta(entry.delta) };
+        return { kind: "delta", delta: this.delta(entry.delta, pool) };
       case "events":
         return { kind: "events", events: entry.events.map((event) => this.event(event)) };
       default:
@@ -55,32 +56,35 @@ export class Redactor {
     }
   }
 
-  private view(view: PoolView): PoolView {
-    this.texts = 0;
+  private view(view: PoolView, pool: number): PoolView {
+    this.texts.delete(pool);
     const { columns, count, strings } = view;
-    return { ...view, strings: this.strings(strings, columns, count), ...this.lists(view) };
+    return { ...view, strings: this.strings(strings, columns, count, pool), ...this.lists(view) };
   }
 
-  private delta(delta: ViewDelta): ViewDelta {
+  private delta(delta: ViewDelta, pool: number): ViewDelta {
     const { rows, strings } = delta;
-    return { ...delta, strings: this.strings(strings, rows.columns, rows.ids.length), ...this.lists(delta) };
+    return {
+      ...delta,
+      strings: this.strings(strings, rows.columns, rows.ids.length, pool),
+      ...this.lists(delta),
+    };
   }
 
   /** Hides every text that a row has in a column, whatever it looks like. */
-  private strings(strings: readonly string[], columns: MemberColumns, rows: number): string[] {
+  private strings(strings: readonly string[], columns: MemberColumns, rows: number, pool: number): string[] {
     const named = new Set<number>();
     for (const column of textColumns(columns)) {
       for (let row = 0; row < rows; row += 1) named.add(column[row] ?? 0);
     }
-    const first = this.texts;
-    this.texts += strings.length;
+    const first = this.texts.get(pool) ?? 0;
+    this.texts.set(pool, first + strings.length);
     return strings.map((text, index) =>
       named.has(first + index) ? this.names.of(text) : this.names.ofTag(text),
     );
   }
 
   private lists({ info, reporters, edges, findings, census, raft, servers, kube }: Lists): Lists {
-    const idOf = (id: string): string => redactText(id, this.names, isFixedPartOfId);
     return {
       ...(info === undefined ? {} : { info: this.info(info) }),
       ...(reporters === undefined
@@ -95,7 +99,7 @@ export class Redactor {
         : {
             edges: edges.map((edge) => ({
               ...edge,
-              id: idOf(edge.id),
+              id: this.findingId(edge.id),
               from: this.names.of(edge.from),
               to: this.names.of(edge.to),
               address: this.names.ofAddress(edge.address),
@@ -106,7 +110,7 @@ export class Redactor {
         : {
             findings: findings.map((finding) => ({
               ...finding,
-              id: idOf(finding.id),
+              id: this.findingId(finding.id),
               ...(finding.subject && { subject: this.subject(finding.subject) }),
               ...(finding.sides && { sides: [this.side(finding.sides[0]), this.side(finding.sides[1])] }),
             })),
@@ -117,13 +121,13 @@ export class Redactor {
   private census({ question, leftOfTwoSets, ...census }: CensusView): CensusView {
     return {
       ...census,
-      ...(leftOfTwoSets && { leftOfTwoSets: leftOfTwoSets.map(this.member) }),
+      ...(leftOfTwoSets && { leftOfTwoSets: leftOfTwoSets.map(this.name) }),
       ...(question && {
         question: {
           ...question,
-          id: this.names.of(`id/${question.id}`),
+          id: this.findingId(question.id),
           sides: question.sides.map((side) => this.names.of(side)),
-          ...(question.arrived && { arrived: question.arrived.map(this.member) }),
+          ...(question.arrived && { arrived: question.arrived.map(this.name) }),
         },
       }),
     };
@@ -142,7 +146,7 @@ export class Redactor {
     }
     return {
       ...info,
-      id: this.names.of(`id/${info.id}`),
+      id: this.id(info.id),
       name: `pool ${this.names.of(`name/${info.name}`)}`,
     };
   }
@@ -173,13 +177,13 @@ export class Redactor {
     return {
       ...counts,
       cluster: this.datacenter(cluster),
-      leader: leader && this.member(leader),
-      ...(gone && { gone: gone.map(this.member) }),
-      ...(unready && { unready: unready.map(({ name, why }) => ({ name: this.member(name), why })) }),
+      leader: leader && this.name(leader),
+      ...(gone && { gone: gone.map(this.name) }),
+      ...(unready && { unready: unready.map(({ name, why }) => ({ name: this.name(name), why })) }),
       ...(rebuilt && {
         rebuilt: rebuilt.map(({ name, successor }) => ({
-          name: this.member(name),
-          successor: this.member(successor),
+          name: this.name(name),
+          successor: this.name(successor),
         })),
       }),
       ...(failure !== undefined && { failure: "" }),
@@ -195,7 +199,7 @@ export class Redactor {
       case "members":
         return {
           kind,
-          names: subject.names.map(this.member),
+          names: subject.names.map(this.name),
           datacenters: subject.datacenters.map(this.datacenter),
         };
       case "datacenter":
@@ -205,17 +209,28 @@ export class Redactor {
       case "sides":
         return { kind, datacenters: subject.datacenters.map(this.datacenter) };
       case "source":
-        return { kind, address: this.names.ofAddress(subject.address) };
+        return {
+          kind,
+          address: this.address(subject.address),
+          ...(subject.datacenter !== undefined && { datacenter: this.datacenter(subject.datacenter) }),
+        };
       default:
         return unreachable(subject);
     }
   }
 
   /** A Raft peer that is no member is named by its address. */
-  private readonly member = (name: string): string => this.names.find(name) ?? this.names.ofAddress(name);
+  readonly name = (name: string): string =>
+    this.names.find(name) ?? (name.includes(":") ? this.address(name) : this.names.of(name));
+
+  readonly address = (address: string): string => this.names.ofAddress(address);
+
+  readonly id = (id: string): string => (id === "" ? "" : this.names.of(`id/${id}`));
+
+  readonly findingId = (id: string): string => redactText(id, this.names, isFixedPartOfId);
 
   /** It has to match the tags of its members. */
-  private readonly datacenter = (name: string): string => this.names.ofTag(name);
+  readonly datacenter = (name: string): string => this.names.find(name) ?? this.names.ofTag(name);
 
   private event(event: PoolEvent): PoolEvent {
     return { ...event, member: this.names.of(event.member), by: this.names.ofAddress(event.by) };

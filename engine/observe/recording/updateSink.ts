@@ -8,12 +8,26 @@ import type { CensusQuestion, CensusView } from "../../view/pool/census.ts";
 import type { ViewDelta } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { FindingRow, PoolProblem, PoolView, Reporter } from "../../view/pool/poolView.ts";
+import type { RecordedFacts } from "../../view/requests/playback.ts";
 
 export type RecordedUpdate =
   | { readonly kind: "view"; readonly view: PoolView }
   /** Continues the previous view or delta. After a gap, a new view follows instead. */
   | { readonly kind: "delta"; readonly delta: ViewDelta }
   | { readonly kind: "events"; readonly events: readonly PoolEvent[] };
+
+/** The number of the pool for which a recording was started. */
+export const MAIN_POOL = 0;
+
+/** What a recording holds: the updates of each pool of a cluster, by default of the main one, and facts about all. */
+export type RecordingEntry =
+  | (RecordedUpdate & { readonly pool?: number })
+  | { readonly kind: "cluster"; readonly atMs: number; readonly facts: RecordedFacts };
+
+/** A recording opens with the main pool's view, those of the other pools, and the first facts. They are one moment. */
+export function isOpening(entry: RecordingEntry): boolean {
+  return entry.kind === "cluster" || (entry.kind === "view" && (entry.pool ?? MAIN_POOL) !== MAIN_POOL);
+}
 
 /** Anything that keeps updates: the history, or a recording. */
 export interface UpdateSink {
@@ -23,7 +37,8 @@ export interface UpdateSink {
 /**
  * The time of an update, ms since 1970. For events it is that of the first, and undefined if there is none.
  */
-export function timeOf(entry: RecordedUpdate): number | undefined {
+export function timeOf(entry: RecordingEntry): number | undefined {
+  if (entry.kind === "cluster") return entry.atMs;
   if (entry.kind === "view") return entry.view.atMs;
   return entry.kind === "delta" ? entry.delta.atMs : entry.events[0]?.atMs;
 }
@@ -83,7 +98,7 @@ export class WatchedSource implements PoolSource {
 
 /** A copy of the update with `change` applied to the messages of its findings, census, problems and events. */
 export function mapMessages(entry: RecordedUpdate, change: (message: Message) => Message): RecordedUpdate {
-  const problemOf = (problem: PoolProblem): PoolProblem => ({
+  const problemOf = ({ unprovedApi: _url, verifiedNames: _names, ...problem }: PoolProblem): PoolProblem => ({
     ...problem,
     message: change(problem.message),
     advice: change(problem.advice),

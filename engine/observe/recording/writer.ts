@@ -2,7 +2,8 @@
  * Writes updates as the lines of a recording, until a limit is reached. The caller decides where the lines
  * go.
  */
-import { ENGLISH, textOf, type Sentence } from "../../base/message.ts";
+import * as v from "valibot";
+import { ENGLISH, textOf, type Message, type Sentence } from "../../base/message.ts";
 import { COLUMN_LIST, type ColumnKind, type MemberColumns, type Numbers } from "../../view/pool/columns.ts";
 import type { ViewDelta, WholeParts } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
@@ -20,10 +21,15 @@ import {
   type ViewLine,
 } from "./lineSchemas.ts";
 import type { Redactor } from "./redact.ts";
-import { timeOf, mapMessages, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
+import { detailsOf } from "./details.ts";
+import { detailsSchema, factsSchema, unchangedTexts, type TextTreatment } from "./reportSchemas.ts";
+import { MAIN_POOL, timeOf, mapMessages, type RecordedUpdate, type RecordingEntry } from "./updateSink.ts";
 import { toPublicKind, toPublicFields } from "../../view/kinds/publicNames.ts";
 
-/** Fields to omit from a line: `JSON.stringify` skips undefined values. The reader counts revisions itself. */
+/**
+ * Fields that a line has only among its `details`, or not at all: `JSON.stringify` skips undefined values. The reader
+ * counts revisions itself.
+ */
 const NOT_RECORDED = {
   overdueAtMs: undefined,
   revision: undefined,
@@ -39,7 +45,9 @@ const NOT_RECORDED = {
   passingLinks: undefined,
   observers: undefined,
   raftAnswers: undefined,
-};
+  vitals: undefined,
+  wanRows: undefined,
+} satisfies Record<Exclude<keyof PoolView, keyof ViewLine | "reporters">, undefined>;
 
 export interface WriterOptions {
   /** The program that writes, such as "lanekeeper 0.1.0". */
@@ -56,8 +64,9 @@ export interface WriterOptions {
 /** Largest recording, in characters: enough for hours of a pool of 10,000. */
 export const RECORDING_LENGTH_MAX = 512 * 1_048_576;
 
-export class RecordingWriter implements UpdateSink {
-  private readonly encoder = new LineEncoder();
+export class RecordingWriter {
+  private readonly encoders = new Map<number, LineEncoder>();
+  private readonly schemas;
   /** Characters so far. */
   length = 0;
   private hasEnded = false;
@@ -70,6 +79,8 @@ export class RecordingWriter implements UpdateSink {
     private readonly onFull: (limit: "size" | "time") => void = () => undefined,
   ) {
     const { tool, startedAtMs, redactor } = options;
+    const treatment = treatmentOf(redactor);
+    this.schemas = { details: detailsSchema(treatment), facts: factsSchema(treatment) };
     this.lastMs = startedAtMs;
     this.put({
       lanekeeper: "recording",
@@ -80,13 +91,11 @@ export class RecordingWriter implements UpdateSink {
     });
   }
 
-  handle(entry: RecordedUpdate): void {
+  handle(entry: RecordingEntry): void {
     if (this.hasEnded) return;
     this.lastMs = Math.max(this.lastMs, timeOf(entry) ?? 0);
-    const { redactor, lengthMax } = this.options;
-    const shown = redactor === undefined ? entry : redactor.entry(entry);
-    for (const line of this.encoder.lines(shown)) this.put(line);
-    if (this.length < lengthMax) return;
+    for (const line of this.linesOf(entry)) this.put(line);
+    if (this.length < this.options.lengthMax) return;
     this.end("the largest size was reached");
     this.onFull("size");
   }
@@ -105,11 +114,43 @@ export class RecordingWriter implements UpdateSink {
     this.put({ kind: "end", atMs: this.lastMs, reason });
   }
 
+  private linesOf(entry: RecordingEntry): AnyLine[] {
+    if (entry.kind === "cluster") return [{ ...entry, facts: v.parse(this.schemas.facts, entry.facts) }];
+
+    const { pool = MAIN_POOL } = entry;
+    const encoder = this.encoders.get(pool) ?? new LineEncoder();
+    this.encoders.set(pool, encoder);
+    const lines = encoder.lines(this.options.redactor?.entry(entry, pool) ?? entry);
+    const numbered = pool === MAIN_POOL ? lines : lines.map((line) => ({ ...line, pool }));
+    if (entry.kind === "events") return numbered;
+
+    // The details come last, when the redactor knows the names in the rows.
+    const details = v.parse(
+      this.schemas.details,
+      detailsOf(entry.kind === "view" ? entry.view : entry.delta),
+    );
+    return numbered.map((line) => ({ ...line, details }));
+  }
+
   private put(line: AnyLine | HeaderLine): void {
     const text = JSON.stringify(line);
     this.length += text.length + 1;
     this.write(text);
   }
+}
+
+function treatmentOf(redactor: Redactor | undefined): TextTreatment {
+  const encode = (message: Message): unknown =>
+    typeof message === "string" ? message : encodeSentence(message);
+  // What the schemas put out is only printed, so its messages needn't be of that type.
+  const message = v.pipe(
+    v.custom<Message>(() => true),
+    v.transform((plain) => encode(redactor?.message(plain) ?? plain) as Message),
+  );
+  if (redactor === undefined) return unchangedTexts(message);
+
+  const { name, datacenter, address, id, findingId } = redactor;
+  return { name, datacenter, address, id, findingId, message };
 }
 
 /** Encodes updates as lines of a recording. Reporters' answers that haven't changed are left out. */

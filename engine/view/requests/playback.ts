@@ -1,8 +1,21 @@
 /**
- * The state of playing back a recording of a pool: the moment that is shown, the speed, and the events around it.
+ * The state of playing back a recording of a cluster: the moment that is shown, the speed, and the events around it.
  * `engine/observe/recording/player.ts` produces it, and the dashboard's time bar shows it.
  */
+import type { ClusterPool } from "../cluster/wholeCluster.ts";
 import type { PoolEvent } from "../pool/event.ts";
+import type { Background } from "../report/background.ts";
+import type { Gap } from "../report/inputs.ts";
+
+/** The inputs of a cluster's report that no view contains. */
+export interface RecordedFacts {
+  /** The pools that the cluster has, by the ids in their views. */
+  readonly pools: readonly (Pick<ClusterPool, "isFailing" | "meant" | "compared"> & {
+    readonly id: string;
+  })[];
+  readonly gaps: readonly Gap[];
+  readonly background: Background | undefined;
+}
 
 export interface Playback {
   /** First and last moment that can be shown, ms since 1970. */
@@ -10,6 +23,8 @@ export interface Playback {
   readonly toMs: number;
   /** The moment that is shown. */
   readonly atMs: number;
+  /** At that moment. Absent in older recordings. */
+  readonly facts?: RecordedFacts | undefined;
   /** Multiple of real time; 0 while it is paused. */
   readonly speed: number;
   /** Whether the recording has pseudonyms instead of names, addresses and tags. */

@@ -98,6 +98,12 @@ export class ClusterReports {
       });
   }
 
+  /** All that read the cluster in whose table this session is shown. */
+  sessionsOf(session: LocalSession): LocalSession[] {
+    const main = this.mainOf(session);
+    return [main, ...this.partsOf(main)];
+  }
+
   private partsOf(main: LocalSession): LocalSession[] {
     return this.cluster.list().filter((each) => each !== main && this.mainOf(each) === main);
   }

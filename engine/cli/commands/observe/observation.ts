@@ -3,7 +3,6 @@ import { t } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
 import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { findingsIn } from "../../../view/report/report.ts";
-import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import type { PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import { dependenceOf } from "../../../observe/cluster/clusterWatch.ts";
 import { isNamed } from "../../../observe/cluster/session.ts";
@@ -16,6 +15,7 @@ import type { StateOptions } from "../../input/clusterFolder.ts";
 import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, warn } from "../../terminal.ts";
+import { recordCluster, recordingPath, type ClusterRecording } from "./clusterRecording.ts";
 import { ClusterReports } from "./clusterReports.ts";
 import { summaryDocument } from "./healthSummary.ts";
 import {
@@ -61,7 +61,7 @@ export class ObserveRun {
   private readonly comparisons: ComparisonPrinter;
   private readonly printers: PoolPrinter[] = [];
   readonly incidents: IncidentOutputs | undefined;
-  private recording: RunningRecording | undefined;
+  private readonly recordings: ClusterRecording[] = [];
   private readonly codes: number[] = [];
 
   /** `given` has one entry for each of the cluster's named sessions. */
@@ -95,6 +95,7 @@ export class ObserveRun {
       reports.add({ session, name: this.nameOf(session), words: this.wordsOf(session) });
 
     for (const session of answered) this.follow(session);
+    for (const recording of this.recordings) recording.renew();
     for (const main of this.withoutWan) this.receivers.metrics?.add(this.wanNameOf(main));
     if (cluster.named.length > 1)
       this.comparisons.printNew(
@@ -106,14 +107,13 @@ export class ObserveRun {
   end(): number {
     if (this.options.hasPage !== true) for (const session of this.cluster.named) this.printSummary(session);
     this.incidents?.end();
-    this.recording?.stop();
+    for (const recording of this.recordings) if (!recording.stop()) this.codes.push(2);
 
     const { attach, yesJoin } = this.options;
     if (this.withoutWan.length > 0) this.codes.push(OBSERVE_CODES.unread);
     if (this.cluster.named.some(({ view }) => view === undefined))
       this.codes.push(attach === "member" && yesJoin === undefined ? 2 : 1);
     if (this.cluster.named.some(({ problem }) => problem?.unprovedApi !== undefined)) this.codes.push(2);
-    if (this.recording?.hasFailed() === true) this.codes.push(2);
     return WORST_FIRST.find((code) => this.codes.includes(code)) ?? 0;
   }
 
@@ -162,18 +162,18 @@ export class ObserveRun {
   }
 
   /** Returns false if the pool can't be recorded as asked. */
-  private showTable({ source }: LocalSession, pool: PrintedPool): boolean {
-    const { options } = this;
-    if (options.record !== undefined && source !== undefined) {
-      const recording = record(source, options.record, options.redact !== false, Date.now(), (text) =>
-        warn(text),
-      );
+  private showTable(session: LocalSession, pool: PrintedPool): boolean {
+    const { options, recordings } = this;
+    if (options.record !== undefined) {
+      const path = recordingPath(options.record, recordings.length);
+      const recording = recordCluster(session, this.reports, { path, isRedacted: options.redact !== false });
       if (!recording.ok) {
         warn(recording.error);
         this.codes.push(2);
         return false;
       }
-      this.recording = recording.value;
+      recordings.push(recording.value);
+      if (this.hasSeveralTables) warn(t`${this.nameOf(session)} is recorded in ${path}.`);
     }
 
     const { whole, report } = pool.cluster();

@@ -128,7 +128,6 @@ function wrongUse(given: readonly RequestedPool[], options: ObserveOptions): str
     return "--cluster-name needs --webhook; for --metrics, give the target a label in Prometheus";
 
   if (given.length < 2) return undefined;
-  if (options.record !== undefined) return "--record saves one pool; run the command once for each pool";
   if (options.attach === "member") return "--attach member joins one pool, never two";
   return undefined;
 }
@@ -137,7 +136,6 @@ function wrongFederation(options: ObserveOptions): string | undefined {
   if (options.federation !== true) return undefined;
 
   if (options.plane === "wan") return "--federation starts from a LAN pool";
-  if (options.record !== undefined) return "--record saves one pool; leave out --federation";
   if (options.attach === "member") return "--federation observes as a guest; leave out --attach member";
   return undefined;
 }

@@ -1,10 +1,10 @@
 import { openRecording } from "../../../../engine/io/files/recordings.ts";
-import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
+import type { RecordingEntry } from "../../../../engine/observe/recording/updateSink.ts";
 
 /** Reads a whole recording; undefined if the file is none. */
 export function readWhole(path: string):
   | {
-      readonly rest: readonly RecordedUpdate[];
+      readonly rest: readonly RecordingEntry[];
       readonly redacted: boolean;
       readonly report: string | undefined;
     }

@@ -3,8 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { runReplay } from "../../../../engine/cli/commands/replay.ts";
-import { record, redactRecording } from "../../../../engine/io/files/recordings.ts";
-import { WatchedSource, type RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
+import { redactRecording, startRecording } from "../../../../engine/io/files/recordings.ts";
 import { readWhole } from "./readWhole.ts";
 import { sampleRecording, SECRETS, START_MS } from "../../observe/recording/sampleRecording.ts";
 
@@ -12,26 +11,15 @@ const folder = mkdtempSync(path.join(tmpdir(), "lk-recordings-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 const NEVER = new Promise<void>(() => undefined);
 
-/** Records the sample in the form in which a pool gives it. */
 function recorded(name: string, isRedacted: boolean): string {
   const file = path.join(folder, name);
-  const { entries } = sampleRecording();
-  const [first] = entries;
-  if (first?.kind !== "view") throw new Error("a tape begins with a view");
-  let entry: RecordedUpdate = first;
-  const source = new WatchedSource({
-    snapshot: () => first.view,
-    takeDelta: () => (entry.kind === "delta" ? entry.delta : undefined),
-    takeEvents: () => (entry.kind === "events" ? entry.events : []),
-    onChange: () => undefined,
-    detach: () => Promise.resolve(),
-  });
-  const running = record(source, file, isRedacted, START_MS, () => undefined);
+  const limits = { lengthMax: Infinity, durationMsMax: Infinity };
+  const running = startRecording(
+    { path: file, isRedacted, startedAtMs: START_MS, ...limits },
+    () => undefined,
+  );
   if (!running.ok) throw new Error(running.error);
-  for (entry of entries) {
-    source.takeDelta();
-    source.takeEvents();
-  }
+  for (const entry of sampleRecording().entries) running.value.sink.handle(entry);
   running.value.stop();
   return file;
 }
@@ -89,7 +77,9 @@ describe("lanekeeper replay", () => {
     const { code, out } = await output(() => runReplay(file, options, NEVER));
     expect(code).toBe(0);
     expect(out).toContain("memberFailed  ledger-db-2");
-    expect(out.trimEnd().split("\n").at(-1)).toMatch(/end {2}3 alive, 1 left$/);
+    expect(out.trimEnd().split("\n").at(-1)).toMatch(
+      /end {2}3 alive, 1 left {2}Pools frankfurt and paris have merged$/,
+    );
   });
 
   it("answers 1 when a statement does not hold, and says which number it found", async () => {

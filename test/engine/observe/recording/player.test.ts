@@ -13,6 +13,7 @@ import { itInLongRun, runsOf } from "../../../support/longRun.ts";
 /** Lines in memory; the offset of a line is its number. */
 class Lines implements LineSource {
   offset = 0;
+  /** In characters, by which the index spaces its views. */
   read = 0;
 
   constructor(readonly lines: readonly string[]) {}
@@ -20,7 +21,7 @@ class Lines implements LineSource {
   next(): string | undefined {
     const line = this.lines[this.offset];
     if (line !== undefined) this.offset += 1;
-    this.read += 1;
+    this.read += line?.length ?? 0;
     return line;
   }
 
@@ -135,7 +136,7 @@ describe("a recording that is shown", () => {
     expect(index.checkpoints.length).toBeLessThanOrEqual(4);
     lines.read = 0;
     player.moveTo(START_MS + 1_400_000);
-    expect(lines.read).toBeLessThan(texts.length / 2);
+    expect(lines.read).toBeLessThan(texts.join("").length / 2);
     expect(states(player.view)[1]).toBe("alive");
   });
 

@@ -12,7 +12,7 @@ import { RecordingWriter } from "../../../../engine/observe/recording/writer.ts"
 import { ViewFold } from "../../../../engine/view/pool/delta.ts";
 import type { ServerSummary } from "../../../../engine/view/pool/raft.ts";
 import type { Subject } from "../../../../engine/view/kinds/subject.ts";
-import { memberRow, type FindingRow, type PoolView } from "../../../../engine/view/pool/poolView.ts";
+import { memberRow, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { INFO, sampleRecording, SampleRecording, SECRETS, START_MS } from "./sampleRecording.ts";
 import { worded } from "../../../support/worded.ts";
@@ -54,7 +54,8 @@ it("tells which event ends which fault, also in a recording that says so only in
 
 function read(lines: readonly string[]): { reader: RecordingReader; entries: RecordedUpdate[] } {
   const reader = new RecordingReader();
-  return { reader, entries: lines.flatMap((line) => reader.push(line) ?? []) };
+  const entries = lines.flatMap((line) => reader.push(line) ?? []);
+  return { reader, entries: entries.filter((entry) => entry.kind !== "cluster") };
 }
 
 function lastView(entries: readonly RecordedUpdate[]): PoolView | undefined {
@@ -68,14 +69,6 @@ function lastView(entries: readonly RecordedUpdate[]): PoolView | undefined {
 
 const rows = (view: PoolView | undefined): unknown[] =>
   view === undefined ? [] : Array.from({ length: view.count }, (_, id) => memberRow(view, id));
-
-function asRecorded(finding: FindingRow): object {
-  return {
-    ...finding,
-    brief: undefined,
-    sides: finding.sides?.map(({ name, members }) => ({ name, members })),
-  };
-}
 
 describe("a recording", () => {
   it("gives back every view, change and event that was written", () => {
@@ -93,7 +86,7 @@ describe("a recording", () => {
         }));
     expect(events(entries)).toEqual(events(sink));
     expect(lastView(entries)?.reporters).toEqual(lastView(sink)?.reporters);
-    expect(lastView(entries)?.findings).toEqual(lastView(sink)?.findings.map(asRecorded));
+    expect(lastView(entries)?.findings).toEqual(lastView(sink)?.findings);
   });
 
   it("keeps unknown times unknown, although live times have fractions", () => {
@@ -114,7 +107,7 @@ describe("a recording", () => {
     const [back] = read(written([{ kind: "view", view }])).entries;
     expect(
       back?.kind === "view" && { ...back.view, columns: { ...back.view.columns, rttMs: view.columns.rttMs } },
-    ).toEqual({ ...view, findings: view.findings.map(asRecorded) });
+    ).toEqual(view);
   });
 
   it("shows what came before a line that is cut off, and says so", () => {
