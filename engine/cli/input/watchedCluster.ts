@@ -37,7 +37,7 @@ export interface WatchOptions
   readonly accepted?: readonly Condition[] | undefined;
   readonly attach?: Attacher;
   /** The same for all named clusters of a command. */
-  readonly names?: NameComparison;
+  readonly names?: NameComparison | undefined;
   /** Without it, nothing is known of earlier watchers, and nothing outlasts this process. */
   readonly state?: ClusterFolder | undefined;
 }

@@ -20,11 +20,11 @@ export class NameComparison {
   }
 
   findingsOf(name: string, nowMs: number): readonly FindingRow[] {
-    if (nowMs - this.foundAtMs >= RENEW_MS || !this.found.has(name)) {
-      const pools = [...this.pools].flatMap(([each, poolOf]) => {
-        const pool = poolOf();
-        return pool === undefined ? [] : { ...pool, name: each };
-      });
+    const pools = [...this.pools].flatMap(([each, poolOf]) => {
+      const pool = poolOf();
+      return pool === undefined ? [] : { ...pool, name: each };
+    });
+    if (nowMs - this.foundAtMs >= RENEW_MS || pools.length !== this.found.size) {
       const findings = this.comparison.update(pools, nowMs, (a, b) => !areFederated(a.view, b.view));
       this.found = new Map(pools.map((pool, at) => [pool.name, findings[at] ?? []]));
       this.foundAtMs = nowMs;

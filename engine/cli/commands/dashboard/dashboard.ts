@@ -6,6 +6,7 @@ import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { statusOfCluster } from "../../../io/clusterControl.ts";
 import { usualStateFolder } from "../../../io/files/stateFolder.ts";
+import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
 import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
 import { runningAgents } from "../../../view/testCluster/testCluster.ts";
 import { namedClusters } from "../../input/namedClusters.ts";
@@ -77,7 +78,9 @@ async function clustersOf(
       code: 2,
       text: t`--cluster-name and --accept are for one cluster. With several, use \`lanekeeper accept NAME\``,
     });
-  return ok(named.value.map((cluster) => ServedCluster.named(cluster, options, receivers)));
+
+  const names = new NameComparison();
+  return ok(named.value.map((cluster) => ServedCluster.named(cluster, options, receivers, names)));
 }
 
 function listOf(cluster: Result<ServedCluster, CommandProblem>): Result<ServedCluster[], CommandProblem> {

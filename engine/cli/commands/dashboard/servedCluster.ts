@@ -8,6 +8,7 @@ import {
   requestsOf,
   type ClusterAccess,
 } from "../../../io/network/access/clusterAccess.ts";
+import type { NameComparison } from "../../../observe/cluster/nameComparison.ts";
 import { ClusterFolder } from "../../input/clusterFolder.ts";
 import { RETRY_MS, type Attacher } from "../../input/localSession.ts";
 import { oneCluster, type ClusterArguments, type NamedCluster } from "../../input/namedClusters.ts";
@@ -59,14 +60,18 @@ export class ServedCluster {
     entry: NamedCluster<ClusterOptions>,
     typed: ClusterOptions,
     receivers: LinkedReceivers,
+    names: NameComparison,
   ): ServedCluster {
-    return new ServedCluster(entry.name, receivers, { given: entry.given, typed });
+    return new ServedCluster(entry.name, receivers, { given: entry.given, typed, names });
   }
 
   private constructor(
     readonly name: string,
     private readonly receivers: LinkedReceivers,
-    private readonly entry?: Pick<NamedCluster<ClusterOptions>, "given"> & { readonly typed: ClusterOptions },
+    private readonly entry?: Pick<NamedCluster<ClusterOptions>, "given"> & {
+      readonly typed: ClusterOptions;
+      readonly names: NameComparison;
+    },
   ) {}
 
   start(): void {
@@ -124,6 +129,7 @@ export class ServedCluster {
       ...otherDatacenters(access, options.federation),
       requiresWan: options.federation === true,
       keepsTrying: true,
+      names: this.entry?.names,
       ...(attach && { attach }),
     });
     for (const note of cluster.notes) warn(note);
