@@ -7,6 +7,7 @@ export { escapeControlChars } from "./base/controlChars.ts";
 export { escapeHtml } from "./base/escape.ts";
 export { formatVia, parseVia, type Via } from "./base/via.ts";
 export { splitList } from "./base/shell.ts";
+export { usualClustersFile } from "./io/files/stateFolder.ts";
 export { decodeText } from "./io/files/decodeText.ts";
 export { series } from "./base/message.ts";
 export { parseDatacenters } from "./simulate/testCluster/topology.ts";

@@ -23,6 +23,8 @@ export { writeFiles, writePrivateFile } from "./io/files/writeFiles.ts";
 export { argumentsOf } from "./io/programs.ts";
 export { refusalToCheck } from "./io/network/checkPool.ts";
 export { attachRequest } from "./io/network/access/clusterAccess.ts";
+export { entryRequests, withoutFiles } from "./io/network/access/clusterEntry.ts";
+export { readClustersFile } from "./io/network/access/clustersFile.ts";
 export { localApis, namedApis } from "./io/network/access/usualApis.ts";
 export { SshLogin } from "./io/network/transport/sshLogin.ts";
 export { diagnose } from "./diagnose/answer/diagnosis.ts";

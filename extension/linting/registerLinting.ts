@@ -83,11 +83,11 @@ async function compare(services: Services): Promise<void> {
 }
 
 /** The pools with a view; their keys are passed as fingerprints only. */
-async function poolsOf({ sessions, secrets }: Services): Promise<LivePool[]> {
+async function poolsOf({ sessions }: Services): Promise<LivePool[]> {
   const pools: LivePool[] = [];
   for (const { view, pool } of sessions.list()) {
     if (view === undefined) continue;
-    const keys = await secrets.keys(pool.id);
+    const keys = await sessions.keysOf(pool);
     pools.push(livePool(view, keys.map(keyFingerprint)));
   }
   return pools;
@@ -120,7 +120,7 @@ function actionsAt(
 /**
  * The command *Check Join…* runs `lanekeeper check-join`, which queries both sides once and joins nothing.
  */
-async function checkJoin({ sessions, secrets, program }: Services, address: unknown): Promise<void> {
+async function checkJoin({ sessions, program }: Services, address: unknown): Promise<void> {
   // A config in an untrusted workspace may name any address.
   requireNetwork();
   const gossip = sessions.named().flatMap(({ pool }) => (pool.api === undefined ? [pool] : []));
@@ -130,7 +130,7 @@ async function checkJoin({ sessions, secrets, program }: Services, address: unkn
   if (pool === undefined) return;
   const to = typeof address === "string" ? address : await askAddress(sessions.stored.nameOf(pool));
   if (to === undefined) return;
-  const keys = await secrets.keys(pool.id);
+  const keys = await sessions.keysOf(pool);
   const title = t`Asking ${seedText(pool)} and ${to}`;
   const { code, text } = await withProgress(title, () =>
     runCommandLine(program, argumentsOf(pool, to, keys.length > 0), { keys }),

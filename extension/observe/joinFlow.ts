@@ -88,7 +88,7 @@ async function chooseLanPool(services: Services, wan: KnownPool): Promise<KnownP
   if (lan === undefined || namedId(lan.id) === lan.id) return lan;
 
   const way = { ...lan, id: poolId(lan) };
-  const [key = []] = await secrets.keys(namedId(lan.id));
+  const [key = []] = await sessions.keysOf(lan);
   await secrets.store(way.id, Buffer.from(key).toString("base64"));
   await sessions.stored.add(wan.id, way.id);
   await (await sessions.attach(way)).settled();

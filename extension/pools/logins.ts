@@ -43,6 +43,17 @@ export class Logins {
     return this.logins.get(name)?.open();
   }
 
+  /** Asks before a file's entry starts a program, which runs whatever its own config says. One yes lasts as long as the login. */
+  async confirm(pool: KnownPool): Promise<boolean> {
+    const { name, api } = pool;
+    const login = nameOf(pool);
+    if (login === "" || this.logins.has(login)) return true;
+
+    const [program, target] = api?.kind === "kubernetes" ? ["kubectl", api.context] : ["ssh", login];
+    const detail = t`Its entry in clusters.yaml connects through ${target}. ${program} runs with your own config.`;
+    return askInDialog(t`Start ${program} to reach ${name}?`, detail, t`Start ${program}`);
+  }
+
   socketOf(route: Route): string | undefined {
     return this.logins.get(nameOf(route))?.socket();
   }

@@ -47,6 +47,12 @@ export function seedText({ host, port, api }: PoolLocation): string {
   return formatAddress({ ip: host, port });
 }
 
+/** What an entry of `clusters.yaml` adds to the request for one of its pools. */
+export type EntryAccess = Pick<
+  AttachRequest,
+  "api" | "keys" | "keyFile" | "spares" | "seedMember" | "asksServers"
+>;
+
 /** Secrets that only the pool's worker gets. */
 export interface AttachSecrets {
   /** Gossip keys, the primary one first. */
@@ -59,6 +65,8 @@ export interface AttachSecrets {
   readonly socket?: string | undefined;
   /** What the environment has for this very address. The pool's own token and files come first. */
   readonly inherited?: AttachRequest["api"];
+  /** For a cluster of `clusters.yaml`, in place of all other secrets. */
+  readonly ofEntry?: EntryAccess;
 }
 
 /** Adds the secrets and the limits from the settings to a known pool. */
@@ -86,6 +94,10 @@ export function createAttachRequest(
     ...(pace.bindIp === undefined ? {} : { bindIp: pace.bindIp }),
     ...(pool.testCluster && accessTo(pool.testCluster)),
     ...(pace.isTraced === true ? { isTraced: true } : {}),
+    ...secrets.ofEntry,
+    ...(secrets.ofEntry?.api?.kind === "kubernetes" && {
+      api: { ...secrets.ofEntry.api, socket: secrets.socket },
+    }),
   };
 }
 

@@ -1,6 +1,6 @@
 /** The commands that edit or remove a pool, or copy its metrics. None sends anything. */
 import * as vscode from "vscode";
-import { keyFingerprint, unreachable } from "../../engine/index.ts";
+import { keyFingerprint, unreachable, usualClustersFile } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { onCommand } from "../workbench/log.ts";
@@ -120,8 +120,10 @@ async function removePool(sessions: Sessions, secrets: PoolSecrets, pool: KnownP
   }
 }
 
-/** A pool from the settings or another extension can only be changed there. */
+/** A pool from `clusters.yaml`, the settings or another extension can only be changed there. */
 async function openOrigin({ name }: KnownPool, origin: string): Promise<void> {
+  if (origin === usualClustersFile())
+    return vscode.commands.executeCommand("vscode.open", vscode.Uri.file(origin));
   if (origin !== POOLS_SETTING)
     throw new Error(t`${name} comes from ${origin}. You can change it only there.`);
   showStatusMessage(t`${name} is defined in the setting lanekeeper.pools`);

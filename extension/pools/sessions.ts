@@ -21,6 +21,7 @@ import { readSettings } from "../workbench/settings.ts";
 import { declaredPools } from "./declaredPools.ts";
 import { environmentAccess, hasToken } from "./environment.ts";
 import { Logins } from "./logins.ts";
+import { NamedPools } from "./namedPools.ts";
 import {
   readTestSecrets,
   readTlsFiles,
@@ -68,6 +69,9 @@ export class Sessions implements vscode.Disposable {
 
   readonly logins = new Logins(() => this.list().map(({ pool }) => pool));
 
+  readonly namedPools = new NamedPools();
+  private readonly endNamesWatch: () => void;
+
   readonly memory: Memory;
   readonly stored: StoredClusters;
 
@@ -91,7 +95,10 @@ export class Sessions implements vscode.Disposable {
     private readonly log: Log,
   ) {
     this.memory = new Memory(new WorkspaceStore(memento));
-    this.stored = new StoredClusters(memento);
+    this.stored = new StoredClusters(memento, () =>
+      this.namedPools.clusters.map((ways) => ways.map(({ id }) => id)),
+    );
+    this.endNamesWatch = this.namedPools.watch(() => this.listEmitter.fire());
     this.declared = this.readDeclared();
     this.listening = vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(POOLS_SETTING)) this.declared = this.readDeclared();
@@ -140,11 +147,12 @@ export class Sessions implements vscode.Disposable {
   }
 
   /**
-   * The setting or the extension that a pool comes from, and where it must be edited; undefined if it was
+   * The file, setting or extension that a pool comes from, and where it must be edited; undefined if it was
    * added here.
    */
   originOf(id: string): string | undefined {
     const isThis = (pool: KnownPool): boolean => pool.id === id;
+    if (this.namedPools.pools.some(isThis)) return this.namedPools.file;
     if (this.declared.some(isThis)) return POOLS_SETTING;
     return [...this.provided].find(([, pools]) => pools.some(isThis))?.[0];
   }
@@ -348,7 +356,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   async remember(pool: KnownPool): Promise<void> {
-    if (pool.testCluster !== undefined) return;
+    if (pool.testCluster !== undefined || this.namedPools.get(pool.id) !== undefined) return;
     const others = this.rememberedPools().filter((known) => known.id !== pool.id);
     await this.memento.update(KNOWN_POOLS, [pool, ...others].slice(0, POOLS_REMEMBERED_MAX));
     this.listEmitter.fire();
@@ -418,6 +426,7 @@ export class Sessions implements vscode.Disposable {
   dispose(): void {
     void this.detachAll();
     this.listening.dispose();
+    this.endNamesWatch();
     this.updateEmitter.dispose();
     this.listEmitter.dispose();
   }
@@ -443,11 +452,22 @@ export class Sessions implements vscode.Disposable {
     if (this.attached.get(session.pool.id) === session) this.attached.delete(session.pool.id);
   }
 
+  /** The gossip keys of a pool, wherever they are kept. */
+  async keysOf(pool: KnownPool): Promise<readonly Uint8Array[]> {
+    return (await this.namedPools.accessOf(pool))?.keys ?? this.secrets.keys(namedId(pool.id));
+  }
+
   private async secretsOf(pool: KnownPool): Promise<AttachSecrets> {
     if (pool.testCluster?.real !== undefined) return readTestSecrets(pool.testCluster.real.keyFile);
 
+    const ofEntry = await this.namedPools.accessOf(pool);
+    if (ofEntry !== undefined && !(await this.logins.confirm(pool)))
+      throw new Error(t`${pool.name} wasn't contacted.`);
+
     const problem = await this.logins.open(pool);
     if (problem !== undefined) throw new Error(textOf(problem.message));
+    if (ofEntry !== undefined)
+      return { socket: this.logins.socketOf(pool), keys: ofEntry.keys, token: undefined, tls: {}, ofEntry };
 
     const id = namedId(pool.id);
     const inherited = await environmentAccess(pool);
@@ -473,7 +493,7 @@ export class Sessions implements vscode.Disposable {
     const others = [...this.provided.values()].flat();
     const pools = [...new Map([...others, ...this.declared].map((p) => [p.id, p])).values()];
     const remembered = this.rememberedPools().filter(({ id }) => !pools.some((pool) => pool.id === id));
-    return [...pools, ...remembered];
+    return [...this.namedPools.pools, ...pools, ...remembered];
   }
 
   private rememberedPools(): readonly KnownPool[] {
@@ -495,8 +515,8 @@ export function requireNetwork(): void {
 }
 
 /** The number of secrets, never their values; for the log, so it stays English. */
-function secretsText({ keys, token, inherited }: AttachSecrets): string {
-  return `${keys.length} keys, ${token === undefined && !hasToken(inherited) ? "no token" : "a token"}`;
+function secretsText({ keys, token, inherited, ofEntry }: AttachSecrets): string {
+  return `${keys.length} keys, ${token === undefined && !hasToken(ofEntry?.api ?? inherited) ? "no token" : "a token"}`;
 }
 
 /**

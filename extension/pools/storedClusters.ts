@@ -11,11 +11,15 @@ const CLUSTERS = "lanekeeper.clusters";
 const FEDERATIONS = "lanekeeper.federations";
 
 export class StoredClusters {
-  constructor(private readonly memento: Memento) {}
+  /** `named` gives the ways of each cluster in `clusters.yaml`, which aren't stored here. */
+  constructor(
+    private readonly memento: Memento,
+    private readonly named: () => readonly (readonly string[])[] = () => [],
+  ) {}
 
   /** The ids of all ways into this pool's cluster, including its own. */
   waysOf(poolId: string): readonly string[] {
-    return this.all().find((ways) => ways.includes(poolId)) ?? [poolId];
+    return [...this.all(), ...this.named()].find((ways) => ways.includes(poolId)) ?? [poolId];
   }
 
   readonly areOne = (a: string, b: string): boolean => this.waysOf(a).includes(b);

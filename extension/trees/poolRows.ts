@@ -35,6 +35,7 @@ import { isObserver } from "../../engine/view/members/role.ts";
 import { t } from "../../webview/l10n.ts";
 import { datacenterText } from "../../webview/words.ts";
 import { COMMANDS } from "../contributions.ts";
+import type { BadEntry } from "../pools/namedPools.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
 import { inTrouble, memberRows, missingRows } from "./memberRows.ts";
 import { datacenterFact, worstMarkText } from "./oneFact.ts";
@@ -72,6 +73,15 @@ export function detachedRow(pool: KnownPool, hasNamesake = false): TreeRow {
     poolId: pool.id,
     click: [COMMANDS.observePool, { poolId: pool.id, wasDetached: true }],
     tooltip: t`Click to observe ${pool.name} at ${seedText(pool)}.`,
+  };
+}
+
+/** A click opens `file`, the URI of `clusters.yaml`. */
+export function badEntryRow({ name, fault }: BadEntry, file: object): TreeRow {
+  return {
+    ...plainRow("", `badEntry/${name}`, "problem", name, t`has a mistake`),
+    click: ["vscode.open", file],
+    tooltip: fault,
   };
 }
 

@@ -12,7 +12,7 @@ import { onSettingsChange, readSettings } from "../workbench/settings.ts";
 import { configRows, conflictCount, type ConfigRow } from "./agentConfigRows.ts";
 import { clusterRow } from "./clusterRows.ts";
 import { attentionCount, memberFacts } from "./memberRows.ts";
-import { detachedRow, outagesFirst, poolRow, type PoolFacts } from "./poolRows.ts";
+import { badEntryRow, detachedRow, outagesFirst, poolRow, type PoolFacts } from "./poolRows.ts";
 import { recordingRow } from "./recordingRows.ts";
 import { ruleSetRow, runbookRow } from "./remediationRows.ts";
 import { Tree, type Icon } from "./tree.ts";
@@ -34,6 +34,9 @@ export function poolsView(services: Services): PoolsView {
     ...runbooks.list().map(runbookRow),
     ...ruleSets.list().map((set) => ruleSetRow(set, runbooks.list(), Date.now())),
     ...byName(detachedRows(services)),
+    ...sessions.namedPools.faults.map((entry) =>
+      badEntryRow(entry, vscode.Uri.file(sessions.namedPools.file)),
+    ),
     ...recordings.open.list().map(recordingRow),
   ];
 
