@@ -95,7 +95,10 @@ function* atOneAddress(ip: string, members: readonly Member[], pool: Pool, all: 
   }
 
   // web-4 and web-7 were terminated, and web-9 got their address.
-  const isTakenOver = isOfOneHost && living.length === 1;
+  const haveOneId = members.every(
+    ({ agent }) => agent.nodeId !== "" && agent.nodeId === living[0]?.agent.nodeId,
+  );
+  const isTakenOver = (isOfOneHost || (haveOneId && ip !== VIRTUALBOX)) && living.length === 1;
   if (isTakenOver && failed.every((old) => isClient(old) && !isInTheWay(old, living, all))) return;
 
   // srv-old has failed and srv-new runs. The old name may still have a vote, or keep the new one from joining.
@@ -107,6 +110,22 @@ function* atOneAddress(ip: string, members: readonly Member[], pool: Pool, all: 
       subject: aboutMembers(failed),
       sentence,
       members: failed,
+      successor: living[0]?.name ?? "",
+      plane: pool.plane,
+    };
+    return;
+  }
+
+  // srv-old was restarted as srv-new a moment ago, and hasn't been missed yet.
+  if (isOfOneHost && haveOneId && living.length === 2) {
+    yield {
+      ...badAddress(ip, pool.from),
+      kind: "renamed",
+      certainty: "possible",
+      subject: aboutMembers(living),
+      sentence: msg`${namesOf(living)} have one address, ${ip}, and one node ID: an agent was just renamed, or its host cloned.`,
+      checks: ["members"],
+      members: living,
     };
     return;
   }
@@ -115,6 +134,7 @@ function* atOneAddress(ip: string, members: readonly Member[], pool: Pool, all: 
   yield {
     ...badAddress(ip, pool.from),
     subject: aboutMembers(members),
+    plane: pool.plane,
     certainty: living.filter(({ port }) => port !== 0).length > 1 ? "certain" : "likely",
     sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
     checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],

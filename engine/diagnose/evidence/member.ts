@@ -114,6 +114,11 @@ export function isClient({ agent }: Pick<Member, "agent">): boolean {
   return agent.role === "client";
 }
 
+/** Whether a server that is gone runs under another name, with its address and node ID, and so with its vote. */
+export function isOldName(gone: Member, members: readonly Member[]): boolean {
+  return gone.agent.nodeId !== "" && successorOf(gone, members)?.agent.nodeId === gone.agent.nodeId;
+}
+
 /** The server that runs at the gossip address of one that is gone. */
 export function successorOf<Server extends Member>(
   gone: Member,

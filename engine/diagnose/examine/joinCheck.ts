@@ -12,6 +12,8 @@ import { wereTwoSets } from "../census/serverCount.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { byCluster, byDatacenter, toPool, type Pool } from "../model/pools.ts";
 import { namesOf } from "../model/words.ts";
+import { joinIfReplaced } from "../steps/identitySteps.ts";
+import { inFull } from "../steps/stepParts.ts";
 import { copyAdvice } from "../steps/steps.ts";
 
 /** One side of a join, as the member that was asked sees its pool. */
@@ -278,6 +280,12 @@ function clusters(a: Side, b: Side): JoinAnswer {
 
   const both = twoClusters(a, b);
   if (refusal !== undefined) return refused(both, refusal);
+
+  const stranded =
+    joinIfReplaced(a.pool.members, b.pool.members, b.leader) ??
+    joinIfReplaced(b.pool.members, a.pool.members, a.leader);
+  if (stranded !== undefined)
+    return unknown(msg`Can't tell, because ${stranded.sentence}`, inFull(stranded.step));
 
   const areBothEncrypted = a.isEncrypted === true && b.isEncrypted === true;
   const haveLeaders = a.leader !== undefined && b.leader !== undefined;

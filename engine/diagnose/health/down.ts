@@ -258,6 +258,7 @@ function aboutServers(tally: Tally, servers: Servers): Omit<NamedDetection, "kin
     ...whomToStart(tally, servers),
     deadPeer: peerToRemove(tally, servers),
     missing: standingOfMissing(servers),
+    isNoneLeft: servers.running.length === 0 && down.length > 0,
     host: sortedNames(servers.running)[0] ?? "",
     // The same in the LAN and the WAN pool, where the names end with the datacenter.
     about:

@@ -1,6 +1,7 @@
 /** Why writes fail although a leader is named: requests don't reach it, it commits nothing, or it keeps changing. */
+import type { Address } from "../../base/address.ts";
 import { portIn } from "../../base/hostPort.ts";
-import { listed, msg, technical, type Message } from "../../base/message.ts";
+import { listed, msg, technical, textOf, type Message } from "../../base/message.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import type { PathFault } from "../../view/kinds/kindRow.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
@@ -106,9 +107,16 @@ function between(tally: Tally, { servers, answer }: Path, who: Message, others: 
     others,
     port,
     fault,
+    refusedAt: refusedIn(textOf(reason)),
     evidence: [reason],
     toBeCertain: msg`Ask another agent: if it fails too, the trouble is at the far end.`,
   };
+}
+
+/** "dial tcp 10.1.0.2:0->10.2.0.1:8300: connect: connection refused" */
+function refusedIn(error: string): Address | undefined {
+  const [, ip, port] = /[ >]\[?([\da-f.:]+?)\]?:(\d+): connect: connection refused/i.exec(error) ?? [];
+  return ip === undefined ? undefined : { ip, port: Number(port) };
 }
 
 function whatFailed({ answer }: Path): Message {

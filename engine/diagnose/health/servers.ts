@@ -12,7 +12,14 @@ import {
   type RaftPeer,
   type ServerSummary,
 } from "../../view/pool/raft.ts";
-import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
+import {
+  clusterName,
+  expectedServers,
+  isClient,
+  isOldName,
+  isPresent,
+  isServer,
+} from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { intendedSize } from "./clusterSize.ts";
@@ -188,7 +195,8 @@ function withoutMembers(cluster: string, answers: States["raft"], states: States
 
 /** Every server may vote unless its tag denies it, and so may a member without tags that is named like the servers. */
 function likelyVoters(members: readonly HealthMember[], untagged: readonly HealthMember[]): HealthMember[] {
-  const servers = members.filter((member) => isServer(member) && member.agent.isNonVoter !== true);
+  const all = members.filter((member) => isServer(member) && member.agent.isNonVoter !== true);
+  const servers = all.filter((server) => !isOldName(server, all));
   if (untagged.length === 0) return servers;
   const stems = new Set(servers.map(({ name }) => nameStem(name)));
   for (const other of members) if (!servers.includes(other)) stems.delete(nameStem(other.name));

@@ -1,5 +1,5 @@
 /** A finding: a sentence, how certain it is and why, and the first safe step. */
-import { formatAddress } from "../../base/address.ts";
+import { formatAddress, type Address } from "../../base/address.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { mapArguments, msg, type Message } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
@@ -93,6 +93,12 @@ export interface StepSituation extends StepFacts {
   readonly source?: string;
   /** It was read through another datacenter, so the same source won't do for a recovery. */
   readonly isReadFromAfar?: boolean;
+  /** All servers of the cluster are listed as gone. */
+  readonly isNoneLeft?: boolean;
+  /** The new name of a member that was renamed. */
+  readonly successor?: string;
+  /** The server's address that has refused the agent's connection. */
+  readonly refusedAt?: Address | undefined;
   /** A peer without a server, which the leader can remove. */
   readonly deadPeer?: RaftPeer | undefined;
   /** A server that is down, and may have joined by mistake. */

@@ -10,6 +10,7 @@
  * A "first step" is the advice on what to do first about a detected problem. A "ring" is the hash ring of Loki, Mimir or
  * Tempo, and to "forget" an instance is to remove it from the ring.
  */
+import { formatAddress } from "../../base/address.ts";
 import { msg, term, type Message } from "../../base/message.ts";
 import {
   agentProductOf,
@@ -34,7 +35,14 @@ import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "../model/checks.ts";
 import type { StepSituation } from "../model/finding.ts";
 import { isRing } from "../model/pools.ts";
-import { KEEP_SERVERS, NEVER_RETURN, recover, setting } from "./layerSteps.ts";
+import {
+  advertiseSetting,
+  KEEP_SERVERS,
+  NEVER_RETURN,
+  recover,
+  seeWhoListens,
+  setting,
+} from "./layerSteps.ts";
 import {
   caution,
   detail,
@@ -148,6 +156,21 @@ function findStopped({ others, port = 0, program }: StepSituation): Parts {
   ];
 }
 
+/** A firewall mostly drops packets, so the likelier cause of a refusal comes before any advice on ports. */
+function ifRefused({ refusedAt, program }: StepSituation): Parts {
+  if (refusedAt === undefined) return [];
+
+  // Stays English: these are the agent's words.
+  const refusal = `${formatAddress(refusedAt)}: connect: connection refused`;
+  return [
+    say(msg`The agent says: “${refusal}”.`),
+    seeWhoListens(refusedAt.ip, refusedAt.port),
+    say(
+      msg`If it listens at another, make ${setting(program, "bind")} cover the address that it advertises.`,
+    ),
+  ];
+}
+
 export const HEALTH_STEPS = {
   startPeers: (situation) => [
     ...whileMissing(situation, start(situation)),
@@ -232,7 +255,8 @@ export const HEALTH_STEPS = {
     ),
     KEEP_SERVERS,
   ],
-  checkRpcPath: ({ who = "", others = "", port = 0, fault }) => [
+  checkRpcPath: ({ who = "", others = "", port = 0, fault, ...situation }) => [
+    ...ifRefused(situation),
     say(
       fault === "unstated"
         ? msg`Check TCP port ${port} from ${who} to ${others}. The servers' logs have the first error.`
@@ -240,11 +264,12 @@ export const HEALTH_STEPS = {
     ),
     KEEP_SERVERS,
   ],
-  checkForwarding: ({ subject, who = "", others = "", port = 0, wanPort, fault }) => {
+  checkForwarding: ({ subject, who = "", others = "", port = 0, wanPort, fault, ...situation }) => {
     const ports = wanPort ? msg`ports ${port} and ${wanPort}` : msg`TCP port ${port}`;
     const far = subject?.kind === "link" ? others : msg`the others`;
     return [
       { ...say(msg`Check that the servers of ${others} run.`), isIfStopped: true },
+      ...ifRefused(situation),
       say(msg`Check the route and ${ports} between ${who} and ${far}.`),
       ...(fault === "unstated" ? [say(msg`The servers' logs have the first error.`)] : []),
       detail(msg`Overloaded servers and a rejected certificate can look the same.`),
@@ -334,10 +359,10 @@ export const HEALTH_STEPS = {
     isRing({ program })
       ? msg`Look at the uptime and the log of ${who}.`
       : msg`Look at the uptime and the log of ${who}. Don't force-leave a member that keeps coming back.`,
-  advertiseHost: ({ program, port }) =>
-    msg`Set ${setting(program, "advertise", port)} to the host's address and publish ${gossipPort(port)} for ${transportsOf(program)}, or use host networking.`,
-  correctAddress: ({ who = "", program, port }) =>
-    msg`Correct ${setting(program, "advertise", port)} of ${who}. If it is right, open ${gossipPort(port)} for ${transportsOf(program)}.`,
+  advertiseHost: ({ program, port, plane }) =>
+    msg`Set ${advertiseSetting(program, port, plane)} to the host's address and publish ${gossipPort(port)} for ${transportsOf(program)}, or use host networking.`,
+  correctAddress: ({ who = "", program, port, plane }) =>
+    msg`Correct ${advertiseSetting(program, port, plane)} of ${who}. If it is right, open ${gossipPort(port)} for ${transportsOf(program)}.`,
   openWanPort: ({ who = "", port }) =>
     msg`If ${who} runs, open ${gossipPort(port)} for TCP and UDP to it from all servers, or correct its WAN advertise address.`,
   checkRoute: (situation) =>

@@ -1,10 +1,15 @@
 /**
- * The steps for a member whose name or node ID is wrong. Reports, `diagnose` and `explain` all take them from here.
- * `stepParts.ts` explains `say`, `caution` and `detail`.
+ * The steps for a member whose name or node ID is wrong, or whose server was replaced. Reports, `diagnose`, `explain`,
+ * `force-leave` and `check-join` all take them from here. `stepParts.ts` explains `say`, `caution` and `detail`.
  */
-import { msg } from "../../base/message.ts";
+import { formatAddress } from "../../base/address.ts";
+import { msg, type Message } from "../../base/message.ts";
+import { CONSUL, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { detail, say, type Parts } from "./stepParts.ts";
+import { afterRemoval, removalOf, type RebuiltServer } from "../../view/pool/raft.ts";
+import { clusterName, isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
+import { namesOf } from "../model/words.ts";
+import { caution, detail, say, type Parts } from "./stepParts.ts";
 
 const COMMANDS_MAX = 5;
 
@@ -24,4 +29,58 @@ export function deregisterOld(names: readonly string[], datacenter?: string): Pa
       : []),
     detail(msg`The token needs write access to that node. With TLS, add your certificates to the command.`),
   ];
+}
+
+/** Removes the old name of a server that runs under a new one. `where` names a place to run the `line`. */
+export function removeOldServer(
+  server: RebuiltServer,
+  kind: PoolKind,
+  where: Message,
+): { readonly advice: Message; readonly line: string } {
+  return {
+    advice: msg`Once ${server.successor} votes and all other servers run, remove the old name. ${afterRemoval(server, kind)} Run this on ${where}:`,
+    line: removalOf(server, kind),
+  };
+}
+
+/**
+ * For a pool of Consul's clients that knows no living server, beside `other`, which has the same name and one that runs.
+ * Only the user knows whether that server has replaced theirs. Undefined for any other two pools.
+ */
+export function joinIfReplaced(
+  members: readonly Member[],
+  other: readonly Member[],
+  leader: string | undefined,
+): { readonly sentence: Message; readonly step: Parts } | undefined {
+  const clients = members.filter(isPresent);
+  const servers = other.filter((each) => isServer(each) && isPresent(each));
+  const server = servers.find(({ name }) => name === leader) ?? servers[0];
+  const isStranded = clients.length > 0 && clients.every(isClient);
+  if (
+    !isStranded ||
+    server === undefined ||
+    clients.some((each) => clusterName(each) !== clusterName(server))
+  )
+    return undefined;
+
+  // Pools that list each other's members may be the sides of a merge that was undone.
+  const names = new Set(other.map(({ name }) => name));
+  if (clients.some(({ name }) => names.has(name))) return undefined;
+
+  const lost = members.filter(isServer);
+  const old = lost.length === 0 ? msg`the old servers` : namesOf(lost);
+  const none = msg`${namesOf(clients)} ${clients.length}{knows|know} no living server`;
+  return {
+    sentence:
+      server.name === leader
+        ? msg`${none}, and ${server.name} leads another pool named ${clusterName(server)}.`
+        : msg`${none}, and ${server.name} serves another pool named ${clusterName(server)}.`,
+    step: [
+      say(
+        msg`If ${server.name} replaces ${old}, run this on ${namesOf(clients.slice(0, 1))}, and correct \`retry_join\`:`,
+        `${CONSUL.commands.join} ${quoteIfNeeded(formatAddress(server))}`,
+      ),
+      caution(msg`After that, never start ${old} with the old data: two clusters would merge.`),
+    ],
+  };
 }

@@ -12,16 +12,21 @@ import { msg, term, type Message } from "../../base/message.ts";
 import {
   familyOf,
   hasRaft,
+  hasWanPool,
+  poolKindOf,
   PRODUCTS,
   raftProductOf,
   RING_PRODUCTS,
+  type Plane,
   type ProductId,
 } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { urlPlaceholder } from "../../view/kinds/subject.ts";
-import { isServer } from "../evidence/member.ts";
+import { clusterName, isServer } from "../evidence/member.ts";
 import { askFor, listPeers } from "../model/checks.ts";
 import type { StepSituation } from "../model/finding.ts";
+import { removeOldServer } from "./identitySteps.ts";
 import {
   caution,
   detail,
@@ -59,6 +64,10 @@ export const KEEP_SERVERS = caution(msg`Don't force-leave a server or delete its
  * gets a placeholder for the URL of a server in ams.
  */
 export function recover(condition: Message, situation: StepSituation): Parts {
+  // peers.json needs a server that is left.
+  if (situation.isNoneLeft)
+    return [KEEP_SERVERS, say(msg`${condition} start new servers, and restore a snapshot.`)];
+
   const target = situation.isReadFromAfar ? targetOf(situation) : undefined;
   return [
     KEEP_SERVERS,
@@ -78,6 +87,13 @@ export function setting(program: ProductId, which: keyof typeof UNNAMED_SETTINGS
   if (which === "advertise" && familyOf(program) === "ring" && port !== 0 && port !== gossipPort)
     return ringAddress(program);
   return settings[which] === undefined ? UNNAMED_SETTINGS[which] : msg`\`${settings[which]}\``;
+}
+
+/** Consul's servers have a second address, for the WAN pool. */
+export function advertiseSetting(program: ProductId, port?: number, plane?: Plane): Message {
+  return hasWanPool(poolKindOf(program)) && plane === "wan"
+    ? term("`advertise_addr_wan`")
+    : setting(program, "advertise", port);
 }
 
 /**
@@ -102,8 +118,8 @@ export function ingestersPage(program: ProductId): Message {
   );
 }
 
-export function ownAddress(program: ProductId, port = 0): Message {
-  return msg`On that member, set ${setting(program, "advertise", port)} to an address that the others can reach (in a container: the host's). Then restart it.`;
+export function ownAddress(program: ProductId, port = 0, plane?: Plane): Message {
+  return msg`On that member, set ${advertiseSetting(program, port, plane)} to an address that the others can reach (in a container: the host's). Then restart it.`;
 }
 
 /**
@@ -150,6 +166,14 @@ export function aboutPlaceholder(command: string): Message {
   return command.includes("//MEMBER/") ? msg`Replace MEMBER with the member's host and HTTP port.` : "";
 }
 
+export function seeWhoListens(host: string, port: number): ScopedStepPart {
+  // Stays English, since a shell command must not be translated.
+  return say(
+    msg`On ${host}, see whether an agent listens, and at which address:`,
+    `ss -ltnp 'sport = :${port}'`,
+  );
+}
+
 function curlPage(path: string): string {
   // Stays English, since a shell command must not be translated.
   return `curl http://MEMBER${path}`;
@@ -165,6 +189,33 @@ function readPeers(situation: StepSituation): ScopedStepPart {
   return hasRaft(program)
     ? say(msg`Run this on each server:`, withTarget(listPeers(program), situation))
     : say(msg`List Raft's peers on each server, with \`-stale\`.`);
+}
+
+function removeOldName(situation: StepSituation): Parts {
+  const { program, members: [old] = [], successor = "" } = situation;
+  const { commands } = PRODUCTS[program];
+  if (old === undefined || commands === undefined) return [say(msg`Force-leave the old name.`)];
+
+  if (isServer(old)) {
+    // Consul's command takes the name that the server has in its LAN pool.
+    const inOwnPool = (name: string): string =>
+      (hasWanPool(poolKindOf(program)) &&
+        situation.plane === "wan" &&
+        nodeOfWanName(name, clusterName(old))) ||
+      name;
+    const server = { name: inOwnPool(old.name), successor: inOwnPool(successor) };
+    const where = msg`a server of ${whereToRun(situation)}`;
+    const { advice, line } = removeOldServer(server, poolKindOf(program), where);
+    return [say(advice, line)];
+  }
+
+  // Stays English, since a shell command must not be translated.
+  return [
+    say(
+      msg`Unless ${old.name} still runs on another host, run this in ${whereToRun(situation)}:`,
+      `${commands.forceLeave} -prune ${quoteIfNeeded(old.name)}`,
+    ),
+  ];
 }
 
 export const LAYER_STEPS = {
@@ -184,7 +235,7 @@ export const LAYER_STEPS = {
   ],
   bindAddress: ({ program }) =>
     msg`Set ${setting(program, "bind")} to this host's address in the network. A development agent (\`-dev\`) binds loopback.`,
-  ownAddress: ({ program, port, members }) => ownAddress(program, port ?? members?.[0]?.port),
+  ownAddress: ({ program, port, members, plane }) => ownAddress(program, port ?? members?.[0]?.port, plane),
   correctRingAddress: ({ program, members = [] }) => [
     say(
       msg`Unless the distributors reach ${members.length}{it|them} there, correct ${ringAddress(program)}.`,
@@ -216,10 +267,7 @@ export const LAYER_STEPS = {
             msg`On this agent's host, check the firewall and the route:`,
             `ip route get ${quoteIfNeeded(host)}`,
           )
-        : say(
-            msg`On ${host}, see whether an agent listens, and at which address:`,
-            `ss -ltnp 'sport = :${port}'`,
-          ),
+        : seeWhoListens(host, port),
     ];
   },
   correctJoin: ({ program, host = "" }) => [
@@ -286,23 +334,10 @@ export const LAYER_STEPS = {
       say(msg`Start the agent, or set ${option} to where it listens. Then:`, askFor(program).members.command),
     ];
   },
-  removeOldName: (situation) => {
-    const { program, members: [old] = [] } = situation;
-    const { commands } = PRODUCTS[program];
-    // Stays English, since a shell command must not be translated.
-    return old === undefined || commands === undefined || isServer(old)
-      ? [
-          readPeers(situation),
-          caution(
-            msg`Force-leave the old name only if the other voters are a majority without this host: that can take the host out of Raft.`,
-          ),
-        ]
-      : [
-          say(
-            msg`Unless ${old.name} still runs on another host, run this in ${whereToRun(situation)}:`,
-            `${commands.forceLeave} -prune ${quoteIfNeeded(old.name)}`,
-          ),
-        ];
-  },
+  removeOldName,
+  awaitOldName: [
+    say(msg`If it was renamed, check again in two minutes.`),
+    say(msg`If both run, give each its own address and node ID.`),
+  ],
   awaitMove: msg`Nothing, unless it lasts for minutes. In that case, check whether an agent with this name still runs at the old address.`,
 } as const satisfies Readonly<Record<string, StepWords>>;

@@ -58,6 +58,9 @@ export function nextStep(
       ...run(msg`If they should be two, separate them:`, commands.separate),
     ];
   if (first.finding !== undefined) step.push(...remedies);
+  // The lost servers may have been replaced by those at another given address.
+  if (isKind(first, "quorumLost", "noLeader", "noServer"))
+    step.push(...problems.filter((each) => isKind(each, "otherCluster")).flatMap(stepOf));
   // Also advise on missing servers, unless the first problem must be repaired before anything else.
   if (!holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
   if (first.finding !== undefined)

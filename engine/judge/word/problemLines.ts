@@ -80,7 +80,11 @@ function isPastElection({ subject }: Problem, survey: Survey): boolean {
 }
 
 /** Whether the problem is a minor effect of another, or only the state of members that the first problem is about. */
-function isEcho({ explainedBy, status, finding, names }: Problem, first: Problem | undefined): boolean {
+function isEcho(problem: Problem, first: Problem | undefined): boolean {
+  const { kind, subject, check, explainedBy, status, finding, names } = problem;
+  // An address that the user gave may be mistyped, whatever else is wrong.
+  if (kind === "unreached" && check !== "wan" && datacentersIn(subject).length === 0) return false;
+
   const isState = finding === undefined && names.length > 0;
   return (
     (explainedBy !== undefined && status !== "error") ||

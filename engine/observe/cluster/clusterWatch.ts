@@ -32,7 +32,7 @@ import {
   type SessionHost,
 } from "./session.ts";
 import { ringsOf } from "./sharedRings.ts";
-import { readingsOf, type ClusterSource } from "./sources.ts";
+import { inAnotherCluster, readingsOf, type ClusterSource } from "./sources.ts";
 
 export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> {
   /** The input of its report. */
@@ -103,10 +103,10 @@ export class ClusterWatch<Own extends Session> {
       ...parts.map((session) => this.sourceOf(session, group)),
       ...sessions.flatMap((session) => this.federatedPools.missingSourcesOf(session)),
       ...failedReaders.map((reader): ClusterSource => ({ ...reader, state: "failed", check: "leader" })),
-      ...strangers.map((session) => ofAnotherCluster(session, main)),
     ]);
+    const gaps = [...(readings.gaps ?? []), ...strangers.map((session) => inAnotherCluster(session, main))];
     const background = this.past.backgroundOf?.(namedIn(group));
-    return { ...group, readings: { ...readings, background }, whole: readings.cluster };
+    return { ...group, readings: { ...readings, gaps, background }, whole: readings.cluster };
   }
 
   /** The pools of this cluster that aren't read. */
@@ -213,12 +213,6 @@ export class ClusterWatch<Own extends Session> {
     this.shared.set(session, text);
     session.shareRaft(raft);
   }
-}
-
-function ofAnotherCluster({ pool }: Session, main: Session): ClusterSource {
-  const message = t`${pool.name} isn't in the cluster of ${main.pool.name}.`;
-  const problem = { kind: "refused", message, advice: t`Check it by itself.` } as const;
-  return { state: "failed", pool, problem, check: "members" };
 }
 
 /** A warning if the watch would go blind with its agent, and the ranges in which it could ask other servers. */

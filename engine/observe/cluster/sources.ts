@@ -1,14 +1,16 @@
 /** Turns the sources of a cluster into the input of its report. Each source is read, awaited, or has failed. */
-import { msg, type Message } from "../../base/message.ts";
+import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { joinIfReplaced } from "../../diagnose/steps/identitySteps.ts";
 import { adviceWithFlags } from "../../view/text/commandWords.ts";
 import { refusedIn } from "../../view/members/namedPeers.ts";
 import type { Gap, LiveReadings } from "../../view/report/inputs.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
-import type { PoolProblem } from "../../view/pool/poolView.ts";
+import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import { WholeCluster, type ObservedPool } from "../../view/cluster/wholeCluster.ts";
 import { isTransient } from "../client/connection/problems.ts";
-import { isNamed, type PoolAddress } from "./session.ts";
+import { isNamed, type PoolAddress, type Session } from "./session.ts";
 
 /** A source that has answered once stays `read`. Its view then says how old that answer is. */
 export type ClusterSource = ({ readonly state: "read" } & ObservedPool) | UnreadSource;
@@ -37,6 +39,24 @@ export function readingsOf(main: ClusterSource, others: readonly ClusterSource[]
   const unread = others.filter((source) => source.state !== "read");
   const distinct = new Map(unread.map((each) => [isWanAlong(each.pool) ? "wan" : each.pool.id, each]));
   return { cluster, gaps: [...distinct.values()].map((source) => gapOf(source, cluster)) };
+}
+
+/** An address that was given for the cluster of `main`, but answers for another. No trouble in `main` explains that. */
+export function inAnotherCluster(other: Session, main: Session): Gap {
+  const stranded = ifStranded(main, other) ?? ifStranded(other, main);
+  const apart = msg`${other.pool.name} isn't in the cluster of ${main.pool.name}.`;
+  return {
+    kind: "otherCluster",
+    subject: { kind: "source", address: other.pool.name, datacenter: "" },
+    sentence: joinMessages([apart, stranded?.sentence ?? ""]),
+    step: stranded?.step ?? [{ text: msg`Check ${other.pool.name} by itself.` }],
+  };
+}
+
+function ifStranded({ view }: Session, { view: other }: Session): ReturnType<typeof joinIfReplaced> {
+  if (view === undefined || other === undefined) return undefined;
+  const membersOf = (pool: PoolView) => new ViewReader().list(pool).members;
+  return joinIfReplaced(membersOf(view), membersOf(other), other.servers?.[0]?.leader);
 }
 
 function gapOf(source: UnreadSource, cluster: WholeCluster): Gap {

@@ -9,12 +9,13 @@
  * `MemberRef` is one member in it. A test cluster is one that Lanekeeper runs on this machine, for practice.
  */
 import { t } from "../../base/message.ts";
-import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
+import { hasRaft, isWanPool } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { membersAgainstRest, splitMembers } from "../../diagnose/census/sides.ts";
 import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/examine/examine.ts";
+import { removeOldServer } from "../../diagnose/steps/identitySteps.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { MemberRef } from "../../view/cluster/wholeCluster.ts";
 import { forbidsCut } from "../../view/kinds/findingKinds.ts";
@@ -31,7 +32,6 @@ import {
   type LeaveFacts,
   type LeaveRefusal,
 } from "../../view/separation/mayForceLeave.ts";
-import { afterRemoval, removalOf } from "../../view/pool/raft.ts";
 import { isReadFromMemory, type MemberId } from "../../view/pool/poolView.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
@@ -91,9 +91,7 @@ export function leavePasted(
       ({ kind, members }) => kind === "nameConflict" && members.some(({ name }) => name === member.name),
     ),
     mayShareRaft: findings.some(forbidsCut),
-    mayHaveLeft:
-      raftProductOf(roster.kind).raft.removesByAddress === true &&
-      successorOf(member, roster.members) !== undefined,
+    mayHaveLeft: successorOf(member, roster.members) !== undefined,
   });
 }
 
@@ -131,8 +129,8 @@ function leaveMember(
     isWan || roster.testCluster !== undefined ? undefined : successorOf(member, roster.members);
   if (successor !== undefined) {
     const rebuilt = { name: member.name, successor: lineText(successor.name, 128) };
-    const advice = t`${rebuilt.successor} runs at the address of ${name}. Once it votes, remove the old name. ${afterRemoval(rebuilt, roster.kind)} Run this on ${where}:`;
-    return ok({ line: removalOf(rebuilt, roster.kind), advice });
+    const { advice, line } = removeOldServer(rebuilt, roster.kind, where);
+    return ok({ line, advice: t`${rebuilt.successor} runs at the address of ${name}. ${advice}` });
   }
 
   const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);

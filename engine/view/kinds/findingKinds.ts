@@ -189,7 +189,13 @@ export const KINDS = {
     nature: "fault",
     step: "advertiseRpc",
   },
-  renamed: { title: msg`An old name is left`, check: "members", nature: "fault", step: "removeOldName" },
+  renamed: {
+    title: msg`An old name is left`,
+    check: "members",
+    nature: "fault",
+    when: [{ certainty: "possible", step: "awaitOldName" }],
+    step: "removeOldName",
+  },
   reusedAddress: {
     title: msg`A pod address was reused`,
     check: "merges",

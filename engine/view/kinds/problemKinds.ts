@@ -92,6 +92,8 @@ const ROWS = {
   awaited: { ...UNREAD, rank: 12 },
   /** A gossip address or API was asked, and has never answered. */
   unreached: { ...UNREAD, rank: 12 },
+  /** An address that was given for this cluster answers for another. */
+  otherCluster: { ...UNREAD, rank: 12 },
   /** One request to a datacenter's leader has failed. Only repeated failures become a finding. */
   requestFailed: { ...UNREAD, rank: 12 },
   /** Anything else that wasn't read, asked or explained. */

@@ -10,7 +10,7 @@
  * (`MemberRef`) is a member's entry in one pool.
  */
 import { joinMessages, msg, textOf } from "../../base/message.ts";
-import { hasRaft, raftProductOf } from "../../base/products.ts";
+import { hasRaft } from "../../base/products.ts";
 import { stateAt, type MemberRef, type WholeCluster } from "../cluster/wholeCluster.ts";
 import { forbidsCut } from "../kinds/findingKinds.ts";
 import { reportedState } from "../members/beliefs.ts";
@@ -205,11 +205,11 @@ function isBehind({ answeredAtMs, states, incarnations }: Reporter, { view, id }
 }
 
 /**
- * Whether a new server runs at this server's address, in a product that removes Raft peers by address (Nomad). The old
- * name then does harm even after it has left, because Raft drops the new server in its place.
+ * Whether a new server runs at this server's address. The old name then does harm even after it has left: see
+ * `removalOf`.
  */
 function isInSuccessorsWay({ view, id }: MemberRef): boolean {
-  if (raftProductOf(view.info.kind).raft.removesByAddress !== true || !isServer(view, id)) return false;
+  if (!hasRaft(view.info.kind) || !isServer(view, id)) return false;
   return idsWith(view, view.columns.state, stateCode("alive")).some(
     (other) => isServer(view, other) && addressOf(view, other) === addressOf(view, id),
   );

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { HttpAnswer } from "./curl.ts";
+import { curl, type HttpAnswer } from "./curl.ts";
 
 /** By route, such as `/v1/agent/members?wan=1`. `later` answers all requests but the first. */
 export type CapturedApi = Readonly<Record<string, HttpAnswer & { readonly later?: HttpAnswer }>>;
@@ -16,6 +16,25 @@ export async function withCapturedApi<T>(answers: CapturedApi, use: (url: string
     asked.add(url);
     if (status === 0) response.destroy();
     else response.writeHead(status, { ...headers, connection: "close" }).end(body);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+
+  const { port } = server.address() as AddressInfo;
+  return use(`http://127.0.0.1:${port}`).finally(() => server.close());
+}
+
+/** Passes all requests on to an agent while `use` runs, and keeps the last answer for each route in `answers`. */
+export async function withCapture<T>(
+  agent: string,
+  answers: Record<string, HttpAnswer>,
+  use: (url: string) => Promise<T>,
+): Promise<T> {
+  const server = createServer(({ url = "" }, response) => {
+    void curl(agent + url, {}).then(({ status, body }) => {
+      answers[url] = { status, body };
+      if (status === 0) response.destroy();
+      else response.writeHead(status).end(body);
+    });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
 

@@ -83,6 +83,20 @@ it("a server that was rebuilt for another cluster is still in the old list, and 
   expect(checkJoin(side(OWN), side([rebuilt, ...OTHER])).verdict).toBe("twoClusters");
 });
 
+it("clients that know no living server are a question beside a pool of their name, and of no other", () => {
+  const stranded = side([
+    client("c1", "10.1.0.3", "dc1"),
+    server("s1", "10.1.0.1", "dc1", { state: "failed" }),
+  ]);
+  expect(worded(checkJoin(stranded, side(OTHER, { leader: "t2" })))).toMatchObject({
+    verdict: "unknown",
+    advice: expect.stringMatching(
+      /^If t2 replaces s1.*`consul join 10.1.0.12:8301`.*never start s1/,
+    ) as string,
+  });
+  expect(checkJoin(stranded, side([server("t1", "10.2.0.1", "dc2"), server("t2", "10.2.0.2", "dc2")])).verdict).toBe("twoClusters");
+});
+
 it("members in both lists may be a merge that is under way", () => {
   const [, , c1] = OWN as [Member, Member, Member];
   expect(worded(checkJoin(side(OWN), side([...OTHER, c1])))).toMatchObject({
@@ -109,7 +123,7 @@ it.each([
 
 it("a member that remembers failed ones is no new one: they would come along", () => {
   const failed = client("gone", "10.9.0.1", "dc1", { state: "failed" });
-  expect(checkJoin(side([client("left", "10.9.0.2", "dc1"), failed]), side(OWN)).verdict).toBe("twoClusters");
+  expect(checkJoin(side([client("left", "10.9.0.2", "dc1"), failed]), side(OWN)).verdict).toBe("unknown");
 });
 
 it.each([
@@ -165,7 +179,7 @@ describe("after a cut", () => {
   });
 
   it("a client whose failed servers only have the same names and addresses is stopped", () => {
-    expect(verdictOf(byApi([web, ...failed(set(1, { id: "another" }))]), own)).toBe("twoClusters");
+    expect(verdictOf(byApi([web, ...failed(set(1, { id: "another" }))]), own)).toBe("unknown");
   });
 
   it("neither side of a separated merge may return, nor its clients while their servers are down", () => {

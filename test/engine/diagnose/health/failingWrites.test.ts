@@ -162,6 +162,17 @@ it.each([
   expect((await watch.after(1)).kinds).toEqual([]);
 });
 
+it.each([
+  ["127.0.1.1:8300", "127.0.1.1"],
+  ["[2001:db8::1]:8300", "2001:db8::1"],
+])("quotes a refusal by %s before any advice on ports", async (address, ip) => {
+  const watch = await healthy();
+  const error = `${address}: connect: connection refused`;
+  watch.fault = [/dc=ams/, 500, `rpc error getting client: failed to get conn: dial tcp <nil>->${error}`];
+  const { text } = await watch.after(3);
+  expect(text.slice(0, text.indexOf("Check the route"))).toContain(`“${error}”.\nOn ${ip}, see whether`);
+});
+
 it("doesn't blame home if the other datacenters stop answering long after one another", async () => {
   const watch = await healthy();
   watch.fault = [/dc=nyc/, 500, REJECTED];

@@ -55,6 +55,17 @@ it.each([
   expect(stepsFor(list, said)).toContain(`Start ${who} with`);
 });
 
+it.each([
+  ["failed", "lan", /^Once new votes.*restart new.*`consul force-leave -prune old`/],
+  ["failed", "wan", /^Once new votes.*`consul force-leave -prune old`/],
+  ["alive", "lan", /^If it was renamed, check again/],
+] as const)("has one step for a renamed server whose old name is %s in the %s pool", (state, plane, step) => {
+  const at = (name: string, last: number, options = {}) =>
+    server(plane === "wan" ? `${name}.dc1` : name, `10.1.0.${last}`, "dc1", options);
+  const { findings } = examine(evidence([[at("s1", 1), at("s2", 2), at("old", 3, { state }), at("new", 3)]]));
+  expect(findings.map(({ firstStep }) => textOf(firstStep))).toEqual([expect.stringMatching(step)]);
+});
+
 it("starts a voter before a server that Raft has dropped", () => {
   expect(stepsFor("l l a a a", "3:3:2345", 5)).toContain("Start s2 and s1 with");
 });

@@ -5,7 +5,7 @@ import { gapsIn } from "../../../../engine/view/report/verdicts.ts";
 import { poolOf } from "../../../webview/overview/scenes.ts";
 import { reportOn } from "../judged.ts";
 
-it("`gaps` lists the problems that it did in 0.5.0, and peers that differ", () => {
+it("`gaps` lists the problems that it did in 0.5.0, peers that differ, and an address of another cluster", () => {
   const subject = { kind: "datacenter", name: "fra" } as const;
   const rated = { check: "members", status: "warning", tone: "doubt", label: "", sentence: "" } as const;
   const problems = (Object.keys(PROBLEMS) as ProblemKind[])
@@ -15,6 +15,6 @@ it("`gaps` lists the problems that it did in 0.5.0, and peers that differ", () =
   const gaps = gapsIn({ ...reportOn(poolOf("lan", { fra: "s1" })), problems, notes: [] });
   expect(gaps.map(({ kind }) => kind).join(" ")).toBe(
     "silent pastMerge election serverLeft unheard serverUnready fewServers peeringConnects peerReplaced peersDiffer earlierCheck " +
-      "oneApart question incomplete awaited unreached requestFailed gap returned unsteady waiting",
+      "oneApart question incomplete awaited unreached otherCluster requestFailed gap returned unsteady waiting",
   );
 });
