@@ -9,7 +9,7 @@ import type { AgentOptions } from "../support/agents/options.ts";
 import { Security } from "../support/agents/secured.ts";
 import { startAgent } from "../support/agents/start.ts";
 import { closeHost, connects, lanekeeper, LIST_RULES, printedFor, shell } from "./closedHosts.ts";
-import { firewalldObstacle } from "./firewalld.ts";
+import { FIREWALLD_ENV, firewalldObstacle } from "./firewalld.ts";
 import { Lab, labObstacle } from "./lab.ts";
 
 const obstacle =
@@ -134,7 +134,8 @@ describe.skipIf(isSkipped)("on hosts that drop all input", { timeout: 600_000 },
       "a1",
       `sh ${lab.write("a1", "block.sh", (await lanekeeper(lab, "rt", block)).stdout)} apply`,
     );
-    await shell(lab, "a1", rulesOf("a1").apply);
+    // The script fails if it can see the block.
+    await lab.exec("a1", "sh", ["-c", rulesOf("a1").apply], FIREWALLD_ENV);
     expect(await connects(lab, "b1", "a1", 8300)).toBe(true);
     expect(await connects(lab, "b1", "a1", 8302)).toBe(false);
   });

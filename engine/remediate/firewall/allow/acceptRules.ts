@@ -6,7 +6,7 @@
  * Invariant: they come before the host's own drops, but after Lanekeeper's blocks, which drop a packet earlier.
  * Invariant: a second run changes nothing, and the undo removes all that they added.
  * Invariant: they never say that a port is open. Only a packet from another host can show that.
- * Invariant: they fail if the host has another firewall that drops by default, and lacks them. A packet must pass all.
+ * Invariant: they fail while they can see a rule that drops this traffic, in any firewall. A packet must pass all.
  */
 import { formatAddress, formatCidr } from "../../../base/address.ts";
 import { msg, t, term, type Message } from "../../../base/message.ts";
@@ -15,6 +15,7 @@ import { familyOf } from "../cidrs.ts";
 import { fingerprint } from "../plainText.ts";
 import type { Opening } from "./openings.ts";
 import { findUfwObstacle } from "./ufwSkips.ts";
+import { findEarlyDrop, FIRST_DROP, portDropIn, type Admitted } from "./visibleDrops.ts";
 
 export interface AcceptRules {
   readonly lines: readonly string[];
@@ -69,12 +70,14 @@ export function acceptRules(
 
   const check = [
     "# Another firewall may drop these packets too.",
-    format === "ufw" ? "other= obstacle=" : "other=",
+    format === "ufw" ? "other= drop= obstacle=" : "other= drop=",
+    ...FIRST_DROP,
     ...written.map(({ isApplied }) => `${isApplied} || other='its own firewall'`),
     ...written.flatMap((each) => each.check ?? []),
     ...sets.flatMap((set) => findOthers(format, set)),
     `if [ "$other" ]; then echo "Not open yet: this host needs these rules for $other." >&2; false`,
     ...(format === "ufw" ? [`elif [ "$obstacle" ]; then echo "${UFW_SKIPPED}" >&2; false`] : []),
+    `elif [ "$drop" ]; then echo "Not open yet: this rule drops the packets first: $drop" >&2; false`,
     `else echo "${whatWasAdded(format, sets, host)}"; fi`,
   ];
   return {
@@ -99,22 +102,33 @@ function whatWasAdded(format: AllowFormat, sets: readonly RuleSet[], host: strin
   return `Added to ${format}, unless it had them: rules that accept ${[...added].join(", ")}. To test the path, run ${tests.join(" and ")} on a host that they admit.`;
 }
 
-/** Each line sets `other` to a firewall that drops by default, and lacks the rules. ufw works through iptables. */
+/**
+ * Sets `other` to a firewall that drops this traffic and lacks the rules, and `drop` to a rule that the rules can't
+ * overrule. ufw works through iptables.
+ */
 function findOthers(format: AllowFormat, set: RuleSet): string[] {
   const { family, tag } = set;
   const program = iptablesFor(family);
+  const admitted = admittedBy(set);
   const nft = [
     `nft -s list ruleset 2>/dev/null | awk -v RS='\\n}' '/table (inet|${ipFor(family)}) / && /hook input/ && !/inet firewalld|ip6? filter.*INPUT/ &&`,
-    `  /hook input[^\\n]*drop|\\t(counter )?(log.* )?(drop|reject)/ && !/${tag}/' | grep -q . && other=nftables`,
+    `  /hook input[^\\n]*drop|\\t(counter )?(log.* )?(drop|reject)|${portDropIn(admitted)}/ && !/${tag}/' | grep -q . && other=nftables`,
   ];
   const unlessApplied = format === "ufw" || format === "iptables" ? '[ "$other" ] && ' : "";
   const netfilter = [
-    `${unlessApplied}${program} -S INPUT 2>/dev/null | grep -Eq '^-P INPUT DROP|^-A INPUT (-m comment .*)?-j (DROP|REJECT)' &&`,
+    `admitted='${admitted.flat().join(" ")}'`,
+    ...findEarlyDrop(program, admitted),
+    `late=$(first_drop ${program} filter INPUT); drop=\${drop:-$late}`,
+    `${unlessApplied}[ "$late" ] &&`,
     `  ! { ${program} -S INPUT; ufw status; } 2>&1 | grep -q ${tag} && other=$(${usesUfw(family)} && echo ufw || echo iptables)`,
   ];
   const daemon = `firewall-cmd -q --state 2>/dev/null && ! firewall-cmd -q --query-rich-rule='${richRules(set).at(-1)}' && other=firewalld`;
 
   return [...(format === "nftables" ? [] : nft), ...netfilter, ...(format === "firewalld" ? [] : [daemon])];
+}
+
+function admittedBy({ rules }: RuleSet): Admitted[] {
+  return rules.flatMap(({ protocol, port, from }) => from.map((range) => [range, protocol, port] as const));
 }
 
 function ipFor(family: RuleSet["family"]): string {
@@ -217,10 +231,9 @@ function iptables({ family, tag, rules, calledPorts }: RuleSet): Written {
  * ufw accepts replies by itself. While it is off, its rules do nothing. With the comment, `ufw delete` spares an equal
  * rule that the host had before.
  */
-function ufw({ family, tag, rules }: RuleSet): Written {
-  const admitted = rules.flatMap(({ protocol, port, from }) =>
-    from.map((range) => [range, protocol, port] as const),
-  );
+function ufw(set: RuleSet): Written {
+  const { family, tag } = set;
+  const admitted = admittedBy(set);
   const allows = admitted.map(
     ([range, protocol, port]) => `allow from ${range} to any port ${port} proto ${protocol}`,
   );

@@ -4,9 +4,7 @@
  * `ufw deny 8301` and then `ufw allow from 10.1.0.0/16 to any port 8301 proto tcp`, the port stays closed.
  * The lines stay English (they aren't translated), because they are shell code.
  */
-
-/** A source range, a protocol, and a port. */
-type Admitted = readonly [from: string, protocol: string, port: number];
+import type { Admitted } from "./visibleDrops.ts";
 
 /**
  * Sets `obstacle` to the first rule that refuses some of this traffic before a rule allows exactly it. The lines read
