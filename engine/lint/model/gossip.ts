@@ -79,7 +79,7 @@ function onlyKey(agents: readonly Agent[]): string | undefined {
   return keys.size === 1 ? [...keys][0] : undefined;
 }
 
-// Addresses in the LAN pool.
+// Gossip addresses.
 
 /** The address that members use, if a setting names it: the advertised one, else the bound one. */
 export function gossipAddress(agent: Agent): Located<string> | undefined {
@@ -97,12 +97,23 @@ export const boundAddress = memoize((agent: Agent): Located<string> | undefined 
 });
 
 /** The gossip address as a literal IP that others can reach: neither 0.0.0.0 or :: nor loopback. */
-export const reachableIp = memoize((agent: Agent): Known<string> | undefined => {
-  const address = gossipAddress(agent);
+export const reachableIp = memoize((agent: Agent) => ifReachable(gossipAddress(agent)));
+
+/** The literal IP that a Consul server's own WAN settings give it. Without them, it uses that of the LAN pool. */
+export function ownWanIp(agent: Agent): Known<string> | undefined {
+  const address = firstSetting(agent, [
+    "advertise_addr_wan",
+    "advertise_addr_wan_ipv4",
+    "advertise_addr_wan_ipv6",
+  ]);
+  return agent.product === "consul" && agent.isServer === true ? ifReachable(address) : undefined;
+}
+
+function ifReachable(address: Located<string> | undefined): Known<string> | undefined {
   const ip = ipOfSetting(address);
   if (address === undefined || ip === undefined || isUnspecified(ip) || isLoopbackHost(ip)) return undefined;
   return located(ip, address);
-});
+}
 
 /** The canonical IP of a value such as `10.0.0.1`, `[fd00::1]` or `10.0.0.1:7946`. */
 export function ipOfSetting(address: Located<string> | undefined): string | undefined {

@@ -47,6 +47,8 @@ function isNotClosed(opening: string): string {
 
 /** `code` is the inside of the tag, without its strings. */
 function expressionProblem(code: string, { opening }: Tag): string | undefined {
+  if (/&&|\|\|/.test(code)) return t`Jinja writes && as \`and\`, and || as \`or\`.`;
+
   const expected: string[] = [];
   for (const [mark] of code.matchAll(/\{[{%]|["'()[\]{}]|(?<![=!<>])=(?!=)/g)) {
     if (mark.length === 2)

@@ -43,6 +43,12 @@ function* reportsOf(
           ? t`Nomad has no auto-join provider "${provider}", so this entry joins no members. Check the spelling.`
           : t`There is no auto-join provider "${provider}", so this entry joins no members. Check the spelling.`,
     };
+  } else if (provider === "hcp") {
+    yield {
+      at: join.at,
+      severity: "warning",
+      message: t`Consul 2.0 has removed the provider "hcp", so from then on this entry joins no members.`,
+    };
   } else {
     yield* missing(join, autoJoin, texts);
   }

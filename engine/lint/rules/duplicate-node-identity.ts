@@ -60,18 +60,26 @@ function ifShared(server: Agent): RuleReport[] {
 }
 
 /** Whether they are two, and connected. Unconnected agents with one name are usually separate examples. */
-function areMates(one: Agent, other: Agent, { clusters }: Fleet): boolean {
-  return clusters.relation(one, other).certainty !== "unknown" && !areRolesOfOneHost(one, other);
+function areMates(one: Agent, other: Agent, fleet: Fleet): boolean {
+  // Without a label, members of a ring have no cluster's name in common, but only their joins.
+  const areJoined =
+    other.product === "memberlist" && other.joins.some((join) => fleet.ownersOf(join, other).includes(one));
+  return (
+    (areJoined || fleet.clusters.relation(one, other).certainty !== "unknown") &&
+    !areRolesOfOneHost(one, other)
+  );
 }
 
 type Identity = readonly [what: "name" | "id", setting: Known<string>];
 
 /** Nomad clients aren't pool members, and one often has the name of the server on its machine. */
-function identitiesOf({ nodeName, nodeId, product, isServer, settings }: Agent): Identity[] {
+function identitiesOf({ nodeName, nodeId, product, system, isServer, settings }: Agent): Identity[] {
   const ifKnown = (what: "name" | "id", setting: Located<string> | undefined): Identity[] =>
     setting?.known === true && setting.value !== "" ? [[what, setting] as const] : [];
   if (PRODUCTS[product].onlyServersGossip && isServer !== true) return [];
-  if (product === "memberlist" && known(switchSetting(settings, "randomize_node_name")) !== false) return [];
+  // Loki and its like add a random suffix by default. Alertmanager doesn't.
+  const mayRandomize = product === "memberlist" && system !== "alertmanager";
+  if (mayRandomize && known(switchSetting(settings, "randomize_node_name")) !== false) return [];
   return [...ifKnown("name", nodeName), ...ifKnown("id", nodeId)];
 }
 

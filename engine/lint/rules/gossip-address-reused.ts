@@ -3,7 +3,7 @@ import { addTo } from "../../base/collections.ts";
 import { msg, t } from "../../base/message.ts";
 import { clusterOf, gossips, isNomad, type Agent, type AgentAddress } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { haveDifferentKeys, reachableIp } from "../model/gossip.ts";
+import { haveDifferentKeys, ownWanIp, reachableIp } from "../model/gossip.ts";
 import { isLinkLocal } from "../model/host.ts";
 import { known, type Known } from "../model/source.ts";
 import type { Rule, RuleReport } from "../rule.ts";
@@ -20,7 +20,7 @@ export const gossipAddressReused: Rule = {
     for (const claim of fleet.index.sharing(endpointsOf).flatMap(claimsOf)) {
       const endpoint = endpointOf(claim);
       const others = (earlier.get(endpoint) ?? []).filter((other) => isSameEndpoint(other, claim));
-      const first = others.find((other) => areApart(other, claim, fleet));
+      const first = others.find((other) => claim.pool === "LAN" && areApart(other, claim, fleet));
       addTo(earlier, endpoint, claim);
       if (first === undefined) {
         yield* withinCluster(claim, others, fleet);
@@ -37,7 +37,7 @@ export const gossipAddressReused: Rule = {
 
 /** Only a warning, because the files may be alternatives for one machine. Those of a server and a client often are. */
 function* withinCluster(
-  { agent, ip, port }: Claim,
+  { agent, ip, port, pool }: Claim,
   others: readonly Claim[],
   fleet: Fleet,
 ): Iterable<RuleReport> {
@@ -45,14 +45,15 @@ function* withinCluster(
     (other) =>
       other.agent.isServer === agent.isServer &&
       known(other.agent.nodeName) !== known(agent.nodeName) &&
-      fleet.clusters.relation(other.agent, agent).certainty === "certain",
+      (fleet.clusters.relation(other.agent, agent).certainty === "certain" ||
+        (pool === "WAN" && clusterOf(other.agent) !== clusterOf(agent))),
   );
   if (twin === undefined) return;
 
   yield {
     at: ip.at,
     severity: "warning",
-    message: t`${ip.value}:${port} is also the LAN gossip address of ${nameOf(twin)} (${fleet.describe(twin.ip.at)}). Other members can reach only one of the two. Give each agent its own address.`,
+    message: t`${ip.value}:${port} is also the ${pool} gossip address of ${nameOf(twin)} (${fleet.describe(twin.ip.at)}). Other members can reach only one of the two. Give each agent its own address.`,
     related: [{ at: twin.ip.at, message: t`the same address` }],
   };
 }
@@ -97,18 +98,22 @@ interface Claim {
   readonly cluster: string | undefined;
   readonly ip: Known<string>;
   readonly port: number;
+  readonly pool: "LAN" | "WAN";
 }
 
 function claimsOf(agent: Agent): Claim[] {
   const { product, isDev, ports } = agent;
   if (product === "memberlist" || !gossips(agent) || isDev) return [];
-  const ip = reachableIp(agent);
-  if (ip === undefined || ports.lan === undefined || isLinkLocal(ip.value)) return [];
-  return [{ agent, cluster: clusterOf(agent), ip, port: ports.lan }];
+
+  const claim = (pool: Claim["pool"], ip: Known<string> | undefined, port = -1): Claim[] =>
+    ip === undefined || port < 0 || isLinkLocal(ip.value)
+      ? []
+      : [{ agent, cluster: clusterOf(agent), ip, port, pool }];
+  return [...claim("LAN", reachableIp(agent), ports.lan), ...claim("WAN", ownWanIp(agent), ports.wan)];
 }
 
-function endpointOf({ ip, port }: Claim): string {
-  return `${ip.value} ${port}`;
+function endpointOf({ pool, ip, port }: Claim): string {
+  return `${pool} ${ip.value} ${port}`;
 }
 
 function endpointsOf(agent: Agent): string[] {

@@ -59,10 +59,10 @@ function lostBytesOf({ product, settings, cluster }: Agent): Location[] {
 
 function reportOf(agent: Agent, assignment: Assignment, problem: ValueProblem): RuleReport {
   const { at, written } = assignment;
-  const { needs, repair, mayBeNewer = false } = problem;
+  const { needs, repair, dependsOnVersion = false } = problem;
   const name = programName(agent);
   // No test has seen a real ring refuse its examples.
-  const isSure = !mayBeNewer && agent.product !== "memberlist";
+  const isSure = !dependsOnVersion && agent.product !== "memberlist";
 
   const reason = isSure
     ? t`${name} won't start, because \`${written}\` needs ${needs}.`

@@ -95,7 +95,7 @@ const CONSUL: Readonly<Record<string, Flag>> = {
     "",
     `alt-domain default-query-time domain log-file log-json log-level log-rotate-bytes log-rotate-duration
     log-rotate-max-files max-query-time pid-file protocol raft-protocol retry-interval retry-interval-wan retry-max
-    retry-max-wan ui-content-path ui-dir`,
+    retry-max-wan token-dirs ui-content-path ui-dir`,
   ),
 };
 
@@ -164,7 +164,7 @@ const NOMAD: Readonly<Record<string, Flag>> = {
   ...namedAfter(
     "nomad",
     "consul.",
-    `address auth auto-advertise ca-file cert-file checks-use-advertise client-auto-join
+    `address allow-unauthenticated auth auto-advertise ca-file cert-file checks-use-advertise client-auto-join
     client-failures-before-critical client-failures-before-warning client-http-check-name client-service-name key-file
     server-auto-join server-failures-before-critical server-failures-before-warning server-http-check-name
     server-rpc-check-name server-serf-check-name server-service-name ssl token verify-ssl`,
@@ -197,6 +197,7 @@ const MEMBERLIST: Readonly<Record<string, Flag>> = {
   "memberlist.rejoin-interval": value("rejoin_interval"),
   "cluster.peer": list("join_members"),
   "cluster.label": value("cluster_label"),
+  "cluster.peer-name": value("node_name"),
   "cluster.listen-address": value("bind_addr"),
   "cluster.advertise-address": value("advertise_addr"),
   "cluster.join-addresses": { key: "join_members", kind: "commaList" },

@@ -95,7 +95,7 @@ export const NOMAD_ROWS: SettingTable = {
   "client.host_network": "free",
   "client.host_volume": { type: "free", identifies: "alone" },
   "client.host_volume_plugin_dir": "text",
-  "client.host_volumes_dir": "text",
+  "client.host_volumes_dir": "absolutePath",
   "client.log_file": "text",
   "client.max_dynamic_port": "number",
   "client.max_kill_timeout": "duration",

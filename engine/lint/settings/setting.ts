@@ -38,6 +38,8 @@ export interface Setting {
   readonly isExtended?: true;
   readonly ignoresCase?: true;
   readonly range?: readonly [min: number, max: number];
+  /** Supported versions before this one accept more than the `range`. */
+  readonly rangeSince?: string;
   /** The agent reads the value only if this other setting is there. */
   readonly readWith?: string;
   /** The path of the setting that newer versions have in its place. */
@@ -94,8 +96,8 @@ export function shapeOf({ type }: Setting): Shape {
 export interface ValueProblem {
   /** Completes “The setting needs …”. */
   readonly needs: string;
-  /** Whether an agent that is newer than the table may accept the value. */
-  readonly mayBeNewer?: boolean;
+  /** Whether an agent of some version, such as a newer one than the table's, may accept the value. */
+  readonly dependsOnVersion?: boolean;
   /** The value that was probably meant. */
   readonly repair?: string | number | boolean | readonly string[] | undefined;
 }

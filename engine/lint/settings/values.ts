@@ -166,13 +166,16 @@ function contentProblem(
   }
 }
 
-function numberProblem({ type, range }: Setting, value: number): ValueProblem | undefined {
+function numberProblem({ type, range, rangeSince }: Setting, value: number): ValueProblem | undefined {
   if (range === undefined)
     return type === "port" && value > 65_535 ? { needs: t`a port up to 65535` } : undefined;
   const [min, max] = range;
-  return value < min || value > max
-    ? { needs: t`a number from ${String(min)} to ${String(max)}` }
-    : undefined;
+  if (min <= value && value <= max) return undefined;
+
+  const needs = min === max ? t`the value ${String(min)}` : t`a number from ${String(min)} to ${String(max)}`;
+  return rangeSince === undefined
+    ? { needs }
+    : { needs: t`${needs} from version ${rangeSince} on`, dependsOnVersion: true };
 }
 
 function choiceProblem(
@@ -187,7 +190,7 @@ function choiceProblem(
   return {
     needs: t`one of ${series(values.map((value) => `"${value}"`))}`,
     repair,
-    mayBeNewer: isExtended === true,
+    dependsOnVersion: isExtended === true,
   };
 }
 

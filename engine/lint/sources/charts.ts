@@ -177,7 +177,9 @@ export function readRingSize(document: ConfigDocument, values: ObjectNode): Assi
     writer === "ingester" &&
     (valueOf("ingester.zoneawarereplication.enabled") ??
       !settings.has("ingester.config.replication_factor")) !== false;
-  if (!isDeployed || isScaled || hasZones) return [];
+  // A write then goes to a partition of Kafka, whatever the factor.
+  const usesKafka = valueOf("mimir.structuredconfig.ingest_storage.enabled") ?? valueOf("kafka.enabled");
+  if (!isDeployed || isScaled || hasZones || usesKafka === true) return [];
 
   return [...renamed(all, FACTORS, CHART_FACTOR), ...renamed(all, [`${writer}.replicas`], CHART_INGESTERS)];
 }
