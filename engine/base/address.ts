@@ -127,8 +127,10 @@ export function rangeAround(ips: readonly string[], ipv4BitsMax: number): Cidr |
   return { base: networkBase(first, prefixBits), prefixBits };
 }
 
-/** The first address of the range of `prefixBits` that `ip` lies in. */
+/** The first address of the range of `prefixBits` that `ip` lies in. A masked or broken one, as logs may have, stays. */
 export function networkBase(ip: string, prefixBits: number): string {
+  if (!CANONICAL_IPV4.test(ip) && !ipaddr.isValid(ip)) return ip;
+
   const bytes = bytesOf(ip);
   for (let i = 0; i < bytes.length; i += 1) {
     const kept = Math.min(8, Math.max(0, prefixBits - 8 * i));
@@ -139,10 +141,10 @@ export function networkBase(ip: string, prefixBits: number): string {
 
 /**
  * The kind of network that an address belongs to, as ipaddr.js names it: `private`, `loopback`, `linkLocal`,
- * …
+ * … It is "" for a text that is no address.
  */
 export function addressRange(ip: string): string {
-  return ipaddr.parse(ip).range();
+  return ipaddr.isValid(ip) ? ipaddr.parse(ip).range() : "";
 }
 
 /** Whether an IP literal or a host name means this machine. */

@@ -8,6 +8,11 @@ export function withoutPort(text: string): string {
   return BARE_IPV6.test(text) ? text : text.replace(PORT, "");
 }
 
+/** Like `withoutPort`, but without brackets too, as a member list has the host. */
+export function hostIn(text: string): string {
+  return withoutPort(text).replace(/^\[|\]$/g, "");
+}
+
 /** The port that `withoutPort` removes. */
 export function portIn(text: string): number | undefined {
   const digits = text.slice(withoutPort(text).length + 1);

@@ -22,6 +22,7 @@ import { hostOf } from "../../view/members/ringRoles.ts";
 import { environmentOf } from "../census/names.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { InputCoverage, TextLine } from "../evidence/evidence.ts";
+import { IP } from "../input/text/tokens.ts";
 import { isClient, isLanSelf, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { isOutOfRing } from "../evidence/pods.ts";
@@ -155,8 +156,8 @@ function damagedLines(parts: readonly { readonly coverage: InputCoverage }[]): T
  * Which addresses `linesWithUnknownAddress` looks for. Usually only those with a gossip or Raft port, such as
  * 10.2.0.7:8301. Any address will do if the line has one of `POOL_WORDS`, or if no member list was given.
  */
-const POOL_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?=:(?:830[012]|464[78]|7946|9094)\b)/g;
-const ANY_ADDRESS = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d/])/g;
+const POOL_ADDRESS = new RegExp(String.raw`${IP}(?=\]?:(?:830[012]|464[78]|7946|9094)\b)`, "g");
+const ANY_ADDRESS = new RegExp(String.raw`${IP}(?![\d/])`, "g");
 const POOL_WORDS = /join|raft|peer|voter|leader|member|alive|failed/i;
 
 /** Lines that no parser understood, and that name an address which appears in no member list, Raft peer or log event. */

@@ -450,7 +450,7 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "state-too-large",
-    words: /: Remote node state is larger than limit(?: \((?<size>\d+)\))?/,
+    words: /: [Rr]emote node state is larger than limit(?: \((?<size>\d+)\))?/,
     example: "failed to receive: Remote node state is larger than limit (21400512)",
     means:
       "The pool's state has {size|too many} bytes, and memberlist accepts at most 20 MiB. TCP itself works. Consul 1.7.0 to 1.10.7 is known for this: it never dropped the members that left.",

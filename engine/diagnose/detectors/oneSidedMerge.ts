@@ -1,5 +1,5 @@
 /** One side lists the other, but not the reverse. Only the lists of both sides, or a log, can show that. */
-import { withoutPort } from "../../base/hostPort.ts";
+import { hostIn, portIn } from "../../base/hostPort.ts";
 import { ENGLISH, listed, msg, textOf } from "../../base/message.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { isListedTogether } from "../census/raftState.ts";
@@ -90,9 +90,7 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
   const shared = larger.present.filter(({ name }) => membersByName(smaller).has(name));
   const refusals = evidence.logs
     .flatMap((log) => factsOf(log, "refusedHere"))
-    .filter(({ member, from }) =>
-      missing.some(({ name, ip }) => name === member || ip === withoutPort(from)),
-    );
+    .filter(({ member, from }) => missing.some(({ name, ip }) => name === member || ip === hostIn(from)));
   const [refusal] = refusals;
   if (refusal === undefined && !areTwoViews(larger, smaller)) return;
 
@@ -115,15 +113,18 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
   };
 }
 
-/** An agent whose gossip is refused here again and again must list this agent as a member. */
+/**
+ * An agent whose gossip is refused here again and again must list this agent as a member. Gossip that this agent's keys
+ * can't decrypt doesn't count: that is how its own pool looks after it has missed a key rotation.
+ */
 function* refusedGossip(log: AgentLog): Generator<Detection> {
   const refused = factsOf(log, "refusedHere");
   const gossip = [
     ...factsOf(log, "strangerHeard"),
-    ...refused.filter(({ refusal, from }) => refusal === "addressNotAllowed" && /:\d+$/.test(from)),
+    ...refused.filter(({ refusal, from }) => refusal === "addressNotAllowed" && portIn(from) !== undefined),
   ];
 
-  for (const [ip, facts] of grouped(gossip, ({ from }) => withoutPort(from))) {
+  for (const [ip, facts] of grouped(gossip, ({ from }) => hostIn(from))) {
     const [first] = facts;
     if (facts.length < REFUSALS_MIN || first === undefined) continue;
 

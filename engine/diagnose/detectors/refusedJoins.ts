@@ -1,5 +1,5 @@
 /** A join that an agent refused. Usually one agent has a wrong setting; otherwise the address is another pool's. */
-import { withoutPort } from "../../base/hostPort.ts";
+import { hostIn } from "../../base/hostPort.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { isMismatch, refusalOf } from "../catalog/facts.ts";
@@ -25,7 +25,7 @@ export const refusedJoins: Detector = {
     // 10.2.0.1 tried to join this agent.
     const incoming = factsOf(log, "refusedHere").filter((fact) => isOpen(fact) && fact.from !== "");
     const lacksLeader = failedWith(evidence.failures, "noLeader").some(({ isCurrent }) => isCurrent);
-    for (const { refused, addresses } of byReason(incoming, ({ from }) => withoutPort(from))) {
+    for (const { refused, addresses } of byReason(incoming, ({ from }) => hostIn(from))) {
       // A server with a wrong key keeps trying. So one refusal in a whole log isn't why there is no leader.
       const isAside = lacksLeader && log.hasStart && refused.length === 1;
       yield { ...refusedHere(log, refused, addresses), ...(isAside && { certainty: "possible" }) };

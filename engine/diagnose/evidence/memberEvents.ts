@@ -1,5 +1,5 @@
 /** Who joined and left according to a log, and which members joined together. */
-import { ipOf } from "../../base/hostPort.ts";
+import { hostIn, ipOf } from "../../base/hostPort.ts";
 import { parseIp, subnetOf } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
 import type { AgentLog, LogFact } from "./logFact.ts";
@@ -214,7 +214,7 @@ export function joinThatReached(
   return joins.find(
     ({ line, addresses }) =>
       line <= (newcomers[0]?.line ?? 0) &&
-      addresses.some((address) => newcomers.some(({ ip }) => address === ip || address.startsWith(`${ip}:`))),
+      addresses.some((address) => newcomers.some(({ ip }) => hostIn(address) === ip)),
   );
 }
 

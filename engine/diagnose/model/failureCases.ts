@@ -1,5 +1,5 @@
 /** Sorts the open failures into cases. Each failure is in exactly one, whatever the order of the lines. */
-import { withoutPort } from "../../base/hostPort.ts";
+import { hostIn } from "../../base/hostPort.ts";
 import { isLoopback, isPrivateIp, isUnspecified, parseIp } from "../../base/address.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { CONSUL, NOMAD } from "../../base/products.ts";
@@ -79,7 +79,7 @@ export const surroundingsOf = memoize(({ evidence: { logs, failures } }: Pools):
   const seeds = joined
     .flatMap((log) => factsOf(log, "joinStarted"))
     .flatMap(({ addresses, plane }) => (plane === "wan" ? [] : addresses))
-    .map(withoutPort)
+    .map(hostIn)
     .filter((ip) => parseIp(ip).ok);
   const sites = new Set(seeds.map(siteOf));
   const servers = seeds.length === 0 ? [] : joined.flatMap((log) => factsOf(log, "serverSeen"));

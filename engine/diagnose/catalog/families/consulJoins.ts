@@ -71,7 +71,7 @@ export const CONSUL_JOINS = family("Consul", [
   },
   {
     id: "lan-server-added",
-    line: /^(?:consul: )?[Aa]dding (?<plane>LAN |WAN )?server:? (?:server=)?"?(?<server>\S+) \(Addr: (?<tcp>tcp\/)?(?<ip>\S+?)(?::\d+)?\) \(DC: (?<datacenter>.+?)\)"?$/,
+    line: /^(?:consul: )?[Aa]dding (?<plane>LAN |WAN )?server:? (?:server=)?"?(?<server>\S+) \(Addr: (?<tcp>tcp\/)?\[?(?<ip>\S+?)\]?(?::\d+)?\) \(DC: (?<datacenter>.+?)\)"?$/,
     example: 'Adding LAN server: server="web-3 (Addr: tcp/10.1.0.3:8300) (DC: dc1)"',
     weight: "routine",
     means: "{server} of {datacenter} is a server, and this agent may now send requests to it.",

@@ -45,7 +45,7 @@ export const CONTAINER_NETWORKS = family("Docker", [
   },
   {
     id: "swarm-join-failed",
-    line: /^Failed to join memberlist \[(?<addresses>[^\]]*)\] on retry: .*$/s,
+    line: /^Failed to join memberlist \[(?<addresses>.*?)\] on retry: .*$/s,
     example: "Failed to join memberlist [10.1.0.21] on retry: 1 error occurred:",
     weight: "act",
     endedBy: ["join"],

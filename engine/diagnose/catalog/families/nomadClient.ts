@@ -4,7 +4,7 @@ import { family } from "../entry.ts";
 export const NOMAD_CLIENT = family("Nomad", [
   {
     id: "nomad-client-servers",
-    line: /^(?:discovered following servers: servers=\[?(?<found>[^\]]*)\]?|no servers available|new server list: new_servers=(?<list>.+?)(?: old_servers=.*)?)$/,
+    line: /^(?:discovered following servers: servers=\[?(?<found>.*?)\]?|no servers available|new server list: new_servers=(?<list>.+?)(?: old_servers=.*)?)$/,
     example: 'discovered following servers: servers=["10.1.0.1:4647"]',
     weight: "watch",
     means: "The client looks for servers of its region.",

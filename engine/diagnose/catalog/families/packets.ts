@@ -14,7 +14,6 @@ export const PACKETS = family("memberlist", [
     todo: "If {from} belongs to this pool, give it the key. If it belongs to another pool, don't: the key keeps the pools apart. Look for the join list or reused address that leads it here.",
     blamesKey: true,
     source: "memberlist net.go, ingestPacket",
-    fact: ({ from = "" }) => ({ kind: "strangerHeard", from }),
   },
   {
     id: "packet-undecodable",

@@ -84,7 +84,7 @@ const EARLY_BREAKS_MIN = 3;
 const EARLY_SHARE_MIN = 0.25;
 
 /** The first fields of a logfmt line, or an item in a failed join's list of errors: `* Failed to join 10.1.0.3: …`. */
-const UNDATED_BEGINNING = /^(?:level=\w+ ts=|(?:ts|time)="?\d{4}-|\s*\* Failed to )/;
+const UNDATED_BEGINNING = /^(?:level=\w+ ts=|(?:ts|time)="?\d{4}-|\s*\* [Ff]ailed to )/;
 
 /** Whether the text is the beginning of a log line, and so can't be the rest of the line above. */
 function beginsLine(text: string): boolean {

@@ -21,7 +21,7 @@ import type { Line, LogLine } from "../text/line.ts";
 import { readUnknownFormat, timeIn } from "./logLine.ts";
 import { initialPeersIn } from "./raftStart.ts";
 import { isStartError } from "./startErrors.ts";
-import { hasOpenQuote, HEAD_CHARS, IPV4 } from "../text/tokens.ts";
+import { hasOpenQuote, HEAD_CHARS, IP } from "../text/tokens.ts";
 
 export interface ParsedMessage extends Meaning {
   /** What the message says about membership or Raft, such as a join or a won election. */
@@ -68,7 +68,7 @@ const START = new RegExp(
 const MENTION = new RegExp(
   String.raw`(?:memberlist: (?:Suspect|Marking|Failed (?:UDP )?ping:|Was able to connect to)|message \(from:|` +
     String.raw`message(?:Join|Leave)Type:|attempting reconnect to|EventMemberUpdate:) ([\w.-]+)|` +
-    String.raw`(?<![\d.])(?!127\.0\.0\.|0\.0\.0\.)(${IPV4}):(?:830[01]|464[78]|7946)\b`,
+    String.raw`(?!127\.0\.0\.|0\.0\.0\.)(${IP})\]?:(?:830[01]|464[78]|7946)\b`,
   "g",
 );
 const TRUNCATION_MARK = /(?:…|\.{3}|(?<![<a-zA-Z_'-])>)$/;
@@ -239,7 +239,8 @@ function hasMoreEvents(line: string, found: number): boolean {
 }
 
 /** What `consul join` and `serf join` print. */
-const JOIN_RESULT = /^\s*(?:\* )?Failed to join |^Successfully joined|^Error joining|^\d+ errors? occurred/;
+const JOIN_RESULT =
+  /^\s*(?:\* )?Failed to join |^\s*\* failed to join |^Successfully joined|^Error joining|^\d+ errors? occurred/;
 /** Facts whose words also occur in people's sentences, so they don't count outside of a known log format. */
 const ALSO_IN_PROSE: readonly BareFact["kind"][] = ["quorumLost", "ringMember"];
 

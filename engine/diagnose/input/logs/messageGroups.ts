@@ -21,7 +21,7 @@ import { splitMessage, type ParsedMessage } from "./logMessage.ts";
 import { RunRecorder, type MessagePosition, type Run } from "./runs.ts";
 import { hideRefusedValues, mayRepeatConfig } from "./startErrors.ts";
 import { StartWatcher } from "./starts.ts";
-import { IPV4 } from "../text/tokens.ts";
+import { IP } from "../text/tokens.ts";
 
 /** One message, without its secrets. */
 export interface LogMessage extends Pick<LogLine, "host" | "level" | "logger" | "product"> {
@@ -90,7 +90,7 @@ const POOL_WORDS =
 const UNKNOWN_GROUPS_MAX = 5_000;
 const LINES_MAX = 3;
 const ADDRESSES_MAX = 10_000;
-const ADDRESS = new RegExp(IPV4, "g");
+const ADDRESS = new RegExp(IP, "g");
 const MEMBERS_MAX = 9;
 /** Unknown messages are grouped by this many leading characters. */
 const KEY_CHARS = 200;

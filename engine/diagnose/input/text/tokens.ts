@@ -7,6 +7,10 @@
 /** Serf's words for the state of a member. */
 export const STATE = "(?:alive|leaving|left|failed|none)";
 export const IPV4 = String.raw`\d{1,3}(?:\.\d{1,3}){3}`;
+/** Wherever it stands. It has all eight groups or `::`, so it is no time of day. */
+const IPV6 = String.raw`(?:[\da-f]{1,4}:){7}[\da-f]{1,4}|(?:[\da-f]{1,4}:){1,6}(?::[\da-f]{1,4}){1,6}`;
+/** An IP address of either family that isn't a part of something longer, without its brackets. */
+export const IP = String.raw`(?:(?<![\d.])${IPV4}|(?<![\w:])(?:${IPV6}))`;
 
 /** The beginning of the header of a member list or of Raft's peers. */
 export const TABLE_HEADER = /(?:Node\s+(?:Address\s+Status|ID\s+Address)|Name\s+Address\s+Port\s+Status)\s/;

@@ -1,4 +1,5 @@
 /** The answer to a text in one word, for tests. */
+import { readdirSync, readFileSync } from "node:fs";
 import * as engine from "../../../../engine/diagnose/answer/diagnosis.ts";
 import { toDiagnoseVerdict, type DiagnoseVerdict } from "../../../../engine/view/report/verdicts.ts";
 
@@ -17,6 +18,14 @@ export function diagnose(...given: Parameters<typeof engine.diagnose>): Answered
 export function answerTo(text: string): string {
   const { verdict, censuses } = diagnose([{ name: "paste", text }]);
   return verdict === "unknown" && censuses.some(({ question }) => question) ? "question" : verdict;
+}
+
+/** The name and the text of each log among the fixtures that has at most so many characters. */
+export function fixtureLogs(charsMax: number): (readonly [file: string, text: string])[] {
+  return readdirSync("test/fixtures", { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".log"))
+    .map((file) => [file, readFileSync(`test/fixtures/${file}`, "utf8")] as const)
+    .filter(([, text]) => text.length <= charsMax);
 }
 
 /** A log at the level INFO in which these lines repeat up to its end. */

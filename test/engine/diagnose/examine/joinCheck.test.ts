@@ -94,7 +94,9 @@ it("clients that know no living server are a question beside a pool of their nam
       /^If t2 replaces s1.*`consul join 10.1.0.12:8301`.*never start s1/,
     ) as string,
   });
-  expect(checkJoin(stranded, side([server("t1", "10.2.0.1", "dc2"), server("t2", "10.2.0.2", "dc2")])).verdict).toBe("twoClusters");
+  expect(
+    checkJoin(stranded, side([server("t1", "10.2.0.1", "dc2"), server("t2", "10.2.0.2", "dc2")])).verdict,
+  ).toBe("twoClusters");
 });
 
 it("members in both lists may be a merge that is under way", () => {
