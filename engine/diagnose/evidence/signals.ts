@@ -148,6 +148,8 @@ export interface HealthMember extends Member {
   readonly ageMs?: number | undefined;
   /** A watch saw it leave gracefully, less than five minutes ago. */
   readonly mayBeRestarting?: boolean;
+  /** It is a client that an earlier watch saw replaced. */
+  readonly wasReplaced?: boolean;
 }
 
 /** The signals of one pool. */

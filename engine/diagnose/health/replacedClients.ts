@@ -21,7 +21,9 @@ export function wasSeenToGo(member: HealthMember): boolean {
  * A client that leaves soon after it took another's place hasn't replaced it, unless it is replaced in turn.
  */
 export const replacedClients = memoize((members: readonly HealthMember[]): ReadonlySet<HealthMember> => {
-  const clients = members.filter((member) => !isServer(member) && member.agent.isObserver !== true);
+  const clients = members.filter(
+    (member) => !isServer(member) && member.agent.isObserver !== true && member.wasReplaced !== true,
+  );
   const arrivals = clients.filter(
     (each) => each.ageMs !== undefined && (isPresent(each) ? isClient(each) : wasSeenToGo(each)),
   );
@@ -59,7 +61,10 @@ export const replacedClients = memoize((members: readonly HealthMember[]): Reado
   const all = [...earlyPairs, ...pairs];
   const paired = new Set(all.map(({ predecessor }) => predecessor));
   const lasting = all.filter((pair) => paired.has(pair.successor) || !hasLeftSoon(pair));
-  return new Set(lasting.map(({ predecessor }) => predecessor));
+  return new Set([
+    ...members.filter(({ wasReplaced }) => wasReplaced),
+    ...lasting.map(({ predecessor }) => predecessor),
+  ]);
 });
 
 /** A successor that fails is a loss by itself, and one that leaves much later was scaled down. */

@@ -39,6 +39,7 @@ const NOT_RECORDED = {
   removedDatacenters: undefined,
   named: undefined,
   peers: undefined,
+  replaced: undefined,
   kube: undefined,
   links: undefined,
   federated: undefined,

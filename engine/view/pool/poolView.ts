@@ -396,6 +396,8 @@ export interface PoolView {
   readonly named?: NamedHost;
   /** Only for a pool that forgets its dead. Absent in recordings. */
   readonly peers?: KnownPeers | undefined;
+  /** The failed clients that were seen to be replaced. Absent in recordings. */
+  readonly replaced?: readonly string[] | undefined;
   /** The ring instances whose heartbeats have stopped. Present while a ring is read. Absent in recordings. */
   readonly deadInstances?: readonly DeadInstance[] | undefined;
   /** The rings according to the member whose address the user gave. Absent in recordings. */

@@ -179,6 +179,8 @@ export interface PoolMemory {
   readonly cluster?: { readonly product: RaftKind; readonly id: ClusterId };
   /** When each failed member was seen to fail, ms since 1970, by its name; in another datacenter, `name.datacenter`. */
   readonly failedAtMs?: readonly (readonly [string, number])[];
+  /** The failed clients in whose place new ones have come. A new watch couldn't tell that from a wave. */
+  readonly replaced?: readonly string[];
   /** Of a pool that forgets its dead. */
   readonly peers?: KnownPeers;
   /** The names of Lanekeeper's own members. Soon after one has left, gossip no longer has its tags. */

@@ -89,7 +89,7 @@ export class LiveFindings {
   ) {
     this.secondSet = memory.secondSet;
     this.ringTracker = new RingTracker(viewBuilder);
-    this.signals = new LiveSignals(viewBuilder, contact, () => this.members(), memory.peers);
+    this.signals = new LiveSignals(viewBuilder, contact, () => this.members(), memory);
     this.shown = new ShownFindings(viewBuilder);
   }
 

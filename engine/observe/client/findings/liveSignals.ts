@@ -16,9 +16,10 @@ import {
 } from "../../../diagnose/evidence/signals.ts";
 import type { Finding } from "../../../diagnose/model/finding.ts";
 import { allWithoutUdp } from "../../../diagnose/health/blockedPorts.ts";
+import { replacedClients } from "../../../diagnose/health/replacedClients.ts";
 import type { Complaint } from "../../../diagnose/model/tally.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
-import type { KnownPeers } from "../../../view/pool/knownPeers.ts";
+import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
 import { isRaftOnly, mayLackMembers } from "../../../view/members/poolFacts.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/members/ringRoles.ts";
 import type { ServerSummary } from "../../../view/pool/raft.ts";
@@ -60,6 +61,8 @@ export class LiveSignals {
   private readonly failedAtMs = new Map<string, number>();
   private readonly refusals = new KeyRefusals();
   private readonly lostPeers: LostPeers;
+  /** The clients that an earlier watch saw replaced, and that haven't run since. */
+  private readonly replacedEarlier: Set<string>;
   private readonly unlisted = new UnlistedAddresses();
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
@@ -78,9 +81,10 @@ export class LiveSignals {
     private readonly viewBuilder: ViewBuilder,
     private readonly contact: Contact,
     private readonly listMembers: () => readonly Member[],
-    peers?: KnownPeers,
+    { peers, replaced }: Partial<PoolMemory> = {},
   ) {
     this.lostPeers = new LostPeers(peers);
+    this.replacedEarlier = new Set(replaced);
     this.showPeers();
     this.coordinates = new StoredCoordinates(viewBuilder);
     this.departures = new Departures(contact);
@@ -228,9 +232,12 @@ export class LiveSignals {
     // A new array would have the pool examined again.
     if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
 
-    const members = this.withAges(knownUntilMs, listed, kind, new Map(pods)).map((member) =>
-      restarting.has(member.name) ? { ...member, mayBeRestarting: true } : member,
-    );
+    const members = this.withAges(knownUntilMs, listed, kind, new Map(pods)).map((member) => {
+      if (isPresent(member)) this.replacedEarlier.delete(member.name);
+      if (this.replacedEarlier.has(member.name)) return { ...member, wasReplaced: true };
+      return restarting.has(member.name) ? { ...member, mayBeRestarting: true } : member;
+    });
+    this.showReplaced(members);
     const all: Signal[] = [
       ...recorded,
       ...signals,
@@ -251,6 +258,12 @@ export class LiveSignals {
     const missing = forgetsDead ? this.lostPeers.update(nowMs, listed, named?.addresses ?? []) : [];
     this.showPeers();
     return [...missing, ...(named === undefined ? [] : this.unlisted.update(nowMs, listed, named))];
+  }
+
+  private showReplaced(members: readonly HealthMember[]): void {
+    const failed = members.filter(({ state }) => state === "failed");
+    const names = failed.filter((member) => replacedClients(members).has(member)).map(({ name }) => name);
+    if (!areSame(names, this.viewBuilder.get("replaced") ?? [])) this.viewBuilder.set("replaced", names);
   }
 
   private showPeers(): void {
