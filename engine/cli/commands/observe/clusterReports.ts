@@ -108,7 +108,7 @@ export class ClusterReports {
     return this.cluster.list().filter((each) => each !== main && this.mainOf(each) === main);
   }
 
-  /** Of two addresses that are one pool, only the second reports that. */
+  /** Of two addresses that are one pool, only the second reports that. Two names both do, each with its own pager. */
   private withoutShared(own: ReportedCluster): Report {
     const all = [...this.all().values()];
     const problems = own.report.problems.filter(({ live }) => {
@@ -117,6 +117,7 @@ export class ClusterReports {
       );
       return (
         first === undefined ||
+        second === undefined ||
         (second === own && first.report.problems.some((each) => each.live?.finding === live?.finding))
       );
     });
@@ -184,7 +185,7 @@ export class ClusterReports {
         const { whole, readings } = this.cluster.watch.read({
           main: main.session,
           parts: this.partsOf(main.session),
-          compared: found[at] ?? [],
+          compared: [...(found[at] ?? []), ...(at === 0 ? this.cluster.comparedWithOthers() : [])],
         });
         assert(whole !== undefined, `${main.name} hasn't answered`);
 

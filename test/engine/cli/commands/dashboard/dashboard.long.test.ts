@@ -13,6 +13,14 @@ import { StandInCluster } from "../../../../support/standInCluster.ts";
 
 const HOUR_MS = 3_600_000;
 
+async function serveWebhook() {
+  const alarms: Record<string, unknown>[] = [];
+  const webhook = await serveApi((request, response) => {
+    void json(request).then((alarm) => response.end(void alarms.push(alarm as Record<string, unknown>)));
+  });
+  return { alarms, webhook };
+}
+
 it("serves, pages and accepts for several clusters, while one hangs and one has a bad entry", async () => {
   const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-dashboard-"));
   const prod = new StandInCluster("fra", `${LOOPBACK}.1`);
@@ -28,10 +36,7 @@ prod: { addresses: ["${await prod.serve("fra-1")}"], token-file: fra, ask-server
 staging: { addresses: ["${await staging.serve("ams-1")}"], token-file: ams, ask-servers: false }
 typo: { adresses: [127.0.0.1] }`,
   );
-  const alarms: Record<string, unknown>[] = [];
-  const webhook = await serveApi((request, response) => {
-    void json(request).then((alarm) => response.end(void alarms.push(alarm as Record<string, unknown>)));
-  });
+  const { alarms, webhook } = await serveWebhook();
 
   const running = await startDashboard([
     ...["--all", "--clusters-file", file, "--state-dir", folder],
@@ -86,4 +91,28 @@ typo: { adresses: [127.0.0.1] }`,
 
   expect([[...prod.tokens], [...staging.tokens]]).toEqual([[prod.token], [staging.token]]);
   expect(`${running.output()}${JSON.stringify(alarms)}`).not.toContain(running.secret);
+});
+
+it("pages for two names that are one pool", async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-dashboard-"));
+  const pool = new StandInCluster("fra", `${LOOPBACK}.3`);
+  writeFileSync(path.join(folder, "token"), pool.token);
+  const entry = async (agent: string) => `{ addresses: ["${await pool.serve(agent)}"], token-file: token }`;
+  const file = path.join(folder, "clusters.yaml");
+  writeFileSync(file, `prod: ${await entry("fra-1")}\nstaging: ${await entry("fra-2")}`);
+  const { alarms, webhook } = await serveWebhook();
+
+  const running = await startDashboard([
+    "--all",
+    "--clusters-file",
+    file,
+    "--state-dir",
+    folder,
+    "--webhook",
+    webhook,
+  ]);
+  onTestFinished(() => killed(running.child).then(() => rmSync(folder, { recursive: true })));
+  await eventually("two alarms", () => Promise.resolve(alarms.length >= 2));
+  expect(alarms.map(({ cluster }) => String(cluster)).sort()).toEqual(["prod", "staging"]);
+  expect(await (await PageClient.open(running)).rows()).toMatchObject([{ tone: "merge" }, { tone: "merge" }]);
 });
