@@ -15,7 +15,6 @@ import { encodeTags } from "../../engine/protocol/serf/tags.ts";
 import { encodeMessage } from "../../engine/protocol/wire/messageCodec.ts";
 import { openPacket } from "../../engine/protocol/wire/packet.ts";
 import { sealStream, StreamReader } from "../../engine/protocol/wire/stream.ts";
-import { killed } from "../promises/user.ts";
 import { PageClient, startDashboard } from "../support/dashboard.ts";
 import { StandInCluster } from "../support/standInCluster.ts";
 import { report } from "./rows.ts";
@@ -26,13 +25,14 @@ const MEASURED_S = Number(process.argv[2] ?? 60);
 /** In each cluster, a client is deployed anew this often. */
 const CHANGE_S = 10;
 const [CORE_MAX, MB_MAX] = [0.25, 400];
+const [LAN, WAN] = [8301, 8302];
 const PLAIN = { label: "", dialed: false, compress: true };
 
 const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-bench-"));
-/** Each cluster's answer to a push/pull, by its network. */
+/** Each cluster's answer to a push/pull, by its network and port. */
 const lists = new Map<string, Uint8Array>();
 const entries: string[] = [];
-await serveStreams();
+for (const port of [LAN, WAN]) await serveStreams(port);
 for (let at = 1; at <= CLUSTERS; at += 1) entries.push(await serveCluster(at));
 writeFileSync(path.join(folder, "clusters.yaml"), entries.join("\n"));
 
@@ -56,16 +56,17 @@ for (const [at, page] of pages.entries()) void keepOpen(page, (1_000 * at) / PAG
 const withPages = await measure();
 
 const rows = await (await PageClient.open(running)).rows();
-await killed(running.child);
+running.child.kill();
+await once(running.child, "close");
 rmSync(folder, { recursive: true });
-const unread = rows.find(({ members, tone }) => members !== MEMBERS || tone !== "well");
-if (unread !== undefined) throw new Error(`${unread.name}: ${unread.headline}\n${running.output()}`);
-
 report({
   what: `serve ${CLUSTERS} clusters of ${MEMBERS} members to ${PAGES} pages`,
   measured: `${(100 * withPages.core).toFixed(1)} % of a core, ${withPages.mb.toFixed(0)} MB`,
   beside: `without pages: ${(100 * alone.core).toFixed(1)} %, ${alone.mb.toFixed(0)} MB`,
 });
+const unread = rows.find(({ members, tone }) => members !== MEMBERS || tone !== "well");
+if (unread !== undefined) throw new Error(`${unread.name}: ${unread.headline}`);
+
 process.exit(Number(withPages.core > CORE_MAX || withPages.mb > MB_MAX));
 
 /** The memory is the most that was resident since the start. */
@@ -102,32 +103,36 @@ async function serveCluster(number: number): Promise<string> {
     agents.push({ name: `web-${number}-${at}`, ip, datacenter, status: "alive" });
   }
 
-  lists.set(network, listOf(cluster));
+  for (const port of [LAN, WAN]) lists.set(`${network}:${port}`, listOf(cluster, port));
   let round = 0;
   setInterval(() => {
     round += 1;
     Object.assign(agents.at(-round) ?? {}, { tags: { release: String(round) } });
-    lists.set(network, listOf(cluster));
+    lists.set(`${network}:${LAN}`, listOf(cluster, LAN));
   }, 1_000 * CHANGE_S);
 
-  for (const agent of agents) await servePings(agent.ip);
-  for (const agent of agents.slice(0, 3))
+  for (const agent of agents) await servePings(agent.ip, LAN);
+  for (const agent of agents.slice(0, 3)) {
+    await servePings(agent.ip, WAN);
     await once(createHttpServer(cluster.answer.bind(cluster, agent)).listen(8500, agent.ip), "listening");
+  }
 
   writeFileSync(path.join(folder, datacenter), cluster.token);
   const addresses = `["http://${network}.0.1:8500", "${network}.0.1:8301"]`;
   return `c${number}: { addresses: ${addresses}, cidr: [${network}.0.0/16], token-file: ${datacenter} }`;
 }
 
-function listOf(cluster: StandInCluster): Uint8Array {
-  const nodes = cluster.agents.map((agent) => {
-    const tags = encodeTags(Object.entries(cluster.member(agent, false).Tags));
+function listOf(cluster: StandInCluster, port: number): Uint8Array {
+  const agents = cluster.agents.filter(({ raft }) => port === LAN || raft !== undefined);
+  const nodes = agents.map((agent) => {
+    const { Name: name, Tags } = cluster.member(agent, port === WAN);
+    const tags = encodeTags(Object.entries(Tags));
     const meta = tags.ok ? tags.value : EMPTY_BYTES;
     const incarnation = agent.tags === undefined ? 1 : 2;
     return {
-      name: agent.name,
+      name,
       ip: agent.ip,
-      port: 8301,
+      port,
       meta,
       incarnation,
       state: "alive",
@@ -138,26 +143,26 @@ function listOf(cluster: StandInCluster): Uint8Array {
 }
 
 /** One TCP listener stands for all members, since each socket takes a descriptor. The script has only loopback. */
-async function serveStreams(): Promise<void> {
+async function serveStreams(port: number): Promise<void> {
   const server = createServer((socket) => {
     const reader = new StreamReader(PLAIN);
     socket.on("error", () => undefined);
     socket.on("data", (bytes: Buffer) => {
       const read = reader.push(bytes);
-      const list = lists.get(socket.localAddress?.split(".", 2).join(".") ?? "") ?? "";
+      const list = lists.get(`${socket.localAddress?.split(".", 2).join(".")}:${port}`) ?? "";
       if (read?.ok) socket.end(read.value.kind === "ping" ? sealStream(ack(read.value.seqNo), PLAIN) : list);
     });
   });
-  await once(server.listen(8301, "0.0.0.0"), "listening");
+  await once(server.listen(port, "0.0.0.0"), "listening");
 }
 
-async function servePings(ip: string): Promise<void> {
+async function servePings(ip: string, port: number): Promise<void> {
   const udp = createSocket("udp4", (bytes, from) => {
     const opened = openPacket(bytes, PLAIN);
     for (const message of opened.ok ? opened.value.messages : [])
       if ("seqNo" in message) udp.send(encodeMessage(ack(message.seqNo)), from.port, from.address);
   });
-  await once(udp.bind(8301, ip), "listening");
+  await once(udp.bind(port, ip), "listening");
 }
 
 function ack(seqNo: number) {

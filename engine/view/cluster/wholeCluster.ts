@@ -37,7 +37,6 @@ import {
   memberName,
   stateCode,
   stateOf,
-  tagRecord,
   type FindingRow,
   type MemberId,
   type MemberState,
@@ -387,8 +386,8 @@ const listedIn = memoize((view: PoolView) =>
 
 /** Whether two members with one name may be the same agent. Prefers node ids: a server's WAN address may differ. */
 function mayBeSame(a: MemberRef, b: MemberRef): boolean {
-  const idA = tagRecord(a.view, a.id)["id"];
-  const idB = tagRecord(b.view, b.id)["id"];
+  const idA = nodeIdAt(a);
+  const idB = nodeIdAt(b);
   if (idA !== undefined && idB !== undefined) return idA === idB;
 
   // Without ids, the name must do between a LAN and a WAN pool. Between pools of one type, compare the addresses.
@@ -396,6 +395,14 @@ function mayBeSame(a: MemberRef, b: MemberRef): boolean {
   const addressA = addressOf(a.view, a.id);
   const addressB = addressOf(b.view, b.id);
   return addressA === "" || addressB === "" || addressA === addressB;
+}
+
+/** Each report asks this of every member, so it makes no record of all tags. */
+function nodeIdAt({ view: { columns, strings, tagSets }, id }: MemberRef): string | undefined {
+  const tags = tagSets[columns.tags[id] ?? 0] ?? [];
+  for (let at = tags.length - 2; at >= 0; at -= 2)
+    if (strings[tags[at] ?? 0] === "id") return strings[tags[at + 1] ?? 0];
+  return undefined;
 }
 
 export function stateAt({ view, id }: MemberRef): MemberState {

@@ -1,4 +1,5 @@
 /** The options of `lanekeeper dashboard`. */
+import { setFlagsFromString } from "node:v8";
 import { Option, type Command } from "commander";
 import {
   acceptOption,
@@ -36,6 +37,8 @@ export function addCommand(program: Command): void {
     async (words: string[], options: DashboardOptions) => {
       const { runDashboard } = await import("./dashboard.ts");
       outlastOutput();
+      // By default, V8 lets the heap grow to four times what is in use before it collects.
+      setFlagsFromString("--heap-growing-percent=50");
       process.exitCode = await untilStopped((stopped) => runDashboard(words, options, stopped), {
         isService: true,
       });

@@ -32,7 +32,7 @@ export class ShownCluster {
   constructor(readonly watch: Watch) {
     const { monitor } = watch.cluster;
     nameInAdvice(watch.cluster);
-    const paged = watch.run.reports.judged();
+    const paged = watch.run.incidents?.latest ?? watch.run.reports.judged();
     // The pager keeps some addresses apart that a page draws together, such as those of two datacenters.
     const [first, ...others] = paged.length === 1 ? paged : monitor.judge();
     assert(first !== undefined, "a cluster has no address");
@@ -75,17 +75,19 @@ export class ShownCluster {
 
   private makeCommands(): Push {
     const { cluster, run } = this.watch;
-    const { main, whole } = this.judged;
-    const { leader, wan, links, network, source = "" } = run.wordsOf(main).hints(whole);
-    const { separate, onePool } = run.reports.all().get(run.reports.mainOf(main))?.hints ?? {};
+    const { main, whole, report } = this.judged;
     // With a gossip address, the page has a button that pings.
+    const pinged = main.pool.api && whole;
+    const { leader, wan, links, network, source = "" } = run.wordsOf(main).hints(pinged);
+    const { separate, onePool } =
+      report.status === "ok" ? {} : (run.reports.all().get(run.reports.mainOf(main))?.hints ?? {});
     const hints = {
       leader,
       wan,
       source,
       separate,
       ...(onePool && { onePool }),
-      ...(main.pool.api && { links, network }),
+      ...(pinged && { links, network }),
     };
     return {
       kind: "commands",
@@ -98,9 +100,10 @@ export class ShownCluster {
   private makeStatuses(): PoolStatus[] {
     const { judged, incidents, watch, atMs } = this;
     const { main, parts, whole } = judged;
-    const ownName =
-      (whole && federationName(whole)) ?? (main.view ? shownInfo(main.view).name : main.pool.name);
-    const name = watch.options.clusterName ?? ownName;
+    const name =
+      watch.options.clusterName ??
+      (whole && federationName(whole)) ??
+      (main.view ? shownInfo(main.view).name : main.pool.name);
     const report = shownReport(judged.report, incidents, atMs);
 
     return [main, ...parts].map((session) => {

@@ -27,6 +27,8 @@ interface Naming {
 }
 
 export class IncidentOutputs {
+  /** What the latest round has paged for. */
+  latest: readonly MonitoredCluster<LocalSession>[] | undefined;
   private readonly timer = setInterval(() => this.renew(), LOOK_MS).unref();
   private readonly webhooks: Webhooks;
   private readonly identities = new Map<LocalSession, ClusterIdentity>();
@@ -57,6 +59,7 @@ export class IncidentOutputs {
     const { cluster, webhooks } = this;
     nameInAdvice(cluster);
     const clusters = this.reports.judged();
+    this.latest = clusters;
     for (const each of clusters) this.identify(each);
 
     for (const event of cluster.monitor.follow(clusters, (each) => this.takeOver(each))) this.tell(event);
