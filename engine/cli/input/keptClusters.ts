@@ -139,7 +139,7 @@ export function memberPlacesOf(request: AttachRequest, view: PoolView): string[]
   const { seed } = request;
   const present = allIds(view).filter((id) => view.columns.state[id] !== stateCode("left"));
   const servers = present.filter((id) => roleOf(view, id) === "server");
-  return [...new Set([...servers, ...present])].slice(0, MEMBERS_MAX).flatMap((id) => {
+  return [...new Set([...servers, ...present.slice(0, MEMBERS_MAX)])].slice(0, MEMBERS_MAX).flatMap((id) => {
     const { ip, port } = memberRow(view, id);
     const gossip = placeOf({ ...byGossip, seed: { host: ip, port } });
     if (api === undefined || !("url" in api)) return gossip;
