@@ -9,6 +9,7 @@ import {
   type PoolAccess,
 } from "../../io/network/access/clusterAccess.ts";
 import type { CheckRequest } from "../../io/network/checkPool.ts";
+import { addressOfWay } from "../../io/network/spareAddresses.ts";
 import { makeReport, type Readings } from "../../judge/makeReport.ts";
 import { checkJson } from "../../observe/check/checkJson.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
@@ -94,7 +95,8 @@ export async function checkCluster(
       const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
       return ok({ ...checked, answering: current.filter((_, at) => isReadIn(whole, cluster.named[at])) });
     }
-    if (pings === undefined || (reading === undefined && options.named)) return fail(failureText(cluster));
+    if (pings === undefined || (reading === undefined && options.named))
+      return fail(await failureWithHint(cluster));
 
     const known = { missingServers: missingIn(reading?.whole), readRaft: () => raftIn(cluster) };
     const observers = reading?.whole?.own.observers?.map(({ name }) => name);
@@ -204,6 +206,14 @@ export function failureText({ named }: WatchedCluster): string {
   const problems = named.flatMap(({ problem }) => problem ?? []);
   const unproved = problems.filter(({ unprovedApi }) => unprovedApi?.isHomeUnread);
   return (unproved.length > 0 ? unproved.slice(0, 1) : problems).map(problemText).join(" ");
+}
+
+async function failureWithHint(cluster: WatchedCluster): Promise<string> {
+  const text = failureText(cluster);
+  const way = await cluster.findOtherServer();
+  return way === undefined
+    ? text
+    : t`${text} Another server of this cluster answers, so replace that address with ${addressOfWay(way)}`;
 }
 
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */

@@ -8,6 +8,8 @@ import {
   type ClusterAccess,
 } from "../../io/network/access/clusterAccess.ts";
 import type { NameComparison } from "../../observe/cluster/nameComparison.ts";
+import { provedServers } from "../../io/network/rememberedServers.ts";
+import { isTransient } from "../../observe/client/connection/problems.ts";
 import { isNamed, type PoolAddress } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productThatMayNeedTls } from "../../observe/cluster/spareApi.ts";
 import { Memory } from "../../observe/monitor/memory.ts";
@@ -16,7 +18,7 @@ import { storeInRam } from "../../observe/monitor/store.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { Condition } from "../../view/report/background.ts";
-import type { AttachRequest, PoolMemory } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, PoolMemory, Way } from "../../view/requests/poolProtocol.ts";
 import type { FindingRow, PoolProblem } from "../../view/pool/poolView.ts";
 import type { ClusterFolder } from "./clusterFolder.ts";
 import { addressOfRequest, LocalSession, type Attacher } from "./localSession.ts";
@@ -227,6 +229,16 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     return all.find(({ peerIps }) => (peerIps !== undefined) === isApi);
   }
 
+  /** For a check whose address is down: a remembered server that answers, and proves to be of the cluster. */
+  async findOtherServer(): Promise<Way | undefined> {
+    const found = this.named.flatMap(({ request, pool, problem }) =>
+      request.memory && problem && isTransient(problem)
+        ? provedServers({ ...request, memory: this.withClusterId(request.memory, pool.id) })
+        : [],
+    );
+    return (await Promise.all(found)).flat()[0];
+  }
+
   /**
    * Only a watcher may read another server in place of one that is down. A check says that its address is. Nor does a
    * check get the times of failures: it would wait for fresh ones to settle, as a watcher does, and exit with 0.
@@ -238,13 +250,18 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     if (memory === undefined) return undefined;
 
     const ways = [poolId, ...this.waysOf(poolId)];
-    const known = this.monitor.memory.clusters.knownAt(ways);
+    return {
+      ...this.withClusterId(memory, poolId),
+      failedAtMs: [...this.monitor.memory.failuresSince(ways, Date.now()), ...(memory.failedAtMs ?? [])],
+    };
+  }
+
+  private withClusterId(memory: PoolMemory, poolId: string): PoolMemory {
+    const known = this.monitor.memory.clusters.knownAt([poolId, ...this.waysOf(poolId)]);
+    if (known === undefined) return memory;
     return {
       ...memory,
-      failedAtMs: [...this.monitor.memory.failuresSince(ways, Date.now()), ...(memory.failedAtMs ?? [])],
-      ...(known && {
-        cluster: { product: known.place.startsWith("nomad/") ? "nomad" : "consul", id: known.id },
-      }),
+      cluster: { product: known.place.startsWith("nomad/") ? "nomad" : "consul", id: known.id },
     };
   }
 

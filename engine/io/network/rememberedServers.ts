@@ -52,7 +52,7 @@ export async function attachElsewhere(
 }
 
 /** None unless the URL is a server's. The other servers list it as failed, whereas nothing would miss a proxy or a client. */
-async function provedServers(request: AttachRequest): Promise<Way[]> {
+export async function provedServers(request: AttachRequest): Promise<Way[]> {
   const { api, seed, memory, confirmedCidrs, asksServers } = request;
   const { peerIps = [], cluster, listedIp } = memory ?? {};
   if (api?.kind !== "consulHttp" || asksServers === false) return [];

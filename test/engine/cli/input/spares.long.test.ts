@@ -16,10 +16,8 @@ it("a watch whose server goes reads another, and gives the token to no stranger 
   await ams.serve("ams-1", fra.agent("fra-1").ip, port);
   const spare = await fra.serve("fra-2", undefined, port);
 
-  const watcher = user.start("exec lanekeeper observe --state-dir state", {
-    CONSUL_HTTP_ADDR: url,
-    CONSUL_HTTP_TOKEN: fra.token,
-  });
+  const variables = { CONSUL_HTTP_ADDR: url, CONSUL_HTTP_TOKEN: fra.token };
+  const watcher = user.start("exec lanekeeper observe --state-dir state", variables);
   await printed(watcher, /Merges/);
   fra.kill("fra-3");
 
@@ -32,4 +30,11 @@ it("a watch whose server goes reads another, and gives the token to no stranger 
   const stories = `${clusters}/${readdirSync(clusters).join()}/stories.json`;
   const movedAtMs = Date.now();
   await expect.poll(() => statSync(stories).mtimeMs, { timeout: 60_000 }).toBeGreaterThan(movedAtMs + 2_000);
+
+  // A check stays at its address, but names a server to try.
+  const check = await user.run("lanekeeper check-pool --state-dir state", variables);
+  expect([check.code, check.err]).toEqual([2, expect.stringContaining(`replace that address with ${spare}`)]);
+  const next = await user.run("lanekeeper check-pool", { ...variables, CONSUL_HTTP_ADDR: spare });
+  expect(next.out, next.err).toContain("fra-3");
+  expect([...ams.tokens]).toEqual([]);
 });
