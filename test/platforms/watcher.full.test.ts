@@ -165,7 +165,7 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
 
   it.skipIf(isMissing("buildah") || process.getuid?.() !== 0)(
     "as an image",
-    () => {
+    async () => {
       // No registry is asked: the base has this machine's Node, and the programs that the Dockerfile needs.
       const base = path.join(folder, "base");
       const programs = {
@@ -183,15 +183,21 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
         mkdirSync(path.dirname(path.join(base, to)), { recursive: true });
         copyFileSync(from, path.join(base, to));
       }
+      const store = [`--root=${folder}/store`, `--runroot=${folder}/run`, "--storage-driver=vfs"];
       const buildah = (...words: string[]): string => {
-        const store = [`--root=${folder}/store`, `--runroot=${folder}/run`, "--storage-driver=vfs"];
         const { code, stdout, stderr } = ask("buildah", [...store, ...words]);
         expect(code, stderr).toBe(0);
         return stdout.trim();
       };
       const empty = buildah("from", "scratch");
       buildah("copy", empty, base, "/");
-      buildah("config", "--env=PATH=/usr/local/bin:/usr/bin:/bin", empty);
+      const libraryPath = [...new Set(libraries.map((file) => path.dirname(file)))].join(":");
+      buildah(
+        "config",
+        "--env=PATH=/usr/local/bin:/usr/bin:/bin",
+        `--env=LD_LIBRARY_PATH=${libraryPath}`,
+        empty,
+      );
       buildah("commit", "--rm", empty, "localhost/base");
       const local = ["--isolation=chroot", "--pull-never"];
       buildah(
@@ -206,6 +212,18 @@ describe.skipIf(skip("platforms", isThere, "Serf or Consul is not installed"))("
       const entrypoint = buildah("inspect", "--format={{index .OCIv1.Config.Entrypoint 0}}", container);
       const words = [entrypoint, "observe", `${AGENT}:7946`, "--once"];
       expect(buildah("run", "--isolation=chroot", container, "--", ...words)).toMatch(/web-1 .*alive/);
+
+      const configs = path.join(folder, "etc");
+      mkdirSync(configs);
+      writeFileSync(path.join(configs, "clusters.yaml"), `prod: { addresses: ["${AGENT}:7946"] }`);
+      const usual = buildah("inspect", "--format={{range .OCIv1.Config.Cmd}}{{.}} {{end}}", container);
+      const run = `run --isolation=chroot --volume=${configs}:/etc/lanekeeper:ro ${container}`;
+      const service = user.start(
+        `buildah ${store.join(" ")} ${run} -- ${entrypoint} ${usual.replace("0.0.0.0", OWN)}`,
+      );
+      expect(await printed(service, /with the secret in (.+)\n/)).toBe("/state/lanekeeper/dashboard-login");
+      expect(await (await fetch(`http://${OWN}:9460/`)).text()).toContain("Log in");
+      await interrupted(service);
     },
     300_000,
   );

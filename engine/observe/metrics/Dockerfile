@@ -6,7 +6,7 @@
 #
 # /etc/lanekeeper has clusters.yaml and the files that it names. The user 65532 must be able to read them.
 #
-# Tested: Buildah 1.28 builds and runs this on a base made of Debian's files and Node 20. The base below was not pulled,
+# Tested: Buildah 1.28 builds and runs this on a base made of Debian's files and Node 26. The base below was not pulled,
 # and neither Docker nor hadolint has read this file.
 ARG BASE=node:26-slim
 FROM ${BASE}
