@@ -1,6 +1,7 @@
 /**
  * Decides which spares of a named cluster may be read in place of an address that is silent. That address can't vouch for
- * them any more, so one gets the token only if, without it, it shows the cluster's ID, or has that address as a Raft peer.
+ * them any more, so one gets the token only if, without it, it shows the cluster's ID. Where an ID is
+ * missing, it must have that address as a Raft peer.
  */
 import { ipOf, withPort } from "../../base/hostPort.ts";
 import { isSameId } from "../../view/pool/clusterIds.ts";
@@ -47,7 +48,8 @@ async function isProved(
     const product = await http.product();
     if (!product.ok) return false;
     const id = await http.clusterId(product.value ?? "consul");
-    if (id.ok && clusterId !== undefined && isSameId(id.value.id, clusterId)) return true;
+    // Servers of two merged clusters can be Raft peers, so an ID outranks that.
+    if (id.ok && clusterId !== undefined) return isSameId(id.value.id, clusterId);
 
     const status = await http.status(ASIDE_TIMEOUT_MS);
     const peers = status.ok ? status.value.peers.map(ipOf) : [];
