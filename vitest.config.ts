@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { defineConfig } from "vitest/config";
-import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { goOffline } from "./test/buildScripts/offline.mjs";
 
 // Other tools read this file too, and a debugger has to reach the tests.
@@ -66,19 +65,8 @@ const projects = [
   { name: "package", include: [PACKAGE_TEST] },
 ];
 
-/** It waits for as long as all other files of its project take. Vitest would start it late, because it is short. */
-const SLOWEST = "test/e2e/twoCleanPools.test.ts";
-
-class SlowestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => (moduleId.endsWith(SLOWEST) ? 0 : 1);
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
-  }
-}
-
 export default defineConfig({
   test: {
-    sequence: { sequencer: SlowestFirst },
     maxWorkers: 2,
     projects: projects.map(({ exclude = [], env = {}, setupFiles = [], ...project }, index) => ({
       test: {

@@ -1,4 +1,4 @@
-/** The way from a merge to two clean pools, where things go less well than in `twoCleanPools.test.ts`. */
+/** The way from a merge to two clean pools, where things go less well than in `tellingNames.full.test.ts`. */
 import { afterAll, describe, expect, it } from "vitest";
 import { closeDrawer, openStep } from "../support/vscode/overview.ts";
 import { isSkipped, MergedSerf } from "./mergedSerf.ts";

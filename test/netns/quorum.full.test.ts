@@ -143,7 +143,7 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     expect(code, stdout).toBe(0);
   });
 
-  it("corrects a peers.json that had addresses for IDs, but only if every server is given", async () => {
+  it("corrects a peers.json that had addresses for IDs, but only if every server was read", async () => {
     const cluster = await start(product, 3, []);
     const routes = await write(cluster, "before");
     const addresses = (await cluster.json<string[]>(cluster.witness, "/v1/status/peers")) ?? [];
@@ -155,15 +155,17 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
       );
     await cluster.start(cluster.agents);
     await awaitGossip(cluster);
-    const byApi = (servers: readonly Agent[]) =>
+    const byApi = (servers: readonly Agent[], ...options: string[]) =>
       cluster.lab.exec(OPERATOR, process.execPath, [
         CLI,
         "peers-json",
+        ...options,
         ...servers.map((server) => cluster.url(server)),
       ]);
     expect((await run(cluster, "peers-json")).stderr).toContain("node IDs weren't checked");
-    expect((await byApi(cluster.agents.slice(1))).stderr).toContain("an answer is missing among own-1");
-    await recoverAsPrinted(cluster, byApi(cluster.agents));
+    const two = cluster.agents.slice(1);
+    expect((await byApi(two, "--no-ask-servers")).stderr).toContain("an answer is missing among own-1");
+    await recoverAsPrinted(cluster, byApi(two));
     await expectKept(cluster, routes);
     expect((await byApi(cluster.agents)).stderr).toContain("nothing to recover");
   });
@@ -188,7 +190,7 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
   it("claims nothing of servers that require TLS, and tries at most one of them", async () => {
     const cluster = await start(product, 3, ["tls"]);
     const { code, stdout } = await run(cluster, "check-pool", "--format", "json");
-    expect([code, assess({ sources: ["check"], json: stdout }).unchecked[0]]).toEqual([0, "raft"]);
+    expect([code, assess({ sources: ["check"], json: stdout }).unchecked[0]]).toEqual([2, "raft"]);
     const refusals = cluster.agents.map(
       ({ name }) => cluster.lab.log(name).match(/non-TLS connection/gi)?.length ?? 0,
     );
