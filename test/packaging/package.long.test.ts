@@ -80,7 +80,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
       `datacenter = "${dc}"\nserver = true\nbind_addr = "${ip}"\ndata_dir = "/d"\nretry_join = ["${join}"]\n`;
     writeFileSync(path.join(folder, "dc1/s.hcl"), server("dc1", "10.1.0.1", "10.1.0.2"));
     writeFileSync(path.join(folder, "dc2/s.hcl"), server("dc2", "10.2.0.1", "10.1.0.1"));
-    expect(lanekeeper("help --all").out).toContain("rehearse");
+    expect(lanekeeper("help", "--all").out).toContain("rehearse");
     expect(lanekeeper("rules", "lan-join-wan-port").out).toContain("which merges the LAN and WAN pools");
     expect(lanekeeper("explain", "serf: messageJoinType: b2")).toMatchObject({ status: 0, err: "" });
     expect(lanekeeper("lint", "dc1", "dc2")).toMatchObject({
