@@ -205,8 +205,9 @@ function compose(
   const isListRead = survey.alive > 0 && !problems.some(hidesMembers);
   const unproved =
     given.unproved ?? unprovedRows(rows, survey, isListRead, cluster !== undefined && isWanOff(cluster.own));
-  const stepFor = (first: readonly Problem[]): Step =>
-    nextStep([...first, ...problems], { survey, isListRead, cluster }, hints);
+  const context = { survey, isListRead, cluster };
+  const stepFor = (first: Problem): Step =>
+    nextStep([first, ...problems], { ...context, isOfFirstOnly: true }, hints);
 
   return {
     ...headlineOf({ problems, rows, survey, unproved }, hints),
@@ -225,9 +226,9 @@ function compose(
       leftovers: leftoversLine(problems, survey, isListRead, hints),
       accepted: acceptedLine(accepted),
     },
-    step: stepFor([]),
+    step: nextStep(problems, context, hints),
     steps: new Map([
-      ...problems.map((first) => [first, stepFor([first])] as const),
+      ...problems.map((first) => [first, stepFor(first)] as const),
       ...notes.map((note) => [note, toOpenPorts(note, cluster, hints)] as const),
     ]),
     unproved,

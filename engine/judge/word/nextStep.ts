@@ -15,6 +15,7 @@ import { listed, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { holdsUpRepairs, isMerge } from "../../view/kinds/findingKinds.ts";
 import { isKind, isListedDown, isListedFailed } from "../../view/kinds/problemKinds.ts";
+import { datacentersIn, whereIs } from "../../view/kinds/subject.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../../view/kinds/reportParts.ts";
 import type { Problem } from "../../view/report/report.ts";
@@ -25,12 +26,18 @@ import { toOpenPorts } from "./closedPaths.ts";
 import { isMergeInDoubt } from "../reason.ts";
 import { PLAIN_NAME, remediesFor } from "./retireDatacenter.ts";
 
-/** `problems` has the most urgent first. `isListRead`: the member list is complete. */
-export function nextStep(
-  problems: readonly Problem[],
-  { survey, isListRead, cluster }: { survey: Survey; isListRead: boolean; cluster: WholeCluster | undefined },
-  commands: Hints,
-): Step {
+interface StepContext {
+  readonly survey: Survey;
+  /** The member list is complete. */
+  readonly isListRead: boolean;
+  readonly cluster: WholeCluster | undefined;
+  /** The step is for the first problem's own page. Other troubles have theirs, and add only the warnings that this repair needs. */
+  readonly isOfFirstOnly?: boolean;
+}
+
+/** `problems` has the most urgent first. */
+export function nextStep(problems: readonly Problem[], context: StepContext, commands: Hints): Step {
+  const { survey, isListRead, cluster, isOfFirstOnly = false } = context;
   const [first] = problems;
   if (first === undefined)
     return survey.leftOfTwoSets === undefined ? [] : ifReplaced(survey.leftOfTwoSets, survey.kind);
@@ -40,13 +47,14 @@ export function nextStep(
   const doubt = isKind(first, "notFollowing") ? problems.find(isMergeInDoubt) : undefined;
   if (doubt !== undefined) {
     const text = msg`They may be another cluster's servers. Until that is ruled out, open no port and change no certificate.`;
-    return [{ text, caution: "always" }, ...nextStep([doubt], { survey, isListRead, cluster }, commands)];
+    return [{ text, caution: "always" }, ...nextStep([doubt], context, commands)];
   }
 
   // The advice begins with other problems' urgent warnings, unless this problem's own step already has one. `remedies` are
   // further options: firewall rules that open a port, and commands that remove a dead datacenter.
   const own = stepOf(first);
-  const urgent = own.some(isUrgent) ? [] : urgentParts(problems, first, commands);
+  const atRisk = isOfFirstOnly ? problems.filter((each) => mayBeHarmed(each, first)) : problems;
+  const urgent = own.some(isUrgent) ? [] : urgentParts(atRisk, first, commands);
   const remedies = [...toOpenPorts(first, cluster, commands), ...remediesFor(first, problems, survey)];
   const step = [...urgent, ...own].map((part) => withSource(part, commands));
 
@@ -62,7 +70,7 @@ export function nextStep(
   if (isKind(first, "quorumLost", "noLeader", "noServer"))
     step.push(...problems.filter((each) => isKind(each, "otherCluster")).flatMap(stepOf));
   // Also advise on missing servers, unless the first problem must be repaired before anything else.
-  if (!holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
+  if (!isOfFirstOnly && !holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
   if (first.finding !== undefined)
     return isMerge(first.finding) ? [...step, ...run(msg`Then separate them:`, commands.separate)] : step;
 
@@ -103,6 +111,14 @@ function forMissingServers(problems: readonly Problem[], hints: Hints): Step {
   return missing === undefined || missing.explainedBy !== undefined
     ? []
     : stepOf(missing).map((part) => withSource(part, hints));
+}
+
+/** Whether the repair of one problem may touch the servers of the other. That of clients, or in another datacenter, can't. */
+function mayBeHarmed(problem: Problem, repaired: Problem): boolean {
+  const here = datacentersIn(problem.subject);
+  const there = whereIs(repaired.subject);
+  const isElsewhere = here.length > 0 && there.length > 0 && !there.some((name) => here.includes(name));
+  return !isElsewhere && !isKind(repaired, "clientsDown");
 }
 
 function stepOf({ step = [] }: Problem): Step {

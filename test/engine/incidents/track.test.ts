@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { inherit, startTracking } from "../../../engine/incidents/track.ts";
-import { incidentSentence } from "../../../engine/incidents/words.ts";
+import { incidentSentence, stepOf } from "../../../engine/incidents/words.ts";
 import { outcomeOf } from "../../../engine/view/report/verdicts.ts";
 import { shareOf, type Report } from "../../../engine/view/report/report.ts";
 import type { ServerSummary } from "../../../engine/view/pool/raft.ts";
@@ -193,6 +193,29 @@ it.each([
   const events = playback.see(reportOn(withFinding(behind, kind, /s2/)), 60);
   expect(events.map((event) => event.kind).filter((each) => each !== "changed")).toEqual(expected);
 });
+
+it.each([
+  ["clientsDown", /web/, "fra", "Start it."],
+  ["serversDown", /ams-s3/, "ams", "Start it."],
+  ["serversDown", /fra-s3/, "fra", "Copy Raft's folder. Start it."],
+])(
+  "the page for %s (%s in %s) has an earlier incident's warning only if its repair needs it",
+  (kind, who, name, step) => {
+    const warning = [{ text: "Copy Raft's folder.", caution: "urgent" }] as const;
+    const risk = withFinding(FRA, "replacedData", NOBODY, {
+      subject: { kind: "datacenter", name: "fra" },
+      brief: { names: [], failed: [], step: warning },
+    });
+    const trouble = { subject: { kind: "datacenter", name }, firstStep: "Start it." } as const;
+    const both =
+      name === "fra"
+        ? reportOn(withFinding(risk, kind, who, trouble))
+        : reportOn(risk, WAN, withFinding(AMS, kind, who, trouble));
+
+    const problem = both.problems.find((each) => each.kind === kind);
+    expect(problem && textOf(stepOf(problem, both))).toBe(step);
+  },
+);
 
 it("a merge opens at once, and a passing error or a warning never", () => {
   const playback = new Playback();
