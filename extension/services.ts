@@ -57,7 +57,7 @@ export function createServices(context: vscode.ExtensionContext) {
     statuses,
     histories: new PoolHistories(() => readSettings().historyBytesMax),
     recordings: {
-      running: own(new RunningRecordings(startThread)),
+      running: own(new RunningRecordings(startThread, statuses)),
       open: own(new OpenRecordings(startThread)),
       startThread,
     },

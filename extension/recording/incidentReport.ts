@@ -1,7 +1,7 @@
 /** The command *Save Incident Report…*: a folder with the cluster's report and timeline, a recording, and after a merge its picture. */
 import path from "node:path";
 import * as vscode from "vscode";
-import type { RecordedUpdate } from "../../engine/index.ts";
+import type { RecordingEntry } from "../../engine/tools.ts";
 import { t } from "../../webview/l10n.ts";
 import { RECORDING_COMMANDS } from "../contributions.ts";
 import { writeInFolder } from "../workbench/documents.ts";
@@ -43,10 +43,14 @@ async function save(
   folder: vscode.Uri,
   isRedacted: boolean,
 ): Promise<void> {
-  const { histories, remediations } = services;
+  const { remediations } = services;
   const poolId = session.pool.id;
   const fromMs = session.observation.sinceMs ?? 0;
-  const { report, recording, redactor } = await replay(histories.entries(session), fromMs, isRedacted);
+  const { report, recording, redactor } = await replay(
+    await historyOf(services, session),
+    fromMs,
+    isRedacted,
+  );
 
   const { runbooks, joinLines } = await remediations.of(poolId);
   const name = nameAtMoment(report.incident?.view.atMs ?? session.view?.atMs ?? 0);
@@ -59,6 +63,19 @@ async function save(
 
   await writeInFolder(folder, [{ name: SUMMARY, text }, ...others, { name, text: recording }]);
   await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, SUMMARY));
+}
+
+/** The histories of the cluster's pools, in the order of time. What couldn't be read is known only for the present. */
+async function historyOf({ histories, statuses }: Services, session: PoolSession): Promise<RecordingEntry[]> {
+  const { joinHistories } = await loadTools();
+  const cluster = statuses.clusterOf(session.pool.id);
+  if (cluster === undefined) throw noPool();
+
+  const others = [cluster.main, ...cluster.parts].filter((each) => each !== session);
+  return joinHistories(
+    [session, ...others].map((each) => histories.entries(each)),
+    cluster,
+  );
 }
 
 function stateOf({ statuses }: Services, poolId: string) {
@@ -93,7 +110,7 @@ async function askRedaction(folder: vscode.Uri): Promise<boolean | undefined> {
   return (await pickOne(items, { title, placeHolder: t`Creates ${folder.fsPath}` }))?.isRedacted;
 }
 
-async function replay(entries: readonly RecordedUpdate[], fromMs: number, isRedacted: boolean) {
+async function replay(entries: readonly RecordingEntry[], fromMs: number, isRedacted: boolean) {
   const { IncidentReport, RECORDING_LENGTH_MAX, RecordingWriter, Redactor } = await loadTools();
   // One salt, so that summary and recording have the same pseudonyms.
   const salt = crypto.getRandomValues(new Uint8Array(32));
@@ -104,7 +121,7 @@ async function replay(entries: readonly RecordedUpdate[], fromMs: number, isReda
   const report = new IncidentReport(fromMs);
   for (const entry of entries) {
     writer.handle(entry);
-    report.handle(forReport?.entry(entry) ?? entry);
+    if (entry.kind !== "cluster" && entry.pool === undefined) report.handle(forReport?.entry(entry) ?? entry);
     // Hours of a large pool take seconds, and other extensions share this thread.
     await new Promise((resolve) => setImmediate(resolve));
   }

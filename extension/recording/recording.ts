@@ -6,8 +6,8 @@ import {
   type RecordingCommand,
   type RecordingReply,
   type RecordingRequest,
-  type RecordedUpdate,
 } from "../../engine/index.ts";
+import type { ClusterRecorder, Follow, JudgedSources } from "../../engine/tools.ts";
 import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
@@ -39,11 +39,21 @@ export interface RecordingEnd {
   readonly problem: string | undefined;
 }
 
-/** Passes a session's updates to the thread that writes the file. */
+export interface RecordingHost {
+  readonly startThread: StartThread;
+  /** It is loaded on first use. */
+  readonly Recorder: typeof ClusterRecorder;
+  /** The cluster of the session, as it was last judged. */
+  readonly cluster: () => JudgedSources<PoolSession> | undefined;
+  readonly onChange: () => void;
+}
+
+/** Passes the updates of a session's whole cluster to the thread that writes the file. */
 export class SessionRecording {
   /** Characters written so far. */
   length = 0;
-  private readonly forget: () => void;
+  private readonly recorder: ClusterRecorder<PoolSession>;
+  private isStopped = false;
   private readonly thread: ThreadPort;
   private resolveEnd: (end: RecordingEnd) => void = () => undefined;
   /** Resolves when the file is closed. */
@@ -56,40 +66,50 @@ export class SessionRecording {
   constructor(
     readonly session: PoolSession,
     readonly request: RecordingRequest,
-    startThread: StartThread,
-    private readonly onChange: () => void,
+    private readonly host: RecordingHost,
   ) {
-    this.thread = startThread((reply) => this.handle(reply));
+    this.thread = host.startThread((reply) => this.handle(reply));
     this.thread.send({ kind: "record", request });
-    if (session.view !== undefined) this.write({ kind: "view", view: session.view });
-    this.forget = session.onUpdate((update) => this.follow(update));
+    this.recorder = new host.Recorder(session, this.follow, (entry) =>
+      this.thread.send({ kind: "update", entry }),
+    );
+    this.renew();
+  }
+
+  /** Call it whenever the clusters were judged. */
+  renew(): void {
+    const cluster = this.isStopped ? undefined : this.host.cluster();
+    if (cluster !== undefined) this.recorder.renew(cluster);
   }
 
   stop(reason: string): Promise<RecordingEnd> {
+    this.recorder.end(this.isStopped ? undefined : this.host.cluster());
+    this.isStopped = true;
     this.thread.send({ kind: "stop", reason });
     return this.ended;
   }
 
-  private follow(update: SessionUpdate): void {
-    // Stays English, because it is written to the file.
-    if (update.kind === "ended") void this.stop("Lanekeeper stopped observing the pool");
-    else if (update.kind !== "problem") this.write(update);
-  }
-
-  private write(entry: RecordedUpdate): void {
-    this.thread.send({ kind: "update", entry });
-  }
+  private readonly follow: Follow<PoolSession> = (session, handle) => {
+    if (session.view !== undefined) handle({ kind: "view", view: session.view });
+    return session.onUpdate((update) => {
+      if (update.kind !== "ended" && update.kind !== "problem") handle(update);
+      // Stays English, because it is written to the file.
+      else if (update.kind === "ended" && session === this.session)
+        void this.stop("Lanekeeper stopped observing the pool");
+    });
+  };
 
   private handle(reply: RecordingReply): void {
     if (reply.kind === "recording") {
       this.length = reply.length;
-      this.onChange();
+      this.host.onChange();
     } else if (reply.kind === "ended") this.finish(reply);
     else if (reply.kind === "failed") this.finish({ length: this.length, problem: reply.message });
   }
 
   private finish({ length, problem }: RecordingEnd): void {
-    this.forget();
+    this.recorder.end();
+    this.isStopped = true;
     this.thread.end();
     this.resolveEnd({ length, problem });
   }

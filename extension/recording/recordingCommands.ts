@@ -7,7 +7,6 @@ import { t } from "../../webview/l10n.ts";
 import { RECORDING_COMMANDS, RECORDING_EDITOR } from "../contributions.ts";
 import { onCommand, type Log } from "../workbench/log.ts";
 import { choosePool } from "../pools/poolPick.ts";
-import type { Sessions } from "../pools/sessions.ts";
 import { askInNotification } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../workbench/settings.ts";
@@ -18,9 +17,10 @@ import type { OpenRecordings, RunningRecordings } from "./recordings.ts";
 
 const EXTENSION = "lkrec";
 
-export function registerRecordingCommands({ recordings, sessions, log }: Services): void {
+export function registerRecordingCommands(services: Services): void {
+  const { recordings, log } = services;
   const { running, open, startThread } = recordings;
-  onCommand(RECORDING_COMMANDS.start, (row?: TreeRow) => start(sessions, running, log, row));
+  onCommand(RECORDING_COMMANDS.start, (row?: TreeRow) => start(services, row));
   onCommand(RECORDING_COMMANDS.stop, (row?: TreeRow) => stop(running, row));
   onCommand(RECORDING_COMMANDS.open, async (what?: TreeRow | vscode.Uri) => {
     const uri = uriOf(open, what) ?? (await pickFile());
@@ -35,17 +35,25 @@ export function registerRecordingCommands({ recordings, sessions, log }: Service
 }
 
 async function start(
-  sessions: Sessions,
-  running: RunningRecordings,
-  log: Log,
+  { sessions, statuses, recordings, log }: Services,
   row: TreeRow | undefined,
 ): Promise<void> {
-  const pools = sessions.list().map(({ pool }) => pool);
+  const { running } = recordings;
+  // A recording holds all pools of a cluster, and goes by the main one.
+  const mainOf = (poolId = ""): string => statuses.clusterOf(poolId)?.main.pool.id ?? poolId;
+  const pools = sessions
+    .list()
+    .map(({ pool }) => pool)
+    .filter(({ id }) => mainOf(id) === id);
   const free = pools.filter(({ id }) => running.get(id) === undefined);
   if (pools.length > 0 && free.length === 0)
     throw new Error(t`All observed pools are already being recorded.`);
 
-  const pool = await choosePool(free, row, sessions.inFront);
+  const pool = await choosePool(
+    free,
+    row?.poolId === undefined ? row : { ...row, poolId: mainOf(row.poolId) },
+    mainOf(sessions.inFront),
+  );
   const session = pool === undefined ? undefined : sessions.get(pool.id);
   if (row !== undefined && pool === undefined)
     throw new Error(t`This pool is already being recorded, or isn't being observed.`);
@@ -68,7 +76,7 @@ async function start(
     throw new Error(t`Recordings can be saved only on a disk of this machine, not to ${`${uri.scheme}:`}.`);
 
   const request = { path: uri.fsPath, isRedacted, startedAtMs: Date.now(), lengthMax, durationMsMax };
-  running.start(session, request);
+  await running.start(session, request);
   log.info(`Recording ${pool.name} to ${uri.fsPath} (${isRedacted ? "redacted" : "not redacted"})`);
 }
 

@@ -5,6 +5,8 @@ import { t } from "../../webview/l10n.ts";
 import { CONTEXTS, RECORDING_EDITOR } from "../contributions.ts";
 import { setContext } from "../workbench/log.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
+import type { PoolStatuses } from "../pools/poolStatuses.ts";
+import { loadTools } from "../tools.ts";
 import {
   RecordingInEditor,
   SessionRecording,
@@ -13,7 +15,7 @@ import {
   type StartThread,
 } from "./recording.ts";
 
-/** The recordings that are being written in this window, at most one per pool. */
+/** The recordings that are being written in this window, at most one per cluster. */
 export class RunningRecordings implements vscode.Disposable {
   private readonly running = new Map<string, SessionRecording>();
   private readonly changes = new vscode.EventEmitter<void>();
@@ -22,7 +24,14 @@ export class RunningRecordings implements vscode.Disposable {
   /** A recording has ended, for whatever reason, and its file is closed. */
   readonly onEnd = this.ends.event;
 
-  constructor(private readonly startThread: StartThread) {}
+  private readonly subscription: vscode.Disposable;
+
+  constructor(
+    private readonly startThread: StartThread,
+    private readonly statuses: PoolStatuses,
+  ) {
+    this.subscription = statuses.onChange(() => this.list().forEach((recording) => recording.renew()));
+  }
 
   list(): readonly SessionRecording[] {
     return [...this.running.values()];
@@ -32,9 +41,17 @@ export class RunningRecordings implements vscode.Disposable {
     return this.running.get(poolId);
   }
 
-  start(session: PoolSession, request: RecordingRequest): SessionRecording {
+  async start(session: PoolSession, request: RecordingRequest): Promise<void> {
     const { id } = session.pool;
-    const recording = new SessionRecording(session, request, this.startThread, () => this.changes.fire());
+    const recording = new SessionRecording(session, request, {
+      startThread: this.startThread,
+      Recorder: (await loadTools()).ClusterRecorder,
+      cluster: () => {
+        const cluster = this.statuses.clusterOf(id);
+        return cluster && { ...cluster, sessions: [cluster.main, ...cluster.parts] };
+      },
+      onChange: () => this.changes.fire(),
+    });
     this.running.set(id, recording);
     this.changed();
     void recording.ended.then((end) => {
@@ -42,7 +59,6 @@ export class RunningRecordings implements vscode.Disposable {
       this.changed();
       this.ends.fire({ recording, end });
     });
-    return recording;
   }
 
   /** Stops all recordings when the window closes, so that their files are complete. */
@@ -53,6 +69,7 @@ export class RunningRecordings implements vscode.Disposable {
 
   dispose(): void {
     void this.stopAll();
+    this.subscription.dispose();
     this.changes.dispose();
     this.ends.dispose();
   }

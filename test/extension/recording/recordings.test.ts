@@ -3,12 +3,17 @@ import type {
   RecordingCommand,
   RecordingReply,
 } from "../../../engine/observe/recording/recordingProtocol.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
+import { ClusterRecorder } from "../../../engine/observe/recording/clusterRecorder.ts";
+import { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import type { Playback } from "../../../engine/view/requests/playback.ts";
 import type { PoolSession } from "../../../extension/pools/poolSession.ts";
 import {
   RecordingInEditor,
   SessionRecording,
+  type RecordingHost,
   type RecordingUpdate,
+  type StartThread,
 } from "../../../extension/recording/recording.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 import { worded } from "../../support/worded.ts";
@@ -51,11 +56,49 @@ function thread(): {
   };
 }
 
+function record(
+  session: PoolSession,
+  startThread: StartThread,
+  cluster: RecordingHost["cluster"] = () => undefined,
+) {
+  return new SessionRecording(session, WISH, {
+    startThread,
+    Recorder: ClusterRecorder,
+    cluster,
+    onChange: () => undefined,
+  });
+}
+
 describe("a recording that runs", () => {
+  it("follows each pool while it is part of the cluster, and writes the facts when they change", () => {
+    const [main, wan] = [watched(), idleSession({ ...KNOWN_POOL, id: "wan-of/lan/a" })];
+    const view = samplePool(2);
+    wan.handle({
+      kind: "snapshot",
+      view: { ...view, info: { ...view.info, id: wan.pool.id, plane: "wan" } },
+    });
+    let sessions = [main];
+    const { sent, start } = thread();
+    const recording = record(main, start, () => {
+      const [own = { view }, ...others] = sessions.map((each) => ({ view: each.view ?? view }));
+      const readings = { cluster: new WholeCluster(own, others) };
+      return { sessions, readings, report: makeReport(readings) };
+    });
+
+    for (sessions of [[main], [main, wan], [main]]) {
+      recording.renew();
+      wan.handle({ kind: "events", events: [EVENT] });
+    }
+    const entries = sent.flatMap((each) => (each.kind === "update" ? each.entry : []));
+    expect(
+      entries.map((each) => `${each.kind} ${each.kind === "cluster" ? each.facts.pools.length : each.pool}`),
+    ).toEqual([...["view 0", "cluster 1"], ...["view 1", "cluster 2", "events 1"], "cluster 1"]);
+  });
+
   it("begins with the view, and then writes the pool's update", () => {
     const session = watched();
     const { sent, start, reply } = thread();
-    const recording = new SessionRecording(session, WISH, start, () => undefined);
+    const recording = record(session, start);
     session.handle({ kind: "events", events: [EVENT] });
     reply({ kind: "recording", length: 77 });
     expect(sent.map((each) => (each.kind === "update" ? each.entry.kind : each.kind))).toEqual([
@@ -69,7 +112,7 @@ describe("a recording that runs", () => {
   it("ends in good order when its pool is detached", async () => {
     const session = watched();
     const { sent, start, reply, ended } = thread();
-    const recording = new SessionRecording(session, WISH, start, () => undefined);
+    const recording = record(session, start);
     session.ended(undefined);
     expect(worded(sent.at(-1))).toEqual({ kind: "stop", reason: "Lanekeeper stopped observing the pool" });
     reply({ kind: "ended", length: 90, problem: undefined });
@@ -80,7 +123,7 @@ describe("a recording that runs", () => {
   it("says once why it ended by itself, and writes nothing more", async () => {
     const session = watched();
     const { sent, start, reply } = thread();
-    const recording = new SessionRecording(session, WISH, start, () => undefined);
+    const recording = record(session, start);
     reply({ kind: "ended", length: 5, problem: "the disk is full" });
     reply({ kind: "failed", message: "again" });
     session.handle({ kind: "events", events: [EVENT] });

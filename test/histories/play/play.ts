@@ -47,16 +47,21 @@ const TEMPORARY = tmpdir();
 export const LONG_AGO_S = 300;
 const REACH = { url: [], federation: ["--federation"], cidr: ["--cidr=127.77.0.0/16"] };
 
-/** With `forgets`, the state folder is emptied at each restart. */
-export function play(history: History, forgets = false): Promise<Course> {
+/** With `forgets`, the state folder is emptied at each restart. `options` are further ones for `observe`. */
+export function play(history: History, forgets = false, options: readonly string[] = []): Promise<Course> {
   // Virtual timers fire in this context, so it takes all that the watcher prints.
   const stderr = new PassThrough();
   return redirectedStreams.run({ ...streamsTo(new PassThrough().resume()), stderr }, () =>
-    inVirtualTime(() => run(history, forgets, stderr)),
+    inVirtualTime(() => run(history, forgets, options, stderr)),
   );
 }
 
-async function run(history: History, forgets: boolean, stderr: PassThrough): Promise<Course> {
+async function run(
+  history: History,
+  forgets: boolean,
+  options: readonly string[],
+  stderr: PassThrough,
+): Promise<Course> {
   const { source } = history;
   const model = new Federation(history.agents, history.seed, history.expected);
   model.perform({ kind: "crash", agents: history.longDead });
@@ -98,7 +103,7 @@ async function run(history: History, forgets: boolean, stderr: PassThrough): Pro
   const acts = playActs();
   for (const { atS, downS } of [...restarts, { atS: history.lengthS, downS: 0 }]) {
     truth.asked = truthAtUrl.asked;
-    const code = await watch(source, downS === 0 ? acts : sleep(1_000 * (atS - secondsSoFar())));
+    const code = await watch(source, options, downS === 0 ? acts : sleep(1_000 * (atS - secondsSoFar())));
     if (moments.length < atS) throw new Error(`observe ended with ${code} in seed ${history.seed}`);
     if (forgets && downS > 0) rmSync(state, { recursive: true, force: true });
     await sleep(1_000 * downS);
@@ -126,14 +131,14 @@ function followMoves(
   return moves;
 }
 
-function watch(source: Source, stopped: Promise<void>): Promise<number> {
+function watch(source: Source, options: readonly string[], stopped: Promise<void>): Promise<number> {
   const alarms = [
     `--webhook=${WEBHOOK}`,
     "--webhook-format=alertmanager",
     "--alarm-on=trouble",
     "--cluster-name=prod",
   ];
-  const command = parsed(addObserve, [...alarms, ...REACH[source.reach], ...acceptances(source)]);
+  const command = parsed(addObserve, [...alarms, ...options, ...REACH[source.reach], ...acceptances(source)]);
   return runObserve([urlOf(source)], command.opts(), stopped);
 }
 
