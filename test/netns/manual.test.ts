@@ -46,7 +46,9 @@ const SCENES: Readonly<Record<string, Scene>> = {
 
 it("every task of the manual begins with a command and what it prints", () => {
   const [, tasks = ""] = readFileSync(`${DOCS}/README.md`, "utf8").split(/^## (?:Tasks|Reference)$/m);
-  const pages = [...tasks.matchAll(/^\|.*\((.*\.md)\)/gm)].map(([, name]) => `${DOCS}/${name}`);
+  // What the service's page shows needs a browser, so `e2e/service.full.test.ts` follows it.
+  const names = [...tasks.matchAll(/\((?!service)([\w-]+\.md)\)/g)];
+  const pages = names.map(([, name]) => `${DOCS}/${name}`);
   expect(["README.md", ...pages].sort()).toEqual(Object.keys(SCENES).sort());
   for (const page of pages) expect(readFileSync(page, "utf8")).toMatch(/^# .*\n\n```console\n\$ .*\n[^`]/);
 });

@@ -9,7 +9,9 @@ const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goe
   ["cluster start --product", "Press Ctrl-C", "goes on"],
   ["cluster join", "dc1-client-1 joined"],
   ["check-pool 127.77.1.1:7946", "have probably merged"],
-  ["dashboard", "open this address in a browser", "goes on"],
+  ["connect", "prod"],
+  ["dashboard", "http://127.0.0.1:", "goes on"],
+  ["history", "watched"],
   ["check-pool  ", "Client web-3"],
   ["force-leave", "consul force-leave web-3"],
   ["firewall", "8301"],
@@ -28,7 +30,7 @@ const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goe
 ];
 
 const COMMAND = /(?<=^(?:\$ )?)lanekeeper .*/gm;
-const WITHOUT_ADDRESS = /^lanekeeper (?:force-leave|firewall|check-pool +#)/;
+const WITHOUT_ADDRESS = /^lanekeeper (?:force-leave|firewall|connect|check-pool +#)/;
 
 /** A server, and its client web-3, which has failed. */
 async function addFailedClient(terminals: Terminals): Promise<void> {
@@ -69,8 +71,11 @@ export async function expectReadmeToRun(program: string): Promise<void> {
       .replace(/\b10\.(\d)\.0\.4/g, "127.10.$1.1")
       .replace("10.1.0.0/16", "127.10.0.0/16")
       // The README's other test cluster still has the default name.
-      .replace("--real", "--real --name real");
-    const variable = WITHOUT_ADDRESS.test(line) ? "env CONSUL_HTTP_ADDR=127.0.0.1:8500 " : "";
+      .replace("--real", "--real --name real")
+      // Nobody is there to answer its question.
+      .replace("connect prod", "connect prod --yes");
+    const address = WITHOUT_ADDRESS.test(line) ? "CONSUL_HTTP_ADDR=127.0.0.1:8500 " : "";
+    const variable = `env LANEKEEPER_WEBHOOK=http://127.0.0.1:9 ${address}`;
     expect(await terminals.type("laptop", variable + onLoopback, goesOn && prints), line).toContain(prints);
   }
 }
