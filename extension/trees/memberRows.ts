@@ -127,7 +127,7 @@ function lookOf(
   if (mark !== undefined) {
     // Show a time instead of an age, which would need refreshes: each refresh closes the row's tooltip.
     const { state, stateSinceMs } = memberRow(view, id);
-    const hasTime = mark.look === state && stateSinceMs !== 0;
+    const hasTime = mark.look === state && stateSinceMs !== 0 && mark.isUndated !== true;
     return {
       icon: mark.look === "warned" ? "problem" : mark.look,
       description: hasTime ? t`${mark.word} at ${momentText(stateSinceMs, view.atMs)}` : mark.word,
@@ -137,7 +137,10 @@ function lookOf(
   const inWan = wan.get(row) ?? "well";
   if (isOffWan(inWan)) return { icon: TONE_ICONS[inWan], description: t`out of reach over the WAN` };
   if (merge !== undefined && isForeign(view, id))
-    return { icon: TONE_ICONS[merge.tone], description: t`other side` };
+    return {
+      icon: merge.kind === "pastMerge" ? "alive" : TONE_ICONS[merge.tone],
+      description: t`other side`,
+    };
   return { icon: "alive", description: raftText(view, id) };
 }
 

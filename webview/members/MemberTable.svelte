@@ -148,7 +148,11 @@
                 <StateBadge
                   {state}
                   {mark}
-                  suffix={(mark?.look ?? state) === stateOf(view.columns.state[id]) ? sinceText(id) : ""}
+                  suffix={
+                    (mark?.look ?? state) === stateOf(view.columns.state[id]) && !mark?.isUndated
+                      ? sinceText(id)
+                      : ""
+                  }
                 />
                 {#if isForeign(view, id)}
                   <span class="foreign" title={t`A member of another datacenter or cluster, in this pool`}>

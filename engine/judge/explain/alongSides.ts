@@ -51,6 +51,12 @@ export function areAllExcused(merge: Reason, { names = [], finding, ...shortage 
   );
 }
 
+/** Whether the other side itself lists one of the effect's members as failed. */
+export function hasFailedAtHome(merge: Reason, effect: Reason): boolean {
+  const failed = merge.merge?.separation.far.failedAtHome;
+  return failed !== undefined && (effect.names ?? []).some(isAmong(failed, merge, effect));
+}
+
 /** Whether the pool is split along the sides of the merge, and nowhere else. */
 export function isSplitAlongSides({ merge, finding }: Reason, { pool }: Reason): boolean {
   // A merge that isn't remembered has no sides to compare with.

@@ -122,7 +122,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     evenIfPossible: true,
   },
   { causes: WERE_MERGED, effects: ["split"], share: "sides", evenIfPossible: true },
-  { causes: WERE_MERGED, effects: OUT_OF_REACH, share: "members", evenIfPossible: true },
+  { causes: WERE_MERGED, effects: OUT_OF_REACH, share: "otherPool", evenIfPossible: true },
   // Once firewall rules (a "block") separate the sides, the other side looks dead. Missing servers are left out of these
   // effects, so that a lost quorum always shows.
   {
@@ -142,7 +142,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   // If no sides are remembered, the other pool's failed members may be either blocked or down. Keep showing them, but as an
   // effect of the merge.
-  { causes: ["pastMerge"], effects: ["failed"], share: "members", keepsRow: true },
+  { causes: ["pastMerge"], effects: ["failed"], share: "otherPool", keepsRow: true },
   {
     causes: ["pools", "pastMerge", "one-sided", "bridge", "federation"],
     effects: COUNTS_OF_SERVERS,

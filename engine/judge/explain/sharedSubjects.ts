@@ -14,7 +14,7 @@ import { isDoubt } from "../../view/kinds/problemKinds.ts";
 import { areOneCut, whereIs, withoutDatacenter } from "../../view/kinds/subject.ts";
 import { memberName } from "../../view/pool/poolView.ts";
 import { fullNamesIn, type Reason } from "../reason.ts";
-import { areAllExcused, isExcused, isSplitAlongSides } from "./alongSides.ts";
+import { areAllExcused, hasFailedAtHome, isExcused, isSplitAlongSides } from "./alongSides.ts";
 
 export const SHARED = {
   /**
@@ -67,6 +67,8 @@ export const SHARED = {
   /** The cause is a merge whose sides are cut apart, and the effect is about members that run on their own side. */
   block: (cause, effect) =>
     isExcused(cause, effect) && (effect.pool?.info.plane === "wan" || shareDatacenter(cause, effect)),
+  /** The cause is a merge that names the effect's members, and their own side isn't known to list them as failed. */
+  otherPool: (cause, effect) => shareMembers(cause, effect) && !hasFailedAtHome(cause, effect),
   /** The cause is a merge, and the effect a split along its sides. */
   sides: (cause, effect) => isSplitAlongSides(cause, effect) && shareDatacenter(cause, effect),
   /** The effect is that we can't read one of our sources, which is in the cause's datacenter or is reached through it. */

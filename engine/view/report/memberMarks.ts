@@ -65,6 +65,8 @@ export interface MemberMark {
   readonly look: Look;
   /** Such as `failed`, `cut off` or `leftover`. */
   readonly word: string;
+  /** The list's time is that of a cut, and not of this state. */
+  readonly isUndated?: true;
 }
 
 export interface MemberMarks {
@@ -207,7 +209,7 @@ function partedMembers(whole: WholeCluster, report: Report): Map<MemberId, Membe
   const marks = new Map<MemberId, MemberMark>();
   for (const { view } of whole.pools)
     for (const { separation } of knownMergesOf(report, view)) {
-      const { near, far, excused, withoutRules } = separation;
+      const { stage, near, far, excused, withoutRules } = separation;
       const ids = idsByName(view);
       const rowsOf = (names: readonly string[]): MemberId[] =>
         names.flatMap((name) => ids.get(name) ?? []).flatMap((id) => whole.rowOf({ view, id }) ?? []);
@@ -223,9 +225,8 @@ function partedMembers(whole: WholeCluster, report: Report): Map<MemberId, Membe
           unread.has(row) ? { look: "unknown", word: t`not read` } : { look, word: stateWord(look) },
         );
       }
-      for (const row of rowsOf(far.failedAtHome))
-        if (stateOf(whole.view.columns.state[row]) === "left")
-          marks.set(row, { look: "failed", word: stateWord("failed") });
+      for (const row of stage === "onePool" ? [] : rowsOf(far.failedAtHome))
+        marks.set(row, { look: "failed", word: stateWord("failed"), isUndated: true });
       for (const row of rowsOf(withoutRules)) marks.set(row, { look: "warned", word: t`without rules` });
     }
   return marks;

@@ -298,7 +298,12 @@ export function knownMergesIn(report: Pick<Report, "problems" | "notes">): NonNu
 
 /** The names of the members whose suspicions and failures come from the cut between the sides of a merge. */
 export function excusedIn(report: Report): ReadonlySet<string> {
-  return new Set(knownMergesIn(report).flatMap(({ separation }) => separation.excused));
+  return new Set(
+    knownMergesIn(report).flatMap(({ separation: { stage, excused, far } }) =>
+      // Our side gave those up at the cut, whenever they died.
+      stage === "onePool" ? excused : [...excused, ...far.failedAtHome],
+    ),
+  );
 }
 
 /** The remembered merges of the pool that this view shows. None while there is no report. */

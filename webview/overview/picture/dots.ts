@@ -102,7 +102,10 @@ export function dotOf(group: MarkedGroup, id: MemberId): Dot {
     suspicion: suspicion === undefined ? "" : suspicionText(suspicion),
     halo: haloOf(group, id),
     // The start time is that of the gossip state, so it applies only if the mark shows that state.
-    sinceMs: mark.look === stateOf(view.columns.state[id]) ? (view.columns.stateSinceMs[id] ?? 0) : 0,
+    sinceMs:
+      mark.look === stateOf(view.columns.state[id]) && !mark.isUndated
+        ? (view.columns.stateSinceMs[id] ?? 0)
+        : 0,
   };
 }
 

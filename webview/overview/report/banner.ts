@@ -39,7 +39,10 @@ export function secondLine(report: Report): readonly BannerPart[] {
 
   const isParting = lead.merge !== undefined && lead.merge.separation.stage !== "onePool";
   const finding = lead.tone === "recovering" || isParting ? undefined : lead.live?.finding;
-  const reason = lead.status === "unchecked" ? lead.sentence : finding?.sentence;
+  const reason =
+    lead.status === "unchecked" || (isParting && !lead.merge?.cure?.alarm)
+      ? lead.sentence
+      : finding?.sentence;
   const isNews = (text: string): boolean => text !== "" && !text.startsWith(textOf(headline));
   const news = [reason, finding?.evidence[0]].map((text) => textOf(text ?? "")).find(isNews);
   if (news !== undefined) return [{ text: afterHeadline(news, textOf(headline)), isReason: true }];

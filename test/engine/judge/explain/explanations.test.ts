@@ -106,6 +106,7 @@ const EXAMPLES: Readonly<Record<Shared, readonly [cause: Facts, effect: Facts, u
   failedCall: [FRA, found({ isEffect: true }), { ...AMS, ...found({ isEffect: true }) }],
   loggedError: [FRA, found({}), found({ isLocal: true })],
   block: [{ ...FRA, pool: LAN, merge: cutFrom("a") }, members("a"), { ...AMS, names: ["c"] }],
+  otherPool: [members("a", "b"), members("a"), { ...AMS, names: ["c"] }],
   sides: [{ ...FRA, merge: cutFrom("a") }, FRA, AMS],
   otherSide: [GONE_SIDE, members("a"), { ...AMS, names: ["c"] }],
 };

@@ -102,6 +102,7 @@ describe("a merge that was seen", () => {
     watch.set(side, "failed", [name]).watch(120);
 
     expect(watch.problems).toContain(`failed: ${name}`);
+    expect(watch.report.problems.filter(({ explainedBy }) => explainedBy)).toEqual([]);
     expect(watch.problems.join()).not.toContain("networkDown");
   });
 
