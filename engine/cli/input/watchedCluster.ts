@@ -161,6 +161,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     return this.state?.waysOf(poolId) ?? [];
   }
 
+  /** What comparing this named cluster with the others of its command has shown. */
   comparedWithOthers(): readonly FindingRow[] {
     const { named } = this.access;
     return (named && this.options.names?.findingsOf(named.name, Date.now())) ?? [];

@@ -29,10 +29,7 @@ export class ClusterFinder {
   private readonly peers: PeerGroups;
 
   constructor(
-    private readonly host: Pick<
-      SessionHost<Session>,
-      "areStoredAsOne" | "namedAs" | "wereApart" | "comparedWithOthers"
-    > = {},
+    private readonly host: Pick<SessionHost<Session>, "areStoredAsOne" | "namedAs" | "wereApart"> = {},
   ) {
     this.peers = new PeerGroups(host);
   }
@@ -62,8 +59,7 @@ export class ClusterFinder {
     return mains.map((main, at) => {
       const parts = clusters[at]?.slice(1) ?? [];
       const compared = found[real.findIndex(({ view }) => view === main.view)] ?? [];
-      const ofNames = at === 0 && main.view !== undefined ? (this.host.comparedWithOthers?.() ?? []) : [];
-      return { main, parts, compared: [...compared, ...ofNames] };
+      return { main, parts, compared };
     });
   }
 

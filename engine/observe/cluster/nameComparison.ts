@@ -20,8 +20,9 @@ export class NameComparison {
   }
 
   findingsOf(name: string, nowMs: number): readonly FindingRow[] {
-    const pools = [...this.pools].flatMap(([each, poolOf]) => {
-      const pool = poolOf();
+    // In one order, whichever has answered first, so that a restart finds the same merge.
+    const pools = [...this.pools.keys()].sort().flatMap((each) => {
+      const pool = this.pools.get(each)?.();
       return pool === undefined ? [] : { ...pool, name: each };
     });
     if (nowMs - this.foundAtMs >= RENEW_MS || pools.length !== this.found.size) {

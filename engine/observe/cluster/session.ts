@@ -90,8 +90,6 @@ export interface SessionHost<Own extends Session> {
   memoryOf(poolId: string): PoolMemory | undefined;
   /** Whether an earlier watcher knew these as two clusters. */
   readonly wereApart?: (a: string, b: string) => boolean;
-  /** What comparing this named cluster with the others of its command has shown. */
-  comparedWithOthers?(): readonly FindingRow[];
   /** Whether both are stored as ways into one cluster. */
   readonly areStoredAsOne?: (a: string, b: string) => boolean;
 }

@@ -34,7 +34,9 @@ interface CheckedName {
   readonly checked: Result<CheckedCluster, string>;
 }
 
-interface CheckedRow extends ClusterRow, Pick<CheckedName, "words"> {
+interface CheckedRow extends ClusterRow {
+  /** The command that prints its whole report. Absent if there is none. */
+  readonly next?: string;
   readonly verdict: keyof typeof CHECK_CODES;
   readonly check?: unknown;
 }
@@ -55,10 +57,20 @@ export async function checkNames(
   const rows = worstFirst(
     all.map(({ name, words, checked }): CheckedRow => {
       if (!checked.ok) return { ...unreadRow(name, checked.error), verdict: "unknown" };
-      const readings = withCompared(checked.value.readings, comparison.findingsOf(name, Date.now()));
-      const report = makeReport(readings, { isOneLook: true });
+      const compared = comparison.findingsOf(name, Date.now());
+      const report = makeReport(withCompared(checked.value.readings, compared), { isOneLook: true });
       const check = format === "json" ? reportJson(checked.value, report) : undefined;
-      return { ...clusterRow(name, report), words, verdict: toCheckVerdict(report, failOn), check };
+      // By itself, a cluster that shares its pool with another name may look healthy.
+      const twins = all.filter(
+        (other) =>
+          other.name !== name &&
+          comparison.findingsOf(other.name, Date.now()).some((each) => compared.includes(each)),
+      );
+      const next =
+        twins.length === 0
+          ? `check-pool ${words ?? name}`
+          : `observe ${twins.map((twin) => twin.name).join(" ")} ${words ?? name} --once`;
+      return { ...clusterRow(name, report), next, verdict: toCheckVerdict(report, failOn), check };
     }),
   );
 
@@ -97,12 +109,9 @@ function rowsText(rows: readonly CheckedRow[]): string {
     return { kind: "marked", mark: row.status, name: row.name.padEnd(width + 1), texts: [text] };
   });
 
-  const { words } = rows.find((row) => row.status !== "ok" && row.words !== undefined) ?? {};
-  const next: Block[] =
-    words === undefined
-      ? []
-      : [{ kind: "paragraph", texts: [t`For the whole report, run \`lanekeeper check-pool ${words}\`.`] }];
-  return toTerminal([lines, next], terminalOf(streams().stdout));
+  const { next } = rows.find((row) => row.status !== "ok" && row.next !== undefined) ?? {};
+  const advice = next === undefined ? "" : t`For the whole report, run \`lanekeeper ${next}\`.`;
+  return toTerminal([lines, { kind: "paragraph", texts: [advice] }], terminalOf(streams().stdout));
 }
 
 /** The published shape; `version` grows when it changes. */

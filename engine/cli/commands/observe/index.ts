@@ -2,6 +2,7 @@
 import { Option, type Command } from "commander";
 import {
   acceptOption,
+  clustersFileOption,
   stateDirOption,
   federationOption,
   formatOption,
@@ -12,7 +13,7 @@ import {
 } from "../../options.ts";
 import { outlastOutput } from "../../outputStreams.ts";
 import { untilStopped } from "../../terminal.ts";
-import type { GivenOptions } from "./observe.ts";
+import type { GivenOptions } from "./givenClusters.ts";
 import { receiverOptions } from "./receiverOptions.ts";
 
 export function addCommand(program: Command): void {
@@ -33,6 +34,7 @@ export function addCommand(program: Command): void {
     .addOption(onePoolOption())
     .addOption(acceptOption())
     .addOption(stateDirOption())
+    .addOption(clustersFileOption())
     .option("--once", "print the members and exit (exit code 3: pools have merged; 4: other trouble)")
     .option("--record <file>", "save a recording (*.lkrec) with pseudonyms for names, addresses and tags")
     .option("--no-redact", "record real names, addresses and tags")

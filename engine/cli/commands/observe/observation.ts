@@ -43,6 +43,8 @@ export interface ObserveOptions extends PoolAccess, StateOptions, ReceiverOption
   readonly accept?: readonly Condition[];
   /** A dashboard's page shows the members, so only the incidents are printed. */
   readonly hasPage?: boolean;
+  /** Other named clusters are printed too. */
+  readonly isOneOfSeveral?: boolean;
 }
 
 /** 2 is wrong use. */
@@ -53,6 +55,10 @@ const WORST_FIRST = [
   OBSERVE_CODES.unread,
   OBSERVE_CODES.unknown,
 ];
+
+export function worstObserveCode(codes: readonly number[]): number {
+  return WORST_FIRST.find((code) => codes.includes(code)) ?? 0;
+}
 
 export class ObserveRun {
   private readonly followed = new WeakSet<LocalSession>();
@@ -114,7 +120,7 @@ export class ObserveRun {
     if (this.cluster.named.some(({ view }) => view === undefined))
       this.codes.push(attach === "member" && yesJoin === undefined ? 2 : 1);
     if (this.cluster.named.some(({ problem }) => problem?.unprovedApi !== undefined)) this.codes.push(2);
-    return WORST_FIRST.find((code) => this.codes.includes(code)) ?? 0;
+    return worstObserveCode(this.codes);
   }
 
   /** Further addresses of a cluster have no summary, so the first one speaks for all. */
@@ -200,6 +206,7 @@ export class ObserveRun {
   }
 
   get hasSeveralTables(): boolean {
+    if (this.options.isOneOfSeveral === true) return true;
     // A dashboard prints the incidents of all its clusters.
     if (this.options.hasPage === true && this.options.clusterName !== undefined) return true;
     return this.cluster.named.filter((named) => this.reports.mainOf(named) === named).length > 1;
@@ -217,7 +224,8 @@ export class ObserveRun {
     const isApi = session.pool.api !== undefined;
     const api = isApi ? (typed ?? this.given.find((each) => each.api))?.api : undefined;
     const address = isApi ? undefined : (typed?.address ?? session.view?.reporters[0]?.address);
-    return new PoolWords(address, { ...this.options, ...api, plane: session.pool.plane });
+    const access = { ...this.options, ...api, plane: session.pool.plane };
+    return new PoolWords((this.options.named && session.movedAddress) ?? address, access);
   }
 
   /** The pool's name in titles, metrics and alarms. */

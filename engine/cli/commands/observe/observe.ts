@@ -1,99 +1,113 @@
 /**
- * `lanekeeper observe HOST:PORT`, `--http`, `--rpc`: prints the members of a live pool, once or as they change.
+ * `lanekeeper observe NAME`, `HOST:PORT`, `--http`, `--rpc`: prints the members of a live pool, once or as they change.
  * Adds nobody to it.
  */
-import { ok } from "../../../base/result.ts";
-import { apiFlagsOf, type RepeatedApis } from "../../../io/network/access/apiAccess.ts";
-import { parseClusterAccess, requestsOf } from "../../../io/network/access/clusterAccess.ts";
+import {
+  parseClusterAccess,
+  requestsOf,
+  type ClusterAccess,
+} from "../../../io/network/access/clusterAccess.ts";
+import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
 import { ClusterFolder } from "../../input/clusterFolder.ts";
 import { hasOpenRunbook } from "../../input/openRunbook.ts";
 import { otherDatacenters } from "../../input/otherDatacenters.ts";
-import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { exitWith, streams, warn } from "../../terminal.ts";
 import { sendTestAlarm } from "./alarmReceiver.ts";
+import { givenClusters, type GivenCluster, type GivenOptions } from "./givenClusters.ts";
 import { joinPool } from "./joining.ts";
-import { kubeFlagsOf } from "./kubePools.ts";
-import { ObserveRun, type ObserveOptions } from "./observation.ts";
+import { ObserveRun, worstObserveCode, type ObserveOptions } from "./observation.ts";
 import { openReceivers, wrongReceivers, type Receivers } from "./receivers.ts";
-import { requestedPools, type RequestedPool } from "./requestedPools.ts";
-
-/** The options as they are typed, for all pools. */
-export interface GivenOptions extends Omit<ObserveOptions, "http" | "rpc" | "kube">, RepeatedApis {
-  readonly kube?: readonly string[];
-}
+import type { RequestedPool } from "./requestedPools.ts";
 
 /**
  * Returns 0 if all pools were read, 1 if not, 2 for wrong use, and with `--once` the codes of `toObserveCode`. Without
  * `--once` it runs until `stopped` resolves.
  */
 export async function runObserve(
-  addresses: readonly string[],
+  words: readonly string[],
   typed: GivenOptions,
   stopped: Promise<void>,
 ): Promise<number> {
-  const { http, rpc, kube, ...options } =
-    typed.webhookTest === true ? typed : await withDefaultPool(addresses, typed);
-  const flagged = apiFlagsOf({ http, rpc });
-  if (kube !== undefined && flagged.length + addresses.length > 0)
-    return exitWith(2, "give addresses, or --kube: one way at a time");
-  const apis = kube === undefined ? ok(flagged) : await kubeFlagsOf(kube, options);
-  if (!apis.ok) return exitWith(apis.error.code, apis.error.text);
+  const given = await givenClusters(words, typed);
+  if (!given.ok) return exitWith(given.error.code, given.error.text);
+  const clusters = given.value;
 
-  const given = requestedPools(addresses, apis.value, options.named?.name);
-  const misuse = wrongReceivers(options) ?? wrongUse(given, options) ?? wrongFederation(options);
+  const misuses = clusters.map(({ pools, options }) => wrongUse(pools, options) ?? wrongFederation(options));
+  const misuse = wrongReceivers(typed) ?? misuses.find((each) => each !== undefined);
   if (misuse !== undefined) return exitWith(2, misuse);
-  if (options.webhookTest === true) return sendTestAlarm(options);
+  if (typed.webhookTest === true) return sendTestAlarm(clusters[0]?.options ?? typed);
 
-  const receivers = await openReceivers(options);
+  const receivers = await openReceivers(typed);
   if (!receivers.ok) return exitWith(2, receivers.error);
 
   const { metrics } = receivers.value;
-  for (const { name } of given) metrics?.add(name);
+  for (const { name } of clusters.flatMap(({ pools }) => pools)) metrics?.add(name);
   try {
-    return await observe(given, options, receivers.value, stopped);
+    return await observeAll(clusters, receivers.value, stopped);
   } finally {
     await metrics?.end();
   }
 }
 
-async function observe(
-  given: readonly RequestedPool[],
-  options: ObserveOptions,
+async function observeAll(
+  clusters: readonly GivenCluster[],
   receivers: Receivers,
   stopped: Promise<void>,
 ): Promise<number> {
-  const access = await parseClusterAccess(
-    given.map(({ name, address, api }) => api ?? address ?? name),
-    options,
-  );
-  if (!access.ok) return exitWith(2, access.error);
+  const reachable: (GivenCluster & { access: ClusterAccess })[] = [];
+  for (const cluster of clusters) {
+    const access = await parseClusterAccess(cluster.places, cluster.options);
+    if (!access.ok) return exitWith(2, access.error);
+    reachable.push({ ...cluster, access: access.value });
+  }
 
+  // All are read before the first is shown: one that looks fine by itself may be the same pool as the next.
+  const names = new NameComparison();
+  const opened = await Promise.all(
+    reachable.map(async (given) => ({ given, watched: await open(given.access, given.options, names) })),
+  );
+  return worstObserveCode(
+    await Promise.all(opened.map(({ given, watched }) => observe(watched, given, receivers, stopped))),
+  );
+}
+
+function open(
+  access: ClusterAccess,
+  options: ObserveOptions,
+  names: NameComparison,
+): Promise<WatchedCluster> {
   const isJoining = options.attach === "member";
-  const cluster = await whileReading(access.value, () =>
-    WatchedCluster.open(access.value, {
-      ...otherDatacenters(access.value, options.federation),
+  return whileReading(access, () =>
+    WatchedCluster.open(access, {
+      ...otherDatacenters(access, options.federation),
       isOneLook: options.once === true,
       accepted: options.accept,
-      state: ClusterFolder.open(
-        requestsOf(access.value),
-        options.once === true ? "check" : "watcher",
-        options,
-      ),
+      state: ClusterFolder.open(requestsOf(access), options.once === true ? "check" : "watcher", options),
       requiresWan: options.federation === true,
       isOnePool: options.onePool === true,
+      isOneCluster: options.named !== undefined && access.ways.every(({ api }) => api?.kind !== "kubernetes"),
+      names,
       keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
       ...(isJoining && { attach: (request) => joinPool(request, options) }),
     }),
   );
+}
 
+/** Ends the cluster's watch. */
+async function observe(
+  cluster: WatchedCluster,
+  { pools, options }: GivenCluster,
+  receivers: Receivers,
+  stopped: Promise<void>,
+): Promise<number> {
   try {
     for (const note of cluster.notes) warn(note);
     if (options.once === true && cluster.state?.taken !== undefined) warn(cluster.state.taken);
     const observation = new ObserveRun(
       cluster,
-      given,
+      pools,
       { ...options, hasOpenRunbook: await hasOpenRunbook() },
       receivers,
     );
@@ -124,7 +138,7 @@ function wrongUse(given: readonly RequestedPool[], options: ObserveOptions): str
     return "--webhook is called while a pool is observed; with --once, use the exit code";
   if (options.alarmOn !== undefined && options.once !== true && options.webhook === undefined)
     return "--alarm-on needs --once or --webhook";
-  if (options.clusterName !== undefined && (options.webhook ?? options.webhookTest) === undefined)
+  if (options.clusterName !== options.named?.name && (options.webhook ?? options.webhookTest) === undefined)
     return "--cluster-name needs --webhook; for --metrics, give the target a label in Prometheus";
 
   if (given.length < 2) return undefined;

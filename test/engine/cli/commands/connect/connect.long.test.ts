@@ -96,6 +96,12 @@ it("prints one row for each name, and takes two names for one pool as a merge", 
   const both = await run("lanekeeper check-pool prod staging --format json");
   const merged = { verdict: "problem", check: { assessment: { outcome: "merged" } } };
   expect([both.code, JSON.parse(both.out)]).toMatchObject([1, { clusters: [merged, merged] }]);
+
+  const observed = await run("lanekeeper observe prod staging --once");
+  expect([observed.code, observed.out]).toEqual([
+    3,
+    expect.stringContaining("prod and staging are one pool"),
+  ]);
 });
 
 it("accepts a condition for a name that no watcher has used, and completes names", async () => {
