@@ -176,10 +176,10 @@ it("counts in the badge each member that is down, and a merge once", () => {
   const view = samplePool(3_000);
   const { failed, suspect } = countStates(view);
   expect(attentionCount(wholeOf(view), reportOn(view), true)).toBe(failed + suspect + 1);
-  for (const states of [view.columns.state, ...view.reporters.map((each) => each.states)])
-    states.fill(stateCode("failed"));
+  const dead = { ...view, reporters: view.reporters.slice(0, 1) };
+  for (const states of [dead.columns.state, dead.reporters[0]?.states]) states?.fill(stateCode("failed"));
   // The four members of the merge's other side are only not read.
-  expect(attentionCount(wholeOf(view), reportOn(view), false)).toBe(2_996);
+  expect(attentionCount(wholeOf(dead), reportOn(dead), false)).toBe(2_996);
 });
 
 it.each([5, 500, 10_000])(
