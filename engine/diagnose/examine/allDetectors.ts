@@ -13,6 +13,7 @@ import { loggedEffects } from "../detectors/loggedEffects.ts";
 import { loneAlertmanager } from "../detectors/loneAlertmanager.ts";
 import { massJoin } from "../detectors/massJoin.ts";
 import { deadNameReturns, nameConflict } from "../detectors/nameConflict.ts";
+import { namesInTwoCases } from "../detectors/namesInTwoCases.ts";
 import { onePool } from "../detectors/onePool.ts";
 import { oneSidedMerge } from "../detectors/oneSidedMerge.ts";
 import { otherProduct } from "../detectors/otherProduct.ts";
@@ -78,6 +79,7 @@ export const DETECTORS: readonly Detector[] = [
   nameConflict,
   sharedNodeId,
   reservedName,
+  namesInTwoCases,
   reusedAddress,
   joinService,
   sharedAddress,

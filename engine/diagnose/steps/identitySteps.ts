@@ -43,6 +43,18 @@ export function removeOldServer(
   };
 }
 
+/** Like `removeOldServer`, for any other agent. */
+export function removeOldClient(
+  name: string,
+  kind: PoolKind,
+  where: Message,
+): ReturnType<typeof removeOldServer> {
+  return {
+    advice: msg`Unless ${name} still runs on another host, run this on ${where}:`,
+    line: removalOf({ name }, kind),
+  };
+}
+
 /**
  * For a pool of Consul's clients that knows no living server, beside `other`, which has the same name and one that runs.
  * Only the user knows whether that server has replaced theirs. Undefined for any other two pools.

@@ -26,7 +26,7 @@ import { urlPlaceholder } from "../../view/kinds/subject.ts";
 import { clusterName, isServer } from "../evidence/member.ts";
 import { askFor, listPeers } from "../model/checks.ts";
 import type { StepSituation } from "../model/finding.ts";
-import { removeOldServer } from "./identitySteps.ts";
+import { removeOldClient, removeOldServer } from "./identitySteps.ts";
 import {
   caution,
   detail,
@@ -209,13 +209,12 @@ function removeOldName(situation: StepSituation): Parts {
     return [say(advice, line)];
   }
 
-  // Stays English, since a shell command must not be translated.
-  return [
-    say(
-      msg`Unless ${old.name} still runs on another host, run this in ${whereToRun(situation)}:`,
-      `${commands.forceLeave} -prune ${quoteIfNeeded(old.name)}`,
-    ),
-  ];
+  const { advice, line } = removeOldClient(
+    old.name,
+    poolKindOf(program),
+    msg`an agent of ${whereToRun(situation)}`,
+  );
+  return [say(advice, line)];
 }
 
 export const LAYER_STEPS = {

@@ -8,17 +8,17 @@
  * A roster is the gossip pool's member list, read live or from pasted text. A view is the state of a live pool, and a
  * `MemberRef` is one member in it. A test cluster is one that Lanekeeper runs on this machine, for practice.
  */
-import { t } from "../../base/message.ts";
+import { t, textOf } from "../../base/message.ts";
 import { hasRaft, isWanPool } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { membersAgainstRest, splitMembers } from "../../diagnose/census/sides.ts";
 import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, successorOf, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/examine/examine.ts";
-import { removeOldServer } from "../../diagnose/steps/identitySteps.ts";
+import { removeOldClient, removeOldServer } from "../../diagnose/steps/identitySteps.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { MemberRef } from "../../view/cluster/wholeCluster.ts";
-import { forbidsCut } from "../../view/kinds/findingKinds.ts";
+import { forbidsCut, type FindingKind } from "../../view/kinds/findingKinds.ts";
 import {
   factsOfMember,
   farSideWith,
@@ -81,15 +81,17 @@ export function leavePasted(
   const { roster, lists = [] } = source;
   const { findings } = examine(evidence);
   const others = lists.filter(({ reporter }) => reporter !== member.name);
+  const isFound = (kind: FindingKind): boolean =>
+    findings.some((each) => each.kind === kind && each.members.some(({ name }) => name === member.name));
+
   return leaveMember(source, member, {
     listings: [
       { state: member.state },
       ...others.map((list) => ({ state: list.stateOf(member.id), by: lineText(list.reporter) || undefined })),
     ],
     isServer: hasRaft(roster.kind) && isServer(member),
-    hasNamesake: findings.some(
-      ({ kind, members }) => kind === "nameConflict" && members.some(({ name }) => name === member.name),
-    ),
+    hasNamesake: isFound("nameConflict"),
+    isOldName: isFound("renamed"),
     mayShareRaft: findings.some(forbidsCut),
     mayHaveLeft: successorOf(member, roster.members) !== undefined,
   });
@@ -124,14 +126,9 @@ function leaveMember(
   if (refused !== undefined) return fail({ text: refusalText(name, refused) });
 
   const where = whereToRun(source, id);
-  // If a new server runs at the failed server's address, advise removing the old name only once the new server votes.
-  const successor =
-    isWan || roster.testCluster !== undefined ? undefined : successorOf(member, roster.members);
-  if (successor !== undefined) {
-    const rebuilt = { name: member.name, successor: lineText(successor.name, 128) };
-    const { advice, line } = removeOldServer(rebuilt, roster.kind, where);
-    return ok({ line, advice: t`${rebuilt.successor} runs at the address of ${name}. ${advice}` });
-  }
+  const pruning =
+    isWan || roster.testCluster !== undefined ? undefined : ifOldName(roster, member, facts, where);
+  if (pruning !== undefined) return ok(pruning);
 
   const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
 
@@ -150,6 +147,28 @@ function leaveMember(
 
   const advice = t`${cost} If ${name} is gone for good, run this on ${where}:`.trimStart();
   return ok({ line: forceLeaveLine(plan, member.name), advice });
+}
+
+/** The step of the report, for the old name of an agent that runs under a new one. */
+function ifOldName(
+  { kind, members }: Roster,
+  member: RosterMember,
+  facts: LeaveFacts,
+  where: string,
+): OneLeave | undefined {
+  const successor = successorOf(member, members);
+  if (successor !== undefined) {
+    const rebuilt = { name: member.name, successor: lineText(successor.name, 128) };
+    const { advice, line } = removeOldServer(rebuilt, kind, where);
+    return {
+      line,
+      advice: t`${rebuilt.successor} runs at the address of ${lineText(member.name, 128)}. ${advice}`,
+    };
+  }
+  if (facts.isOldName !== true || facts.isServer) return undefined;
+
+  const { advice, line } = removeOldClient(member.name, kind, where);
+  return { line, advice: lineText(textOf(advice), 400) };
 }
 
 /**

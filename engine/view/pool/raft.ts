@@ -10,7 +10,7 @@
  */
 import { portIn } from "../../base/hostPort.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
-import { raftProductOf, type PoolKind } from "../../base/products.ts";
+import { agentProductOf, raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { PathFault } from "../kinds/kindRow.ts";
 import type { IdReading } from "./clusterIds.ts";
@@ -215,9 +215,9 @@ export interface RebuiltServer {
  * listed as left, and the harm described at `afterRemoval` recurs: in Nomad every few minutes, and in Consul when the
  * name expires.
  */
-export function removalOf({ name }: RebuiltServer, kind: PoolKind): string {
+export function removalOf({ name }: Pick<RebuiltServer, "name">, kind: PoolKind): string {
   const flags = name.startsWith("-") ? ["-prune", "--"] : ["-prune"];
-  return [raftProductOf(kind).commands.forceLeave, ...flags, quoteIfNeeded(name)].join(" ");
+  return [agentProductOf(kind).commands.forceLeave, ...flags, quoteIfNeeded(name)].join(" ");
 }
 
 /**

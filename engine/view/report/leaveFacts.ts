@@ -63,6 +63,9 @@ export function factsOfMember(place: MemberRef, { whole, report }: LeaveContext)
     listings: [...own.listings, ...others],
     isServer: [place, ...elsewhere].some(({ view, id }) => hasRaft(view.info.kind) && isServer(view, id)),
     mayHaveLeft: isInSuccessorsWay(place),
+    isOldName: place.view.findings.some(
+      ({ kind, members }) => kind === "renamed" && members.includes(place.id),
+    ),
   };
 }
 

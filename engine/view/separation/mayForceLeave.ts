@@ -32,6 +32,8 @@ export interface LeaveFacts {
   readonly mayShareRaft: boolean;
   /** Whether a force-leave is of use even after it has left, such as to prune its name. */
   readonly mayHaveLeft: boolean;
+  /** Whether a finding says that the agent runs under a new name, and that this one must be pruned. */
+  readonly isOldName?: boolean;
   /**
    * Set if nobody chose this member by name, as with `force-leave --failed`. Then only a member that is known to be a
    * client, and has no other trouble, may be force-left.
@@ -65,7 +67,12 @@ export function refuseForceLeave(facts: LeaveFacts): LeaveRefusal | undefined {
   if (listing !== undefined) return { kind: whyNotGone(listing, isServer), listing };
 
   if (isServer && facts.mayShareRaft) return { kind: "sharedRaft" };
-  if (!facts.mayHaveLeft && listings.length > 0 && listings.every(({ state }) => hasLeft(state)))
+  if (
+    !facts.mayHaveLeft &&
+    !facts.isOldName &&
+    listings.length > 0 &&
+    listings.every(({ state }) => hasLeft(state))
+  )
     return { kind: isServer ? "serverLeft" : "left" };
 
   if (inBulk === undefined) return undefined;
