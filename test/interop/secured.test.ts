@@ -1,5 +1,5 @@
 /**
- * The secured clusters of the tests are really closed, and their reading token is enough for a check. With Consul 1.21,
+ * The secured clusters of the tests are really closed, and their reading token is enough for a check. With Consul 1.21 or later,
  * its answers are also held against those that CI replays, which `UPDATE=1` captures anew.
  */
 import { randomUUID } from "node:crypto";
@@ -100,7 +100,7 @@ describe.skipIf(lacksConsul)("two secured datacenters of Consul", () => {
         const answers: Record<string, HttpAnswer> = {};
         for (const route of ROUTES) answers[route] = await security.ask(api, route, { token });
 
-        const file = `test/fixtures/consul-1.21/${name}.json`;
+        const file = `test/fixtures/consul-2.0/${name}.json`;
         if (process.env["UPDATE"] === "1") writeFileSync(file, portable(answers));
         expect(outline(answers), name).toEqual(
           outline(JSON.parse(readFileSync(file, "utf8")) as CapturedApi),

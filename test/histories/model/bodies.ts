@@ -121,7 +121,14 @@ export const autopilot: Route = (model, server) => {
 
 export const nodes: Route = (model, server) => {
   const { catalog } = model.datacenterOf(server).raft.stateOf(server).replica;
-  return json([...catalog.keys()].map((node) => ({ ID: idOf(node), Node: node.name })));
+  return json(
+    [...catalog.keys()].map((node) => ({
+      ID: idOf(node),
+      Node: node.name,
+      Address: node.ip,
+      Datacenter: node.datacenter,
+    })),
+  );
 };
 
 export const criticalChecks: Route = (model, server) => {

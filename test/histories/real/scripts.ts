@@ -128,7 +128,11 @@ export const SCRIPTS: Readonly<Record<string, Script>> = {
       step("prune", [FAR], 20),
     ],
   },
-  "stray-joins": { ...FEDERATION, steps: [step("start", [STRAY], 20), step("leave", [STRAY], 20)] },
+  "stray-joins": {
+    ...FEDERATION,
+    routes: ["/v1/catalog/nodes?stale"],
+    steps: [step("start", [STRAY], 20), step("leave", [STRAY], 20)],
+  },
 };
 
 const OWN_ROUTES = [

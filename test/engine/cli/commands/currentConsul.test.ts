@@ -1,5 +1,5 @@
 /**
- * What a secured Consul 1.21 answered to five tokens, where 1.8.7 answers otherwise. `srv` and `cli` are dc1, and `far`, the
+ * What a secured Consul 2.0 answered to five tokens, where 1.8.7 answers otherwise. `srv` and `cli` are dc1, and `far`, the
  * server of dc2, has failed. `test/interop/secured.test.ts` captures it.
  */
 import { readFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { runInProcess } from "../../../support/inProcess.ts";
 type Token = "reading" | "one-node" | "all-nodes" | "unknown" | "none";
 
 function answersTo(token: Token): CapturedApi {
-  return JSON.parse(readFileSync(`test/fixtures/consul-1.21/${token}.json`, "utf8")) as CapturedApi;
+  return JSON.parse(readFileSync(`test/fixtures/consul-2.0/${token}.json`, "utf8")) as CapturedApi;
 }
 
 function run(token: Token, ...words: string[]): ReturnType<typeof runInProcess> {
@@ -20,11 +20,11 @@ function run(token: Token, ...words: string[]): ReturnType<typeof runInProcess> 
 
 afterEach(() => vi.unstubAllEnvs());
 
-describe("a secured Consul 1.21", () => {
+describe("a secured Consul 2.0", () => {
   it("shows its whole list and its leader to a token that reads agent, node and operator", async () => {
     const { stdout, stderr } = await run("reading", "observe", "--once");
     expect(stdout).toMatch(
-      /^cli .* client +1\.21\.4 .*\nsrv .* server +1\.21\.4 [^]*Leader +srv$[^]*Not checked: others' requests/m,
+      /^cli .* client +2\.0\.3 .*\nsrv .* server +2\.0\.3 [^]*Leader +srv$[^]*Not checked: others' requests/m,
     );
     expect(stderr).toBe("");
   });

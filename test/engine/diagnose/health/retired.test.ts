@@ -66,6 +66,13 @@ it.each([
   expect(findings.map(({ firstStep }) => textOf(firstStep))).toEqual([expect.stringMatching(step)]);
 });
 
+it("names the WAN's setting for servers that share an address in that pool", () => {
+  const servers = [1, 2, 3].map((at) =>
+    server(`s${at}.dc1`, "10.20.0.4", "dc1", { tags: { id: `id-${at}` } }),
+  );
+  expect(textOf(examine(evidence([servers])).findings[0]?.firstStep ?? "")).toContain("`advertise_addr_wan`");
+});
+
 it("starts a voter before a server that Raft has dropped", () => {
   expect(stepsFor("l l a a a", "3:3:2345", 5)).toContain("Start s2 and s1 with");
 });
