@@ -82,6 +82,18 @@ const ROWS: Readonly<Record<string, Row>> = {
     line: `${SHELL_OF_AMS} lanekeeper peers-json $FRA_GOSSIP --token-file fra.token`,
   },
 
+  "a name for another cluster than the variables'": {
+    line: `${SHELL_OF_FRA} lanekeeper connect staging $AMS --yes`,
+    ids: TWO_IDS,
+    fra: OF_FRA,
+    says: /`lanekeeper connect staging http:\S+ --yes --token-file FILE`/,
+    code: 1,
+  },
+  "a name with a token of its own": {
+    line: `export ${SHELL_OF_FRA}; lanekeeper connect staging $AMS --token-file ams.token --yes && lanekeeper check-pool staging`,
+    ams: OF_AMS,
+  },
+
   "a typed URL": { line: `${SHELL_OF_AMS} lanekeeper check-pool $FRA --token-file fra.token`, fra: OF_FRA },
   "a typed URL of another program": { line: "lanekeeper check-pool $WEB_SITE --token-file fra.token" },
   "several typed URLs": {

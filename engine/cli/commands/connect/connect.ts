@@ -60,11 +60,7 @@ export async function runConnect(
   if (!read.ok) return exitWith(read.error.code, read.error.text);
   const { sessions, whole } = read.value;
 
-  const draft = await draftOf(
-    sessions,
-    given.options,
-    path.join(path.dirname(file.value.path), `${name}.token`),
-  );
+  const draft = await draftOf(sessions, given.options, path.join(path.dirname(file.value.path), name));
   if (!draft.ok) return exitWith(2, draft.error);
 
   const cidr = [...given.options.cidr, ...(typed.cidr.length > 0 ? [] : rangesOf(whole, given.options))];

@@ -1,10 +1,12 @@
 /** Writes down, as options, what flags and variables have given for a cluster. An entry gets nothing from variables later. */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { t } from "../../../base/message.ts";
 import { hasRaft, raftProductOf } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { formatVia } from "../../../base/via.ts";
+import { decodeText } from "../../../io/files/decodeText.ts";
+import { readAgain } from "../../../io/files/secretFiles.ts";
 import { Kubectl } from "../../../io/kubernetes/kubectl.ts";
 import type { PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import { ENTRY_KEYS, type ClusterEntry } from "../../../io/network/access/clusterEntry.ts";
@@ -28,11 +30,11 @@ export interface Draft {
 
 const FILES = ["tokenFile", "authFile", "keyFile", "caFile", "clientCertFile", "clientKeyFile"] as const;
 
-/** `newFile` is where the user is told to save a secret from a variable. */
+/** `stem` is the path, without an ending, of the file in which the user is told to save a secret from a variable. */
 export async function draftOf(
   sessions: readonly LocalSession[],
   options: PoolAccess,
-  newFile: string,
+  stem: string,
 ): Promise<Result<Draft, string>> {
   const answers = sessions.flatMap(({ request, movedTo, view }) =>
     view ? { request: { ...request, ...movedTo }, view } : [],
@@ -68,8 +70,18 @@ export async function draftOf(
     return ok({ entry: { ...entry, ...paths }, answers, login, tokenVariable: undefined });
 
   const kind = view?.info.kind ?? "serf";
-  const tokenVariable = hasRaft(kind) && http ? raftProductOf(kind).api.tokenVariable : "SERF_RPC_AUTH";
-  return ok({ entry: { ...entry, ...paths, [field]: newFile }, answers, login, tokenVariable });
+  const variable = hasRaft(kind) && http ? raftProductOf(kind).api.tokenVariable : "SERF_RPC_AUTH";
+  const file = await fileFor(login.token, stem);
+  const tokenVariable = existsSync(file) ? undefined : variable;
+  return ok({ entry: { ...entry, ...paths, [field]: file }, answers, login, tokenVariable });
+}
+
+/** One that has this token, or doesn't exist. Another token is that of a cluster which had this name before. */
+async function fileFor(token: Uint8Array, stem: string): Promise<string> {
+  for (let count = 1; ; count += 1) {
+    const file = count === 1 ? `${stem}.token` : `${stem}-${count}.token`;
+    if (!existsSync(file) || (await readAgain(file))?.trim() === decodeText(token)) return file;
+  }
 }
 
 function withoutUndefined(fields: {

@@ -37,7 +37,9 @@ beforeEach(async () => {
 
 it("saves only spares that prove to be of the cluster, and prints the command that saves a variable's token", async () => {
   const variables = { CONSUL_HTTP_ADDR: urls[0], CONSUL_HTTP_TOKEN: fra.token };
+  writeFileSync(`${user.folder}/prod.token`, "of-an-earlier-prod");
   const { code, out, err } = await run("lanekeeper connect prod --yes", variables);
+  expect(saved()).toContain("prod-2.token");
   expect(code, err).toBe(0);
   expect(saved()).toContain(`addresses: [${urls[0]}, ${urls[2]}]\n  cidr: [${LOOPBACK}.1.0/24]\n`);
   expect(saved() + out + err).not.toContain(fra.token);
