@@ -36,7 +36,13 @@ export { endsIn, FOLDERS_IGNORED, LINTED_BEGINNINGS, LINTED_ENDINGS } from "./li
 export { livePool } from "./lint/live/comparison.ts";
 export { MeteredPool } from "./observe/metrics/poolMeter.ts";
 export { PoolHistory } from "./observe/recording/history.ts";
-export type { RecordedUpdate } from "./observe/recording/updateSink.ts";
+export {
+  ClusterRecorder,
+  joinHistories,
+  type Follow,
+  type JudgedSources,
+} from "./observe/recording/clusterRecorder.ts";
+export type { RecordedUpdate, RecordingEntry } from "./observe/recording/updateSink.ts";
 export type {
   RecordingCommand,
   RecordingReply,

@@ -43,13 +43,6 @@ export { poolFamilies } from "./observe/metrics/poolFamilies.ts";
 export { clusterSummary } from "./observe/recording/clusterSummary.ts";
 export { IncidentReport } from "./observe/recording/incidentReport.ts";
 export { Redactor } from "./observe/recording/redact.ts";
-export {
-  ClusterRecorder,
-  joinHistories,
-  type Follow,
-  type JudgedSources,
-} from "./observe/recording/clusterRecorder.ts";
-export type { RecordingEntry } from "./observe/recording/updateSink.ts";
 export { RECORDING_LENGTH_MAX, RecordingWriter } from "./observe/recording/writer.ts";
 export { sideWithoutLists } from "./remediate/runbook/readings/unreadSide.ts";
 export { runbookMerge } from "./remediate/runbook/screens/runbookMerge.ts";

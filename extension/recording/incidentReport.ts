@@ -1,7 +1,7 @@
 /** The command *Save Incident Report…*: a folder with the cluster's report and timeline, a recording, and after a merge its picture. */
 import path from "node:path";
 import * as vscode from "vscode";
-import type { RecordingEntry } from "../../engine/tools.ts";
+import { joinHistories, type RecordingEntry } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { RECORDING_COMMANDS } from "../contributions.ts";
 import { writeInFolder } from "../workbench/documents.ts";
@@ -46,11 +46,7 @@ async function save(
   const { remediations } = services;
   const poolId = session.pool.id;
   const fromMs = session.observation.sinceMs ?? 0;
-  const { report, recording, redactor } = await replay(
-    await historyOf(services, session),
-    fromMs,
-    isRedacted,
-  );
+  const { report, recording, redactor } = await replay(historyOf(services, session), fromMs, isRedacted);
 
   const { runbooks, joinLines } = await remediations.of(poolId);
   const name = nameAtMoment(report.incident?.view.atMs ?? session.view?.atMs ?? 0);
@@ -66,8 +62,7 @@ async function save(
 }
 
 /** The histories of the cluster's pools, in the order of time. What couldn't be read is known only for the present. */
-async function historyOf({ histories, statuses }: Services, session: PoolSession): Promise<RecordingEntry[]> {
-  const { joinHistories } = await loadTools();
+function historyOf({ histories, statuses }: Services, session: PoolSession): RecordingEntry[] {
   const cluster = statuses.clusterOf(session.pool.id);
   if (cluster === undefined) throw noPool();
 

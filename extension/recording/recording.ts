@@ -1,13 +1,15 @@
 /** Writes or plays one recording, in a worker thread. No VS Code here. */
 import {
+  ClusterRecorder,
   unreachable,
+  type Follow,
+  type JudgedSources,
   type Playback,
   type PoolProblem,
   type RecordingCommand,
   type RecordingReply,
   type RecordingRequest,
 } from "../../engine/index.ts";
-import type { ClusterRecorder, Follow, JudgedSources } from "../../engine/tools.ts";
 import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
@@ -41,8 +43,6 @@ export interface RecordingEnd {
 
 export interface RecordingHost {
   readonly startThread: StartThread;
-  /** It is loaded on first use. */
-  readonly Recorder: typeof ClusterRecorder;
   /** The cluster of the session, as it was last judged. */
   readonly cluster: () => JudgedSources<PoolSession> | undefined;
   readonly onChange: () => void;
@@ -70,7 +70,7 @@ export class SessionRecording {
   ) {
     this.thread = host.startThread((reply) => this.handle(reply));
     this.thread.send({ kind: "record", request });
-    this.recorder = new host.Recorder(session, this.follow, (entry) =>
+    this.recorder = new ClusterRecorder(session, this.follow, (entry) =>
       this.thread.send({ kind: "update", entry }),
     );
     this.renew();

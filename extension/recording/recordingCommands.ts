@@ -76,7 +76,7 @@ async function start(
     throw new Error(t`Recordings can be saved only on a disk of this machine, not to ${`${uri.scheme}:`}.`);
 
   const request = { path: uri.fsPath, isRedacted, startedAtMs: Date.now(), lengthMax, durationMsMax };
-  await running.start(session, request);
+  running.start(session, request);
   log.info(`Recording ${pool.name} to ${uri.fsPath} (${isRedacted ? "redacted" : "not redacted"})`);
 }
 

@@ -6,7 +6,6 @@ import { CONTEXTS, RECORDING_EDITOR } from "../contributions.ts";
 import { setContext } from "../workbench/log.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { PoolStatuses } from "../pools/poolStatuses.ts";
-import { loadTools } from "../tools.ts";
 import {
   RecordingInEditor,
   SessionRecording,
@@ -41,11 +40,10 @@ export class RunningRecordings implements vscode.Disposable {
     return this.running.get(poolId);
   }
 
-  async start(session: PoolSession, request: RecordingRequest): Promise<void> {
+  start(session: PoolSession, request: RecordingRequest): void {
     const { id } = session.pool;
     const recording = new SessionRecording(session, request, {
       startThread: this.startThread,
-      Recorder: (await loadTools()).ClusterRecorder,
       cluster: () => {
         const cluster = this.statuses.clusterOf(id);
         return cluster && { ...cluster, sessions: [cluster.main, ...cluster.parts] };

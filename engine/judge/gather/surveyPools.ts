@@ -55,8 +55,8 @@ export const surveyPool = memoize((view: PoolView): Survey => {
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
 
   const servers = leadershipIn(view);
-  // Find the agent's own datacenter even if it gives no member list: it is the one whose Raft answer wasn't forwarded. A
-  // recorded session has no `raftAnswers`, so there all of `view.servers` count as forwarded.
+  // Find the agent's own datacenter even if it gives no member list: it is the one whose Raft answer wasn't forwarded. An
+  // older recording has no `raftAnswers`, so there all of `view.servers` count as forwarded.
   const isForwarded = (cluster: string): boolean =>
     view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) ?? view.servers !== undefined;
   const own = servers
@@ -115,7 +115,7 @@ function ringsIn(view: PoolView): Survey["rings"] {
   if (productIn(view) === ALERTMANAGER) return "none";
   if (isOfPods(view) || view.deadInstances !== undefined) return "read";
 
-  // A recorded session has no `deadInstances`. It only says which rings each member is in.
+  // An older recording has no `deadInstances`. It only says which rings each member is in.
   return view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
 }
 

@@ -7,7 +7,7 @@
  * `view.strings[view.columns.name[3]]`. A member's id is its row, and is stable while the pool lists it. A member that
  * is gone for good is `reaped`. Rows are never removed, but that of a member that is gone may pass to a new name.
  *
- * Many optional fields are absent in a recording: a file with a pool's history, which the user can play back. A "ring"
+ * Many optional fields are absent in an older recording: a file with a pool's history, which the user can play back. A "ring"
  * is a hash ring that Loki, Mimir or Tempo keep in their pool.
  */
 import { areSame, groupBy } from "../../base/collections.ts";
@@ -301,14 +301,14 @@ export interface FindingRow {
   readonly mayCut?: true;
   /**
    * Set if the finding is that the cluster differs from when we saw it earlier, such as by a new cluster ID. It ends if
-   * the user accepts this change, which `changeOf` has named. Absent in recordings.
+   * the user accepts this change, which `changeOf` has named.
    */
   readonly change?: string;
   /** The advice on what to do first. */
   readonly firstStep: Message;
   /** Absent in older recordings. */
   readonly subject?: Subject;
-  /** The members' names and the short form of the first step, for the report. Absent in recordings. */
+  /** The members' names and the short form of the first step, for the report. */
   readonly brief?: Brief;
   readonly members: readonly MemberId[];
   /** For a merge of two pools, if they can be told apart. Absent in older recordings, so read it with `sidesOfFinding`. */
@@ -321,7 +321,7 @@ export type MergeSides = readonly [own: MergeSide, foreign: MergeSide];
 
 export interface MergeSide {
   readonly name: string;
-  /** What selects it as `--a` or `--b`, such as `prod-*`. It may miss members that are gone. Absent in recordings. */
+  /** What selects it as `--a` or `--b`, such as `prod-*`. It may miss members that are gone. */
   readonly selector?: string;
   /** Also those that have failed or left. */
   readonly members: readonly MemberId[];
@@ -354,8 +354,7 @@ export interface PoolView {
   /** True from the event `poolSilent` until `poolAnswers`. */
   readonly isSilent?: boolean;
   /**
-   * ms since 1970 from which the view is out of date, as after this machine has slept. Absent in recordings and test
-   * clusters.
+   * ms since 1970 from which the view is out of date, as after this machine has slept. Absent in test clusters.
    */
   readonly overdueAtMs?: number;
   readonly edges: readonly EdgeRow[];
@@ -376,31 +375,30 @@ export interface PoolView {
    * empty with gossip alone.
    */
   readonly raft?: readonly ReportedRaft[];
-  /** What a Consul agent's API says about the other datacenters, if it is asked about them. Absent in recordings. */
+  /** What a Consul agent's API says about the other datacenters, if it is asked about them. */
   readonly federated?: Federated | undefined;
-  /** What the servers and APIs last said about Raft. Absent in recordings. */
+  /** What the servers and APIs last said about Raft. */
   readonly raftAnswers?: readonly RaftAnswer[];
   /** A summary of each datacenter's servers: how many run, and which one leads. Absent in older recordings. */
   readonly servers?: readonly ServerSummary[];
   /**
-   * The last server whose election Consul announced by gossip; absent in recordings. No announcement says that a
+   * The last server whose election Consul announced by gossip. No announcement says that a
    * leader is lost, so this never shows that there is one now.
    */
   readonly lastElected?: MemberId;
   /**
-   * How many links between datacenters pass or fail our pings. Only for a WAN pool in `shadow` mode. Absent in
-   * recordings.
+   * How many links between datacenters pass or fail our pings. Only for a WAN pool in `shadow` mode.
    */
   readonly links?: LinkCount;
-  /** The host that the user gave. Only for a live pool without Raft, outside Kubernetes. Absent in recordings. */
+  /** The host that the user gave. Only for a live pool without Raft, outside Kubernetes. */
   readonly named?: NamedHost;
   /** Only for a pool that forgets its dead. Absent in recordings. */
   readonly peers?: KnownPeers | undefined;
   /** The failed clients that were seen to be replaced. Absent in recordings. */
   readonly replaced?: readonly string[] | undefined;
-  /** The ring instances whose heartbeats have stopped. Present while a ring is read. Absent in recordings. */
+  /** The ring instances whose heartbeats have stopped. Present while a ring is read. */
   readonly deadInstances?: readonly DeadInstance[] | undefined;
-  /** The rings according to the member whose address the user gave. Absent in recordings. */
+  /** The rings according to the member whose address the user gave. A recording has no instances. */
   readonly ringCopy?: RingCopy | undefined;
   /** The rings whose pages the member should show, but doesn't. */
   readonly unreadRings?: readonly UnreadRing[] | undefined;
@@ -408,7 +406,7 @@ export interface PoolView {
   readonly removedDatacenters?: readonly string[] | undefined;
   /** The ring has one ingester, and the replication factor is unknown. */
   readonly hasLoneIngester?: boolean | undefined;
-  /** The pairs of datacenters between whose servers the last ping was answered. Absent in recordings. */
+  /** The pairs of datacenters between whose servers the last ping was answered. */
   readonly passingLinks?: readonly (readonly [string, string])[];
   /** Only for a pool that is read through `kubectl`. Absent in recordings. */
   readonly kube?: KubePlace;

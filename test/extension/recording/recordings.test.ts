@@ -4,7 +4,6 @@ import type {
   RecordingReply,
 } from "../../../engine/observe/recording/recordingProtocol.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
-import { ClusterRecorder } from "../../../engine/observe/recording/clusterRecorder.ts";
 import { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import type { Playback } from "../../../engine/view/requests/playback.ts";
 import type { PoolSession } from "../../../extension/pools/poolSession.ts";
@@ -63,7 +62,6 @@ function record(
 ) {
   return new SessionRecording(session, WISH, {
     startThread,
-    Recorder: ClusterRecorder,
     cluster,
     onChange: () => undefined,
   });
