@@ -78,7 +78,7 @@ it.skipIf(isSkipped)("a replay shows the outage of another datacenter", { timeou
     .toEqual(shown);
   await workbench.screenshot("recording-federation-replay");
 
-  await expect.poll(() => printed, PATIENCE).toMatch(/west-s1.* failed/);
+  await expect.poll(() => printed, PATIENCE).toContain("All servers of west are down");
   watch.kill("SIGINT");
   await new Promise((resolve) => watch.once("close", resolve));
   const { code, out, err } = await user.run(
