@@ -8,11 +8,13 @@ import type { PoolView } from "../../../view/pool/poolView.ts";
 import type { Problem, Report } from "../../../view/report/report.ts";
 import { isPoolOf } from "../../../view/separation/knownMerge.ts";
 
-/** The merges of this pool whose sides are at least partly apart. */
+/** The merges of this pool whose sides are at least partly apart, or are both read: the first accusations come earlier. */
 export function partingIn({ problems }: Report, view: PoolView): Problem[] {
-  return problems.filter(
-    ({ merge }) => merge !== undefined && merge.separation.stage !== "onePool" && isPoolOf(merge, view),
-  );
+  return problems.filter(({ merge }) => {
+    if (merge === undefined || !isPoolOf(merge, view)) return false;
+    const { stage, near, far } = merge.separation;
+    return stage !== "onePool" || (near.isCurrent && far.isCurrent);
+  });
 }
 
 /** A force-leave is still told. */
@@ -23,7 +25,8 @@ export function withoutCut(events: readonly PoolEvent[], merges: readonly Proble
 
 export class PartingNews {
   private sentence = "";
-  private failed: readonly string[] = [];
+  /** Undefined while there is no such merge. The failures from before it were told as events. */
+  private failed: readonly string[] | undefined;
 
   /** What has changed since the last call. */
   of(merges: readonly Problem[]): Message[] {
@@ -31,7 +34,7 @@ export class PartingNews {
     const sentence = partly === undefined ? this.sentence : textOf(partly.sentence);
     const sides = merges.flatMap(({ merge }) => (merge ? [merge.separation.near, merge.separation.far] : []));
     const failed = sides.flatMap(({ failedAtHome }) => failedAtHome);
-    const before = new Set(this.failed);
+    const before = new Set(this.failed ?? failed);
     const lost = failed.filter((name) => !before.has(name));
     const back = sides.flatMap(({ members, failedAtHome, leftAtHome, isCurrent }) =>
       members.filter(
@@ -45,7 +48,7 @@ export class PartingNews {
       back.length === 0 ? "" : msg`${listed(back)} ${back.length}{is|are} back`,
     ];
     this.sentence = sentence;
-    this.failed = failed;
+    this.failed = merges.length === 0 ? undefined : failed;
     return news.filter((each) => each !== "");
   }
 }

@@ -179,7 +179,11 @@ export class PoolPrinter implements UpdateSink {
 
     // While the sides part, the detectors see fewer and fewer members. The command that was printed still has all of them.
     const merges = knownMergesIn(this.pool.cluster().report);
-    if (this.lastPlan !== "" && merges.some((merge) => hasLostMembers(merge, view))) return;
+    if (
+      this.lastPlan !== "" &&
+      merges.some((merge) => merge.partingAtMs !== undefined || hasLostMembers(merge, view))
+    )
+      return;
 
     // The command is printed again when the sides change. In a ring, `--from` changes with every restart.
     const plan = this.options.format === "text" ? planCommand(view, this.pool) : "";
