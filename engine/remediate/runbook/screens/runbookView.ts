@@ -7,6 +7,7 @@
  * sides. A verification tests the firewall rules between the sides: one member (the helper) pings a member of the other side
  * (the target), and each such pair gives one `IsolationRow`.
  */
+import { sidesTitle } from "../../../view/text/groupNames.ts";
 import { joinMessages, t, textOf } from "../../../base/message.ts";
 import { groupOfFile } from "../../firewall/format.ts";
 import { lineText } from "../../firewall/plainText.ts";
@@ -75,7 +76,7 @@ export function runbookView(facts: RunbookViewInput, nowMs: number): RunbookView
 
   return {
     id,
-    title: kind === "lan-wan" ? pool : `${names.a} | ${names.b}`,
+    title: kind === "lan-wan" ? pool : sidesTitle(names),
     kind,
     kindTitle: textOf(kindTitle(journal.case)),
     certainty,
