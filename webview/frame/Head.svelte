@@ -97,7 +97,7 @@
           title={t`Leave the pool, and go on observing as a guest`}
           onclick={() => dashboard.send("poolCommand", { command: "leave" })}
         />
-      {:else if mayJoin}
+      {:else if mayJoin && playback === undefined}
         <Button
           label={t`Join as Observer…`}
           look="tool"

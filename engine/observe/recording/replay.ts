@@ -55,7 +55,7 @@ export class Replay {
     return pool === MAIN_POOL ? events : this.newsIn(pool, events);
   }
 
-  /** Of another pool's events, those that the main pool doesn't have too. Its members get their names in the cluster. */
+  /** Of another pool's events, those about members that the main pool doesn't have. */
   private newsIn(pool: number, events: readonly PoolEvent[]): PoolEvent[] {
     const view = this.fold.moment().others.get(pool);
     if (view === undefined) return [];
@@ -65,11 +65,8 @@ export class Replay {
       if (event.member === "") return event;
       const row = cluster.rowOf({ view, id: findMember(view, event.member) ?? -1 });
       if (row === undefined || row < cluster.own.count) return [];
-      // A server is in the WAN pool too.
-      const isEcho = cluster
-        .placesOf(row)
-        .some((place) => place.view.info.plane === "lan" && !place.view.info.isForwarded);
-      return view.info.plane === "wan" && isEcho ? [] : { ...event, member: memberName(cluster.view, row) };
+      // A server's name in the WAN pool tells that pool's events from those of its LAN pool.
+      return view.info.plane === "wan" ? event : { ...event, member: memberName(cluster.view, row) };
     });
   }
 
