@@ -18,7 +18,8 @@ export async function saveEntry(
 ): Promise<Result<undefined, string>> {
   const before = existsSync(file) ? readFileSync(file) : Buffer.alloc(0);
   const old = decodeText(before);
-  const text = withEntry(old.replaceAll("\r\n", "\n"), name, settingsOf(entry));
+  const [lineEnd = "\n"] = /\r\n?/.exec(old) ?? [];
+  const text = withEntry(old.replaceAll(lineEnd, "\n"), name, settingsOf(entry));
 
   const read = await parseClusters(text ?? "", file);
   if (text === undefined || !read.ok || read.value.entries.get(name)?.ok !== true)
@@ -27,7 +28,7 @@ export async function saveEntry(
     );
 
   const mark = decodeConfig(before)?.startsWith("\uFEFF") ? "\uFEFF" : "";
-  const content = encodeLike(mark + (old.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text), before);
+  const content = encodeLike(mark + text.replaceAll("\n", lineEnd), before);
   if (content === undefined)
     return fail(t`${file} has bytes that aren't UTF-8. Save it as UTF-8, and run this again`);
 

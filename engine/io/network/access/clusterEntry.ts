@@ -7,7 +7,7 @@ import path from "node:path";
 import { parseCidr, parseHostPort } from "../../../base/address.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { looksLikeIp } from "../../../base/hostPort.ts";
-import { series, t } from "../../../base/message.ts";
+import { msg, series, t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { splitList } from "../../../base/shell.ts";
 import { parseVia } from "../../../base/via.ts";
@@ -72,7 +72,7 @@ const MEANT_KEYS: readonly (readonly [RegExp, string])[] = [
   [/ask-servers$/, "ask-servers"],
 ];
 
-export const NAME_FORM = "begin with a letter or a digit, and use only those, -, _ and .";
+export const NAME_FORM = msg`begin with a letter or a digit, and have only those, dots, dashes and underscores`;
 
 /** Whether a cluster could have this name. No address with a port has that form, and no path. */
 export function isClusterName(word: string): boolean {

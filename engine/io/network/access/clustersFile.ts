@@ -54,8 +54,10 @@ async function readClustersText(file: string): Promise<Result<string, string>> {
   }
 }
 
-export async function parseClusters(text: string, file: string): Promise<Result<ClustersFile, string>> {
+export async function parseClusters(saved: string, file: string): Promise<Result<ClustersFile, string>> {
   const { isMap, isNode, isScalar, LineCounter, parseDocument } = await import("yaml");
+  // The library takes a lone CR for text, so a first comment would hide the whole file.
+  const text = saved.replaceAll(/\r\n?/g, "\n");
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { ...YAML_OPTIONS, lineCounter });
   const at = (offset: number, fault: string): string =>
@@ -66,6 +68,8 @@ export async function parseClusters(text: string, file: string): Promise<Result<
   });
 
   const [error] = document.errors;
+  if (error !== undefined && text.includes("\u00A0"))
+    return fail(at(text.indexOf("\u00A0"), t`replace the no-break space with an ordinary one`));
   if (error !== undefined) return fail(at(error.pos[0], syntaxFault(error.code)));
   const { contents } = document;
   if (contents === null || (isScalar(contents) && contents.source === ""))

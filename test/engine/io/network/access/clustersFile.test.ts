@@ -34,6 +34,7 @@ function read(content: string | Buffer) {
 it.each([
   ["UTF-8", PROD],
   ["UTF-8 with a mark and CRLF", `\uFEFF${PROD.replaceAll("\n", "\r\n")}`],
+  ["UTF-8 with CR", PROD.replaceAll("\n", "\r")],
   ["UTF-16", Buffer.from(`\uFEFF${PROD}`, "utf16le")],
 ])("reads each entry's options from %s, with paths that begin at the file", async (_, content) => {
   const file = await read(content);
@@ -92,6 +93,7 @@ it.each([
 it.each([
   ["prod:\n\taddresses: a:1\n", "line 2: indent with spaces"],
   [`prod:\n  token-file: "${TOKEN}\n`, "isn't valid YAML"],
+  ["prod:\n  addresses:\u00A0a:1\n  label: x\n", "line 2: replace the no-break space"],
   ["- prod\n", "line 1: begin each cluster with its name"],
   [`version: 2\n${GOOD}`, "a newer Lanekeeper wrote it"],
 ])("refuses the whole of %j", async (text, fault) => {
