@@ -103,10 +103,12 @@ export class ObserveRun {
     for (const session of answered) this.follow(session);
     for (const recording of this.recordings) recording.renew();
     for (const main of this.withoutWan) this.receivers.metrics?.add(this.wanNameOf(main));
-    if (cluster.named.length > 1)
-      this.comparisons.printNew(
-        [...reports.all().values()].flatMap(({ whole }) => whole.pools[0]?.compared ?? []),
-      );
+    // This runs at each change, and the addresses of one cluster need no new report to be compared.
+    this.comparisons.printNew(
+      this.hasSeveralMains
+        ? [...reports.all().values()].flatMap(({ whole }) => whole.pools[0]?.compared ?? [])
+        : cluster.comparedWithOthers(),
+    );
   }
 
   /** Returns the worst exit code of all pools. */
@@ -209,6 +211,10 @@ export class ObserveRun {
     if (this.options.isOneOfSeveral === true) return true;
     // A dashboard prints the incidents of all its clusters.
     if (this.options.hasPage === true && this.options.clusterName !== undefined) return true;
+    return this.hasSeveralMains;
+  }
+
+  private get hasSeveralMains(): boolean {
     return this.cluster.named.filter((named) => this.reports.mainOf(named) === named).length > 1;
   }
 
