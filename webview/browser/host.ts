@@ -5,7 +5,7 @@
 import type { FromExtension, PostedPush, RequestMessage } from "../protocol.ts";
 import type { Welcome } from "./contract.ts";
 import { askForSecret, element, secretInLink, showForm } from "./loginForm.ts";
-import { logIn, post, randomText, Refusal, storedSecret } from "./session.ts";
+import { logIn, post, randomText, LoginRefusal, storedSecret } from "./session.ts";
 import "./theme.css";
 
 const UPDATE_MS = 1_000;
@@ -56,7 +56,7 @@ async function enter(): Promise<Welcome> {
       showForm(false);
       return welcome;
     } catch (error) {
-      if (error instanceof Refusal) {
+      if (error instanceof LoginRefusal) {
         secrets.shift();
         refusal = error.message || (isTyped ? "This isn't the current secret." : "This login has ended.");
       } else {

@@ -9,7 +9,7 @@ const SECRET_KEY = `lanekeeper login ${location.pathname}`;
 const PATIENCE_MS = 10_000;
 
 /** The server has answered, and doesn't admit this browser. */
-export class Refusal extends Error {}
+export class LoginRefusal extends Error {}
 
 let pass = "";
 /** For a browser that stores nothing. */
@@ -35,7 +35,7 @@ export async function logIn(secret: string): Promise<Welcome> {
   const welcome = (await post("login", { nonce }).catch(async (error: unknown) => {
     throw challenge === (await request("challenge")) ? error : new Error("Lanekeeper has just restarted.");
   })) as Welcome;
-  if (welcome.proof !== proofFor(secret, nonce)) throw new Refusal();
+  if (welcome.proof !== proofFor(secret, nonce)) throw new LoginRefusal();
 
   remembered = secret;
   try {
@@ -55,7 +55,7 @@ async function request(route: string, options: RequestInit = {}): Promise<unknow
   const response = await fetch(route, { ...options, signal: AbortSignal.timeout(PATIENCE_MS) });
   const text = await response.text();
   if (response.ok) return readTypedJson(text);
-  if (text.startsWith(LOG_IN_FIRST)) throw new Refusal();
+  if (text.startsWith(LOG_IN_FIRST)) throw new LoginRefusal();
   // A proxy's error ends no login.
-  throw text.startsWith("Lanekeeper") ? new Refusal(text) : new Error(response.statusText);
+  throw text.startsWith("Lanekeeper") ? new LoginRefusal(text) : new Error(response.statusText);
 }

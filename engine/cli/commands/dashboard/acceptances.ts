@@ -10,14 +10,14 @@ import { wordOf, type Answer } from "../../../observe/monitor/answer.ts";
 import { Answers } from "../../../observe/monitor/answers.ts";
 import type { StoredParts } from "../../../observe/monitor/store.ts";
 import { conditionText } from "../../../view/report/background.ts";
-import { ACCEPTED_MS_MAX, type AcceptedBy, type Params } from "../../../../webview/protocol.ts";
+import { ACCEPTED_MS_MAX, type Params } from "../../../../webview/protocol.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { warn } from "../../terminal.ts";
-import type { ShownCluster } from "./shownCluster.ts";
+import type { ClusterMoment } from "./clusterMoment.ts";
 
 /** Throws what the page is to show. */
 export async function acceptInBrowser(
-  { watch: { cluster, run }, judged: { main, report } }: ShownCluster,
+  { watch: { cluster, run }, judged: { main, report } }: ClusterMoment,
   { conditions, isAccepted, why: typed = "", forMs = 0 }: Params<"accept">,
 ): Promise<void> {
   const isNamed = (answer: Answer): boolean =>
@@ -60,14 +60,6 @@ export async function acceptInBrowser(
     for (const condition of chosen) answers.add({ ...about, condition }, isKept);
   });
   run.incidents?.announce(main, { conditions, why, untilMs });
-}
-
-/** Those of `--accept` have no author, and aren't among them. */
-export function acceptedIn({ monitor }: WatchedCluster): AcceptedBy[] {
-  return monitor.memory.answers.holding(Date.now()).flatMap((answer) => {
-    const { kind, by, why, untilMs } = answer;
-    return kind === "condition" && by !== undefined ? { condition: wordOf(answer), by, why, untilMs } : [];
-  });
 }
 
 /** Writes as `lanekeeper accept` does. Where nothing can be kept, the change lasts for this run. */

@@ -27,12 +27,12 @@ export interface Alarm {
   /** Set on the message that ends an incident. */
   readonly isEnd?: boolean;
   /** Set on the message that a browser has accepted these conditions, or has stopped accepting them. */
-  readonly acceptance?: Acceptance;
+  readonly acceptance?: AcceptanceNotice;
   /** The incident on the dashboard, without a login. */
   readonly link?: string | undefined;
 }
 
-export interface Acceptance {
+export interface AcceptanceNotice {
   readonly conditions: readonly string[];
   readonly why?: string;
   /** Absent if they are no longer accepted. */
@@ -139,7 +139,12 @@ export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFindi
 /** Long enough for Alertmanager to notify, and too short for it to repeat that. */
 const ACCEPTANCE_LASTS_MS = 15 * 60_000;
 
-export function acceptanceAlarm(acceptance: Acceptance, cluster: string, pool: string, nowMs: number): Alarm {
+export function acceptanceAlarm(
+  acceptance: AcceptanceNotice,
+  cluster: string,
+  pool: string,
+  nowMs: number,
+): Alarm {
   const { conditions, why = "", untilMs } = acceptance;
   const what = listed(conditions, 10);
   return {

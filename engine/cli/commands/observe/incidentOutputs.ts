@@ -7,7 +7,7 @@ import { acceptWords } from "../../../view/text/commandWords.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { setCommandWords, warn } from "../../terminal.ts";
-import { acceptanceAlarm, type Acceptance } from "./alarmFormats.ts";
+import { acceptanceAlarm, type AcceptanceNotice } from "./alarmFormats.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
 import { ClusterIdentity } from "./clusterIdentity.ts";
 import type { ClusterReports } from "./clusterReports.ts";
@@ -76,7 +76,7 @@ export class IncidentOutputs {
   }
 
   /** Whoever has a dashboard's login can silence alarms, so their receivers hear of it. */
-  announce(main: LocalSession, acceptance: Acceptance): void {
+  announce(main: LocalSession, acceptance: AcceptanceNotice): void {
     const pool = this.naming.nameOf(main);
     const alarm = acceptanceAlarm(acceptance, this.identityOf(main).owner.label, pool, Date.now());
     const text = `${this.options.clusterName ?? pool}: ${alarm.text}`;

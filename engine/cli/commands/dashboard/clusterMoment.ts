@@ -10,18 +10,18 @@ import { shownReport } from "../../../incidents/shownReport.ts";
 import { startOf, type StoryEntry } from "../../../incidents/story.ts";
 import { preflightReport } from "../../../io/network/attach.ts";
 import { namedIn } from "../../../observe/cluster/session.ts";
+import { wordOf } from "../../../observe/monitor/answer.ts";
 import type { MonitoredCluster } from "../../../observe/monitor/monitor.ts";
 import { federationName } from "../../../view/cluster/clusterDatacenters.ts";
 import type { PoolInfo, PoolView } from "../../../view/pool/poolView.ts";
 import { overallTone } from "../../../view/report/report.ts";
-import type { Push } from "../../../../webview/protocol.ts";
+import type { AcceptedBy, Push } from "../../../../webview/protocol.ts";
 import type { LocalSession } from "../../input/localSession.ts";
 import { problemText } from "../../terminal.ts";
 import { nameInAdvice } from "../observe/incidentOutputs.ts";
-import { acceptedIn } from "./acceptances.ts";
 import type { Watch } from "./servedCluster.ts";
 
-export class ShownCluster {
+export class ClusterMoment {
   readonly atMs = Date.now();
   readonly judged: MonitoredCluster<LocalSession>;
   private readonly incidents: readonly Incident[];
@@ -112,6 +112,14 @@ export class ShownCluster {
       return poolStatus({ ...title, name, address: "", story, incidents }, whole, report);
     });
   }
+}
+
+/** Those of `--accept` have no author, and aren't among them. */
+function acceptedIn({ monitor }: Watch["cluster"]): AcceptedBy[] {
+  return monitor.memory.answers.holding(Date.now()).flatMap((answer) => {
+    const { kind, by, why, untilMs } = answer;
+    return kind === "condition" && by !== undefined ? { condition: wordOf(answer), by, why, untilMs } : [];
+  });
 }
 
 export function waitingRow(name: string): ClusterRow {
