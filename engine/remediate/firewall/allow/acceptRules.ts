@@ -15,7 +15,7 @@ import { familyOf } from "../cidrs.ts";
 import { fingerprint } from "../plainText.ts";
 import type { Opening } from "./openings.ts";
 import { findUfwObstacle } from "./ufwSkips.ts";
-import { findEarlyDrop, FIRST_DROP, portDropIn, type Admitted } from "./visibleDrops.ts";
+import { findEarlyDrop, FIRST_DROP, portDropIn, type AllowedTraffic } from "./visibleDrops.ts";
 
 export interface AcceptRules {
   readonly lines: readonly string[];
@@ -127,7 +127,7 @@ function findOthers(format: AllowFormat, set: RuleSet): string[] {
   return [...(format === "nftables" ? [] : nft), ...netfilter, ...(format === "firewalld" ? [] : [daemon])];
 }
 
-function admittedBy({ rules }: RuleSet): Admitted[] {
+function admittedBy({ rules }: RuleSet): AllowedTraffic[] {
   return rules.flatMap(({ protocol, port, from }) => from.map((range) => [range, protocol, port] as const));
 }
 

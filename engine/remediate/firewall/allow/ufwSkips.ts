@@ -4,14 +4,18 @@
  * `ufw deny 8301` and then `ufw allow from 10.1.0.0/16 to any port 8301 proto tcp`, the port stays closed.
  * The lines stay English (they aren't translated), because they are shell code.
  */
-import type { Admitted } from "./visibleDrops.ts";
+import type { AllowedTraffic } from "./visibleDrops.ts";
 
 /**
  * Sets `obstacle` to the first rule that refuses some of this traffic before a rule allows exactly it. The lines read
  * what ufw has loaded into the kernel, because `ufw status` is translated, and hides the ports of a profile. They compare
  * ranges with Python, in which ufw is written.
  */
-export function findUfwObstacle(program: string, chain: string, admitted: readonly Admitted[]): string[] {
+export function findUfwObstacle(
+  program: string,
+  chain: string,
+  admitted: readonly AllowedTraffic[],
+): string[] {
   const overlap = `python3 -c 'import sys; from ipaddress import ip_network as n; sys.exit(not n(sys.argv[1]).overlaps(n(sys.argv[2])))'`;
   return [
     `[ "$obstacle" ] || obstacle=$(printf '%s %s %s\\n' ${admitted.flat().join(" ")} | while read -r from protocol port; do`,

@@ -7,7 +7,7 @@
 import { groupBy } from "../../../base/collections.ts";
 
 /** A source range, a protocol, and a port. */
-export type Admitted = readonly [from: string, protocol: string, port: number];
+export type AllowedTraffic = readonly [from: string, protocol: string, port: number];
 
 /**
  * `first_drop PROGRAM TABLE CHAIN` follows each new connection in `$admitted` through iptables' chains, and prints the
@@ -35,7 +35,7 @@ export const FIRST_DROP =
     if (!(found = walk(first))) found = policy; if (found ~ /^-/) { print found; exit } } }'; }`.split("\n");
 
 /** A pattern for a line of `nft -s list` that drops one of these ports, from any address. */
-export function portDropIn(admitted: readonly Admitted[]): string {
+export function portDropIn(admitted: readonly AllowedTraffic[]): string {
   const matches = [...groupBy(admitted, ([, protocol]) => protocol)].map(([protocol, each]) => {
     const ports = [...new Set(each.map(([, , port]) => port))].join("|");
     return `(${protocol}|th) dport ([{] ([0-9-]+, )*)?(${ports})((, [0-9-]+)* [}])?`;
@@ -44,7 +44,7 @@ export function portDropIn(admitted: readonly Admitted[]): string {
 }
 
 /** Sets `drop` to a rule that comes before any input chain of a filter, so that no accept there can overrule it. */
-export function findEarlyDrop(program: string, admitted: readonly Admitted[]): string[] {
+export function findEarlyDrop(program: string, admitted: readonly AllowedTraffic[]): string[] {
   return [
     `[ "$drop" ] || drop=$({ first_drop ${program} raw PREROUTING; first_drop ${program} mangle PREROUTING; first_drop ${program} mangle INPUT`,
     `  nft -s list ruleset 2>/dev/null | awk '$1 == "chain" { early = 0 } /hook (prerouting|ingress)/ { early = 1 }`,
