@@ -183,7 +183,7 @@ describe("Raft's peers", () => {
 
     const found = findingsIn(evidence([[...servers("aaa"), laptop]], { raft: [{ ...raft, peers }] }));
     expect(textOf(found.find((each) => each.kind === kind)?.firstStep ?? "")).toMatch(
-      /^If laptop joined by mistake.*Start laptop/,
+      /^If laptop joined by mistake.*, start laptop/,
     );
   });
 

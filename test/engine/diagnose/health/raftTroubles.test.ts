@@ -141,20 +141,24 @@ describe("the answers on the RPC port", () => {
     (said) => {
       const { findings, servers } = ask("ana", said);
       expect(findings).toMatchObject([{ subject: { kind: "datacenter", name: "dc1" }, certainty: "likely" }]);
-      expect(textOf(findings[0]?.firstStep ?? "")).toContain("Start s2 with its data");
+      expect(textOf(findings[0]?.firstStep ?? "")).toContain(", start s2 with its data");
       expect(textOf(findings[0]?.sentence ?? "")).toMatch(/s1 runs, but has no vote|may not all have a vote/);
       expect(servers).toMatchObject([{ gone: ["s2"] }]);
     },
   );
 
   it("don't send anyone to start a server that Raft removed before the outage", () => {
-    expect(textOf(ask("lfa", "3::23").findings[0]?.firstStep ?? "")).toMatch(/^Start s2 with its data/);
-    expect(textOf(ask("rna", "3::23").findings[0]?.firstStep ?? "")).toMatch(/^Start s2 with its data/);
+    expect(textOf(ask("lfa", "3::23").findings[0]?.firstStep ?? "")).toMatch(
+      /^Unless [^,]*, start s2 with its data/,
+    );
+    expect(textOf(ask("rna", "3::23").findings[0]?.firstStep ?? "")).toMatch(
+      /^Unless [^,]*, start s2 with its data/,
+    );
   });
 
   it("name the peer to start, although a removed server has never listed it", () => {
     expect(textOf(ask("a-a", "1::123").findings[0]?.firstStep ?? "")).toContain(
-      "Start 10.1.0.2:8300 with its data",
+      ", start 10.1.0.2:8300 with its data",
     );
   });
 

@@ -52,7 +52,7 @@ it.each([
   ["those that have left still vote", "l a l l", "2::124", "s1 and s4"],
   ["gossip has forgotten a voter", "l a a", "2:2:234", "s4"],
 ])("names whom to start if %s", (_, list, said, who) => {
-  expect(stepsFor(list, said)).toContain(`Start ${who} with`);
+  expect(stepsFor(list, said).toLowerCase()).toContain(`start ${who} with`);
 });
 
 it.each([
@@ -74,7 +74,7 @@ it("names the WAN's setting for servers that share an address in that pool", () 
 });
 
 it("starts a voter before a server that Raft has dropped", () => {
-  expect(stepsFor("l l a a a", "3:3:2345", 5)).toContain("Start s2 and s1 with");
+  expect(stepsFor("l l a a a", "3:3:2345", 5)).toContain(", start s2 and s1 with");
 });
 
 it("misses no server where three voters and three standbys have replaced others", () => {
