@@ -29,11 +29,10 @@ async function withRules(name: string, names: readonly string[]) {
   const headline = (step: string, wanted: RegExp) => expectHeadline(workbench, `${name}-${step}`, wanted);
 
   await operator.observe(scene.serf.address("a1"));
-  await scene.merge();
+  // A notification hides after some seconds.
+  const [notice] = await Promise.all([workbench.notice("of another pool").innerText(), scene.merge()]);
+  expect(notice).toContain("4 members of another pool joined this pool of 4");
   const page = await headline("merged", /have merged/);
-  expect(await workbench.notice("of another pool").innerText()).toContain(
-    "4 members of another pool joined this pool of 4",
-  );
   const since = await page.getByText(/^since \d/).innerText();
 
   await operator.click(page.locator(".banner").getByRole("button", { name: "Block Traffic…" }));
