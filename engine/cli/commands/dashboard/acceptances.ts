@@ -13,11 +13,11 @@ import { conditionText } from "../../../view/report/background.ts";
 import { ACCEPTED_MS_MAX, type Params } from "../../../../webview/protocol.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { warn } from "../../terminal.ts";
-import type { ClusterMoment } from "./clusterMoment.ts";
+import type { ClusterOnPage } from "./clusterOnPage.ts";
 
 /** Throws what the page is to show. */
 export async function acceptInBrowser(
-  { watch: { cluster, run }, judged: { main, report } }: ClusterMoment,
+  { watch: { cluster, run }, judged: { main, report } }: ClusterOnPage,
   { conditions, isAccepted, why: typed = "", forMs = 0 }: Params<"accept">,
 ): Promise<void> {
   const isNamed = (answer: Answer): boolean =>

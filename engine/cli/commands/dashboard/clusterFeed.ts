@@ -7,7 +7,7 @@ import { PoolFeed } from "../../../../webview/feeds/poolFeed.ts";
 import { StatusFeed } from "../../../../webview/feeds/statusFeed.ts";
 import type { Push, ShownResult } from "../../../../webview/protocol.ts";
 import type { LocalSession } from "../../input/localSession.ts";
-import { shownInfo, type ClusterMoment } from "./clusterMoment.ts";
+import { shownInfo, type ClusterOnPage } from "./clusterOnPage.ts";
 
 /** The formats of firewall rules that a page has chosen last. */
 export interface LastFormats {
@@ -37,7 +37,7 @@ export class ClusterFeed {
   }
 
   /** The rest of the cluster comes first, or the page would judge its main pool alone for a moment. */
-  next(shown: ClusterMoment): Push[] {
+  next(shown: ClusterOnPage): Push[] {
     const { pings, unsentResult: result } = this;
     this.unsentResult = undefined;
 
@@ -53,14 +53,14 @@ export class ClusterFeed {
     ].filter((push) => push !== undefined);
   }
 
-  private nextCommands({ commands }: ClusterMoment): Push | undefined {
+  private nextCommands({ commands }: ClusterOnPage): Push | undefined {
     const text = JSON.stringify(commands);
     if (text === this.sentCommands) return undefined;
     this.sentCommands = text;
     return commands;
   }
 
-  private nextOfPool({ judged: { main: session }, failure }: ClusterMoment): Push[] {
+  private nextOfPool({ judged: { main: session }, failure }: ClusterOnPage): Push[] {
     const { pool } = this;
     if (session.view === undefined) {
       this.pool = undefined;

@@ -9,7 +9,7 @@ import { HealthChecks } from "./healthChecks.ts";
 import { pageHandlers } from "./pageHandlers.ts";
 import type { Pages } from "./pageServer.ts";
 import type { ServedCluster } from "./servedCluster.ts";
-import { ClusterMoment, waitingRow } from "./clusterMoment.ts";
+import { ClusterOnPage, waitingRow } from "./clusterOnPage.ts";
 
 /** Within this time, all pages share what is made of a cluster. */
 const SHARED_MS = 900;
@@ -20,7 +20,7 @@ const PAGES_MAX = 200;
 export class OpenPages implements Pages {
   /** The one that has asked last is last. */
   private readonly feeds = new Map<string, { readonly feed: ClusterFeed; readonly askedAtMs: number }>();
-  private readonly shown = new Map<ServedCluster, ClusterMoment>();
+  private readonly shown = new Map<ServedCluster, ClusterOnPage>();
   private readonly checks: HealthChecks;
   private rows = { atMs: -Infinity, all: [] as ClusterRow[] };
 
@@ -59,12 +59,12 @@ export class OpenPages implements Pages {
     return this.rows.all;
   }
 
-  private shownOf({ cluster }: Pick<PageName, "cluster">): ClusterMoment | undefined {
+  private shownOf({ cluster }: Pick<PageName, "cluster">): ClusterOnPage | undefined {
     const served = this.served.find(({ name }) => name === cluster);
     if (served?.watch === undefined) return undefined;
 
     const known = this.shown.get(served);
-    const shown = known?.watch === served.watch && isFresh(known) ? known : new ClusterMoment(served.watch);
+    const shown = known?.watch === served.watch && isFresh(known) ? known : new ClusterOnPage(served.watch);
     this.shown.set(served, shown);
     return shown;
   }

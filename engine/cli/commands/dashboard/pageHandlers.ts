@@ -16,10 +16,10 @@ import type { ReadCluster } from "../../input/readCluster.ts";
 import { acceptInBrowser } from "./acceptances.ts";
 import type { ClusterFeed, LastFormats } from "./clusterFeed.ts";
 import type { HealthChecks } from "./healthChecks.ts";
-import type { ClusterMoment } from "./clusterMoment.ts";
+import type { ClusterOnPage } from "./clusterOnPage.ts";
 
 export function pageHandlers(
-  shown: ClusterMoment,
+  shown: ClusterOnPage,
   feed: ClusterFeed,
   checks: HealthChecks,
 ): Partial<Handlers> {

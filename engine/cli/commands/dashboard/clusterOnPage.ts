@@ -21,7 +21,7 @@ import { problemText } from "../../terminal.ts";
 import { nameInAdvice } from "../observe/incidentOutputs.ts";
 import type { Watch } from "./servedCluster.ts";
 
-export class ClusterMoment {
+export class ClusterOnPage {
   readonly atMs = Date.now();
   readonly judged: MonitoredCluster<LocalSession>;
   private readonly incidents: readonly Incident[];
