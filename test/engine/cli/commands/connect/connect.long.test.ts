@@ -72,6 +72,8 @@ it("reads a spare when the first address is dead, and gives the token to none of
   fra.kill("fra-1");
   fra.agent("fra-1").raft = "removed";
   fra.agent("fra-3").raft = "leader";
+  // As after a merge, the stranger has the dead address as a Raft peer.
+  ams.agent("ams-2").ip = fra.agent("fra-1").ip;
 
   const { code, out, err } = await run("lanekeeper check-pool prod");
   expect([code, out, err]).toEqual([
