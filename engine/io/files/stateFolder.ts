@@ -159,8 +159,8 @@ export function replaceFile(file: string, text: string): void {
 /** Changes with the file. "" if there is none that we may look at. */
 function stampOf(file: string): string {
   try {
-    const { ino, mtimeMs, size } = fs.statSync(file);
-    return `${ino} ${mtimeMs} ${size}`;
+    const stats = fs.statSync(file, { throwIfNoEntry: false });
+    return stats === undefined ? "" : `${stats.ino} ${stats.mtimeMs} ${stats.size}`;
   } catch {
     return "";
   }

@@ -1,10 +1,11 @@
 /** Compares pools that the user watches as separate ones. Listing each other may be the only sign of their merge. */
+import { memoize } from "../../base/collections.ts";
 import { onePool } from "../../diagnose/detectors/onePool.ts";
 import { NO_EVIDENCE, type NamedPool } from "../../diagnose/evidence/evidence.ts";
 import { detect } from "../../diagnose/examine/detect.ts";
 import { toPlain, type Finding } from "../../diagnose/model/finding.ts";
 import { poolsOf } from "../../diagnose/model/pools.ts";
-import { countStates, type FindingRow } from "../../view/pool/poolView.ts";
+import { countStates, type FindingRow, type PoolView } from "../../view/pool/poolView.ts";
 
 /** A pair is compared again after this time, or as soon as members come or go. */
 const COMPARE_EVERY_MS = 5_000;
@@ -14,6 +15,8 @@ interface Compared {
   readonly sizes: string;
   readonly finding: FindingRow | undefined;
 }
+
+const aliveIn = memoize((view: PoolView) => countStates(view).alive);
 
 export class PoolComparison {
   private pairs = new Map<string, Compared>();
@@ -44,7 +47,7 @@ export class PoolComparison {
   }
 
   private compare(a: NamedPool, b: NamedPool, known: Compared | undefined, nowMs: number): Compared {
-    const sizes = [a, b].map(({ view }) => countStates(view).alive).join();
+    const sizes = `${aliveIn(a.view)} ${aliveIn(b.view)}`;
     if (known?.sizes === sizes && nowMs - known.atMs < COMPARE_EVERY_MS) return known;
 
     // Only the members that were named are compared, so nothing new is known while one of them is down.

@@ -303,18 +303,22 @@ export class WholeCluster {
   private addPlace(row: MemberId, place: MemberRef): boolean {
     const known = this.placeOf(row);
     const all = this.places.get(row) ?? [known];
-    const isNews = stateAt(place) !== stateAt(known) || this.rankOf(known) === RANKS.silent;
+    const isNews = stateAt(place) !== stateAt(known) || this.isStale(known.view);
     const decides = isNews && all.every((each) => this.rankOf(place) < this.rankOf(each));
     this.places.set(row, decides ? [place, ...all] : [...all, place]);
     return decides;
   }
 
   private rankOf({ view, id }: MemberRef): number {
-    if (this.pools.some((pool) => pool.view === view && pool.isStale)) return RANKS.silent;
+    if (this.isStale(view)) return RANKS.silent;
     if (view.info.isForwarded) return RANKS.forwarded;
     if (view.info.plane === "wan") return RANKS.wan;
     const isAtHome = shownDatacenter(view, id) === ownDatacenter(view) && !isForeign(view, id);
     return isAtHome ? RANKS.ownLan : RANKS.otherLan;
+  }
+
+  private isStale(view: PoolView): boolean {
+    return this.pools.some((pool) => pool.view === view && pool.isStale);
   }
 
   /** Whether no pool gives a list any more, so that all states are only the last known ones. */
@@ -324,7 +328,7 @@ export class WholeCluster {
 
   /** Whether this pool's list is out of date while another pool still answers. */
   isOutdated(view: PoolView): boolean {
-    return this.pools.some((pool) => pool.view === view && pool.isStale) && !this.isOld;
+    return this.isStale(view) && !this.isOld;
   }
 
   /** Sets the state of a running member to `unknown` if it comes from an outdated pool. */
@@ -341,7 +345,7 @@ export class WholeCluster {
     // "leaving" doesn't count: a server that restarts just after Autopilot's force-leave stays "leaving" in the WAN
     // pool. If it were unreachable, it would be "left".
     const isOff = (other: MemberRef): boolean =>
-      this.rankOf(other) === RANKS.wan && !["alive", "leaving"].includes(stateAt(other));
+      !["alive", "leaving"].includes(stateAt(other)) && this.rankOf(other) === RANKS.wan;
     return others.some(isOff) && place?.view.info.plane === "lan" && stateAt(place) === "alive";
   }
 

@@ -184,8 +184,8 @@ function listsAsGone({ states }: Reporter, { member = 0 }: Reporter): boolean {
  */
 function haveParted(one: Reporter, other: Reporter): boolean {
   const hasDropped = ({ states }: Reporter, { member = -1 }: Reporter): boolean => {
-    const hasPeers = states.filter((code) => stateOf(code) === "alive").length > 1;
-    return stateOf(states[member]) === "left" || (!states[member] && hasPeers);
+    if (states[member]) return stateOf(states[member]) === "left";
+    return states.filter((code) => stateOf(code) === "alive").length > 1;
   };
   return hasDropped(one, other) && hasDropped(other, one);
 }
