@@ -267,11 +267,10 @@ export class ObserveRun {
 
     const unread = this.cluster.watch.unreadOf(session);
     const isWatchStarting = this.options.once !== true && !this.followed.has(session);
-    const hasOtherUrl = this.cluster.named.some(
-      ({ pool, view }) =>
-        pool !== session.pool && pool.api && view && session.view && showSamePool(view, session.view),
-    );
-    const dependence = isWatchStarting && !hasOtherUrl ? dependenceOf(session) : undefined;
+    const isOtherUrl = ({ pool, view }: LocalSession) =>
+      pool !== session.pool && pool.api && view && session.view && showSamePool(view, session.view);
+    const dependence =
+      isWatchStarting && !this.cluster.named.some(isOtherUrl) ? dependenceOf(session) : undefined;
     for (const { sentence, ranges = [] } of dependence === undefined ? unread : [...unread, dependence])
       this.warnOnce(ranges.length === 0 ? sentence : t`${sentence} Add --cidr ${ranges.join(",")}.`);
   }
