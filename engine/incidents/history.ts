@@ -4,8 +4,9 @@
  */
 import { msg, type Message } from "../base/message.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
+import { conditionText } from "../view/report/background.ts";
 import { durationText } from "../view/text/formatting.ts";
-import { entryText, isOpen, type Story, type StoryEntry } from "./story.ts";
+import { entryText, hasEndedByAcceptance, isOpen, type Story, type StoryEntry } from "./story.ts";
 
 export const HISTORY_MS = 7 * 86_400_000;
 
@@ -82,6 +83,19 @@ function unwatched(gaps: readonly { fromMs: number; toMs: number }[], sinceMs: n
   return joined;
 }
 
+/** The entry's line, and what only the history has room for: who has accepted it, or why nothing was read. */
+export function historyText(entry: StoryEntry): Message {
+  if (entry.kind !== "incident") return entryText(entry);
+
+  const { label, cause, acceptance } = entry;
+  if (cause !== undefined) return msg`${entryText(entry)}: ${cause}`;
+  if (acceptance?.by === undefined || !hasEndedByAcceptance(entry)) return entryText(entry);
+
+  const { by, condition, why } = acceptance;
+  const deed = msg`${by} accepted ${conditionText(condition)}`;
+  return why === undefined ? msg`${label} (${deed})` : msg`${label} (${deed}: ${why})`;
+}
+
 /** Such as "2 incidents in the last 12 h. Nobody watched for 20 min of that time." */
 export function historySentence({ fromMs, toMs, entries }: ClusterHistory): Message {
   const span = durationText(toMs - fromMs);
@@ -96,7 +110,11 @@ export function historySentence({ fromMs, toMs, entries }: ClusterHistory): Mess
     return gapMs === 0
       ? msg`No incident in the last ${span}.`
       : msg`Nobody watched for ${durationText(gapMs)} of the last ${span}. The other ${durationText(toMs - fromMs - gapMs)} had no incident.`;
-  return gapMs === 0
-    ? msg`${size} ${size}{incident|incidents} in the last ${span}.`
-    : msg`${size} ${size}{incident|incidents} in the last ${span}. Nobody watched for ${durationText(gapMs)} of that time.`;
+
+  const count = msg`${size} ${size}{incident|incidents} in the last ${span}.`;
+  if (gapMs === 0) return count;
+  // Rounded, the gap would be all of the time.
+  return durationText(gapMs) === span
+    ? msg`${count} Only ${durationText(toMs - fromMs - gapMs)} of that time were watched.`
+    : msg`${count} Nobody watched for ${durationText(gapMs)} of that time.`;
 }

@@ -30,6 +30,8 @@ export interface Incident {
   readonly label: Message;
   /** The label that it had as an outage, once a lesser one has replaced that. Its end repeats this one. */
   readonly outageLabel?: Message | undefined;
+  /** `label` is that of an outage which has been repaired, while lesser symptoms go on. */
+  readonly isOutageOver?: boolean;
   readonly startedAtMs: number;
   /** The symptoms that haven't recovered for long enough yet. The incident ends when none is left. */
   readonly symptoms: readonly Tracked[];
@@ -96,6 +98,8 @@ export type IncidentEvent =
       readonly endedAtMs: number;
       /** The user has said that the trouble is known and needs no alarm, as with `--accept web-7`. */
       readonly isAccepted?: boolean;
+      /** The label of the accepted problem that is left. The incident's own may be that of an outage which is repaired. */
+      readonly accepted?: Message | undefined;
       /**
        * The failed members never came back, but are no longer in the member lists: they were removed, or have expired.
        */

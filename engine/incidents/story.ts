@@ -21,11 +21,13 @@ import { leadershipOf } from "../view/cluster/survey.ts";
 import { withoutDatacenter } from "../view/kinds/subject.ts";
 import { isLeaderNamed } from "../view/pool/raft.ts";
 import { stateOf } from "../view/pool/poolView.ts";
+import { acceptedTroubles, acceptanceOf, type Acceptance, type AcceptedTrouble } from "./acceptances.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { TRACES_MS, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
 import { isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
 import {
+  areAccepted,
   belongsTo,
   inherit,
   isAccepted,
@@ -47,6 +49,7 @@ export interface Story {
   readonly doubts?: Tracking | undefined;
   /** The symptoms that an earlier process had only just seen. They must last anew, but their entries begin with them. */
   readonly earlierSigns?: Tracking["pending"];
+  readonly accepted?: readonly AcceptedTrouble[];
   /** Oldest first. */
   readonly entries: readonly StoryEntry[];
   /** The last known leader of each datacenter, to notice a change. */
@@ -87,6 +90,9 @@ interface IncidentEntry {
   readonly isEndUnseen?: boolean;
   /** The entry ends because the user has accepted the trouble, and not because it has recovered. */
   readonly isAccepted?: boolean;
+  readonly acceptance?: Acceptance | undefined;
+  /** Why Lanekeeper couldn't read the cluster at all. */
+  readonly cause?: Message | undefined;
   /** The entry ends because its members are no longer listed, and not because they have recovered. */
   readonly isUnlisted?: boolean;
 }
@@ -126,6 +132,7 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
     earlierSigns: earlier
       .flatMap(({ tracking }) => tracking.pending)
       .filter(({ kind }) => isProblemKind(kind)),
+    accepted: earlier.flatMap(({ accepted = [] }) => accepted),
     entries: earlier.flatMap(({ entries }) => entries),
     leaders: [],
     readAtMs: readAt.length === 0 ? undefined : Math.max(...readAt),
@@ -148,13 +155,22 @@ export function continueStory(
     .filter((entry) => !wasFirstSign(entry, open, report, nowMs))
     .map((entry) =>
       entry.kind === "incident" && entry.state !== "over"
-        ? followed(entry, open, report, events, wasAway, nowMs)
+        ? withAcceptance(followed(entry, open, report, events, wasAway, nowMs), tracking, report)
         : entry,
     );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
   const signs = (story.earlierSigns ?? []).filter(({ sinceMs }) => nowMs - sinceMs <= FIRST_SIGN_MS);
-  for (const incident of isRead ? open : []) {
-    const starts = signs.flatMap((sign) => (belongsTo(incident, sign) ? sign.sinceMs : []));
+  const accepted = acceptedTroubles(story.accepted ?? [], report, nowMs, (symptom) => {
+    const incident = open.find((each) => hasSymptom(each, symptom));
+    return entries.find((each) => each.kind === "incident" && each.incident === incident?.id)?.fromMs;
+  });
+  // Losing a cluster, as a laptop does, is only time that wasn't watched. A start that fails also has a cause to tell.
+  const hasFailedToStart = report.whole === undefined && report.problems.some(({ cause }) => cause);
+  for (const incident of open.filter(({ topic }) => isRead || (hasFailedToStart && topic === "blind"))) {
+    const starts = [
+      ...signs.filter((sign) => belongsTo(incident, sign)),
+      ...accepted.filter((trouble) => hasSymptom(incident, trouble)),
+    ].map(({ sinceMs }) => sinceMs);
     entries.push(...begun(startedBy(incident, starts), entries, report, nowMs));
   }
 
@@ -171,6 +187,7 @@ export function continueStory(
       tracking,
       doubts,
       earlierSigns: signs.filter((sign) => !open.some((incident) => belongsTo(incident, sign))),
+      accepted,
       entries: latest(entries),
       leaders: [...leaders],
       readAtMs: isRead ? nowMs : story.readAtMs,
@@ -211,6 +228,20 @@ function withDoubts(
       entry.kind === "incident" ? { ...entry, incident: heirs.get(entry.incident) ?? entry.incident } : entry,
     ),
   };
+}
+
+function hasSymptom({ symptoms }: Incident, symptom: Symptom): boolean {
+  return symptoms.some((known) => isSame(known, symptom));
+}
+
+function withAcceptance(
+  entry: IncidentEntry,
+  { open, accepted = [] }: Tracking,
+  report: Report,
+): IncidentEntry {
+  const incident = open.find(({ id }) => id === entry.incident);
+  if (entry.isAccepted !== true || incident === undefined) return entry;
+  return { ...entry, acceptance: acceptanceOf(incident.symptoms, accepted, report) };
 }
 
 function startedBy(incident: Incident, startsMs: readonly number[]): Incident {
@@ -301,7 +332,7 @@ function begun(
   if (problem === undefined || own.some((each) => each.state !== "over" && each.isOutage === isDown))
     return [];
 
-  const { label, sentence, live } = problem;
+  const { kind, label, sentence, live, cause } = problem;
   const fromMs =
     own.length === 0 ? withFirstFailure(incident.startedAtMs, problem) : (live?.finding.sinceMs ?? nowMs);
   return [
@@ -313,6 +344,7 @@ function begun(
         !isDown && (isPossibleCut(problem) || incident.symptoms.every(({ kind }) => kind === "gap")),
       label,
       sentence,
+      ...(kind === "silent" && { cause: cause?.message }),
       state: "lasting",
       fromMs,
     },
@@ -352,7 +384,7 @@ function followed(
       ...entry,
       state: "recovering",
       toMs: Math.max(entry.fromMs, entry.state === "recovering" ? (entry.toMs ?? toMs) : toMs),
-      isAccepted: isAccepted(incident, report),
+      isAccepted: areAccepted(symptoms, report),
       ...(isUnlisted(incident, report) && { isUnlisted: true }),
       ...(wasAway && { isEndUnseen: true }),
     };
@@ -419,6 +451,10 @@ export function isOpen(entry: StoryEntry): boolean {
   return entry.kind === "incident" && entry.state !== "over";
 }
 
+export function hasEndedByAcceptance({ isAccepted, state }: IncidentEntry): boolean {
+  return isAccepted === true && (state === "recovering" || state === "over");
+}
+
 /** The entry as one line. An incident's state follows in parentheses, because its label may end with a question mark. */
 export function entryText(entry: StoryEntry): Message {
   if (entry.kind === "leader") return entry.label;
@@ -427,8 +463,7 @@ export function entryText(entry: StoryEntry): Message {
   if (entry.kind === "unwatched") return msg`Not watched for ${duration}`;
 
   const { label, state, isEndUnseen } = entry;
-  if (entry.isAccepted === true && (state === "recovering" || state === "over"))
-    return msg`${label} (accepted)`;
+  if (hasEndedByAcceptance(entry)) return msg`${label} (accepted)`;
   if (entry.isUnlisted === true && (state === "recovering" || state === "over"))
     return msg`${label} (no longer listed)`;
   return {

@@ -81,7 +81,16 @@ const SYMPTOMS_MAX = 50;
 const LOST_TOGETHER_MS = 120_000;
 
 export function startTracking(watch: string, accepted: readonly Condition[] = []): Tracking {
-  return { watch, open: [], pending: [], rowsRead: [], accepted: withProgress(accepted, []) };
+  return {
+    watch,
+    open: [],
+    pending: [],
+    rowsRead: [],
+    accepted: withProgress(
+      accepted.map((condition) => ({ condition })),
+      [],
+    ),
+  };
 }
 
 /** What `makeReport` must know of the past: the accepted conditions, and the clients of ongoing mass failures ("waves"). */
@@ -196,7 +205,8 @@ function endRecovered(
     );
     if (names.length > 0) ends.push({ kind: "eased", incident: eased, names });
 
-    const incident = readAgain(eased, report, nowMs);
+    // A return is announced with a new label.
+    const incident = readAgain(names.length > 0 ? { ...eased, isOutageOver: false } : eased, report, nowMs);
     if (isGivenUp(known, merges, report, nowMs))
       ends.push({ kind: "ended", incident: known, endedAtMs: nowMs, isUnlisted: true });
     else if (incident.symptoms.length > 0) lasting.push(incident);
@@ -218,12 +228,26 @@ export function problemOf(
   return problems.find((problem) => opens(problem) && belongsTo(incident, symptomOf(problem)));
 }
 
-/** Whether the incident is missing from the report because the user has accepted it, and not because it is over. */
+/**
+ * Whether the incident is missing from the report because the user has accepted it, and not because it is over. If it has
+ * an outage, that decides.
+ */
 export function isAccepted({ symptoms }: Incident, report: Report): boolean {
+  return areAccepted(symptoms.some(isOutage) ? symptoms.filter(isOutage) : symptoms, report);
+}
+
+/** An outage is repaired once its datacenter has a leader, even if the absence of one of its servers is accepted. */
+export function areAccepted(symptoms: readonly Tracked[], report: Report): boolean {
   const accepted = report.accepted.flatMap(({ problems }) => problems).map(symptomOf);
   return symptoms.some(
-    (known) => accepted.some((each) => isSame(known, each)) || fateOf(known, report) === "accepted",
+    (known) =>
+      accepted.some((each) => isSame(known, each)) ||
+      (fateOf(known, report) === "accepted" && !(isOutage(known) && hasLeader(known, report))),
   );
+}
+
+function hasLeader({ subject }: Symptom, { survey }: Report): boolean {
+  return Boolean(leadershipOf(whereIs(subject).join(), survey).leader);
 }
 
 /** Whether the incident's members have only dropped out of the member lists, without being seen to recover. */
@@ -381,7 +405,8 @@ function addTo(known: Incident, symptom: Tracked, problem: Problem): IncidentEve
     isOutage(symptom) && known.symptoms.every(({ names }) => names.length < symptom.names.length);
   const label = kind === "worsened" || saysMore ? problem.label : known.label;
   const symptoms = [...known.symptoms.slice(0, SYMPTOMS_MAX - 1), symptom];
-  return { kind, incident: { ...known, topic, label, symptoms, pagedClients }, problem };
+  const isOutageOver = known.isOutageOver === true && label === known.label && !isOutage(symptom);
+  return { kind, incident: { ...known, topic, label, isOutageOver, symptoms, pagedClients }, problem };
 }
 
 function clientsIn({ kind, names }: Symptom): number | undefined {
@@ -395,15 +420,20 @@ function failureOf({ status, kind, cause }: Problem): string | undefined {
 
 function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
   const endedAtMs = Math.max(...incident.symptoms.map(({ goodSinceMs = nowMs }) => goodSinceMs));
+  const { isOutageOver = false, outageLabel } = incident;
+  const accepted = report.accepted
+    .flatMap(({ problems }) => problems)
+    .find((problem) => incident.symptoms.some((known) => isOneTrouble(known, symptomOf(problem))));
   return {
     kind: "ended",
     incident,
     endedAtMs,
-    isAccepted: isAccepted(incident, report),
+    isAccepted: !isOutageOver && isAccepted(incident, report),
+    accepted: accepted?.label,
     isUnlisted: isUnlisted(incident, report),
     remains: whatRemains(incident, report),
     back:
-      incident.outageLabel !== undefined || incident.symptoms.some(isOutage)
+      isOutageOver || outageLabel !== undefined || incident.symptoms.some(isOutage)
         ? serversBack(incident, report)
         : [],
   };
@@ -419,7 +449,7 @@ function afterOutage(incident: Incident, report: Report): Incident {
     (each) =>
       isOutage(each) &&
       each.servers !== undefined &&
-      Boolean(leadershipOf(placeOf(each), report.survey).leader) &&
+      hasLeader(each, report) &&
       // With an expected server count of 0, this asks whether all is well apart from the vanished servers.
       recoveryOf({ ...each, servers: 0 }, report) === "good" &&
       fateOf(each, report) === "forgotten",
@@ -471,5 +501,12 @@ function readAgain(incident: Incident, report: Report, nowMs: number): Incident 
   });
 
   const isUnread = states.includes("unread") && !states.includes("bad");
-  return { ...incident, symptoms, unreadSinceMs: isUnread ? (incident.unreadSinceMs ?? nowMs) : undefined };
+  const outages = incident.symptoms.filter(isOutage);
+  const isRepaired = outages.length > 0 && !symptoms.some(isOutage) && !areAccepted(outages, report);
+  return {
+    ...incident,
+    ...(isRepaired && { isOutageOver: true }),
+    symptoms,
+    unreadSinceMs: isUnread ? (incident.unreadSinceMs ?? nowMs) : undefined,
+  };
 }

@@ -117,17 +117,21 @@ export function easedSentence({ incident, names }: IncidentEvent & { kind: "ease
 export function endSentence({
   incident,
   isAccepted,
+  accepted,
   isUnlisted,
   remains,
   back = [],
 }: IncidentEvent & { kind: "ended" }): Message {
   const label = incident.outageLabel ?? incident.label;
-  if (isAccepted === true) return msg`Accepted: ${label}`;
+  if (isAccepted === true) return msg`Accepted: ${accepted ?? incident.label}`;
   if (isUnlisted === true)
     return joinMessages([msg`No longer listed, and not seen to recover: ${label}.`, remains ?? ""]);
   // `blind`: the incident was that a pool or an API had stopped answering Lanekeeper.
   if (incident.topic === "blind") return msg`Lanekeeper reads the source again. It had reported: ${label}`;
-  return back.length === 0
-    ? msg`Over: ${label}`
-    : msg`Over: ${label}. ${listed(back)} ${back.length}{is|are} back.`;
+
+  const more = joinMessages([
+    back.length === 0 ? "" : msg`${listed(back)} ${back.length}{is|are} back.`,
+    accepted === undefined ? "" : msg`Still accepted: ${accepted}`,
+  ]);
+  return back.length === 0 && accepted === undefined ? msg`Over: ${label}` : msg`Over: ${label}. ${more}`;
 }

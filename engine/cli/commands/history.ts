@@ -6,8 +6,8 @@ import type { Command } from "commander";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { jsonText } from "../../base/json.ts";
 import { t, textOf } from "../../base/message.ts";
-import { HISTORY_MS, historySentence, type ClusterHistory } from "../../incidents/history.ts";
-import { entryText, type StoryEntry } from "../../incidents/story.ts";
+import { HISTORY_MS, historySentence, historyText, type ClusterHistory } from "../../incidents/history.ts";
+import type { StoryEntry } from "../../incidents/story.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { eventSentence } from "../../view/text/eventWords.ts";
@@ -68,7 +68,7 @@ async function printHistory(cluster: string, options: HistoryOptions): Promise<n
 function linesOf(history: ClusterHistory): string[] {
   const { entries, events, eventsFromMs, toMs } = history;
   const rows = [
-    ...entries.map((entry) => ({ atMs: entry.fromMs, text: textOf(entryText(entry)) })),
+    ...entries.map((entry) => ({ atMs: entry.fromMs, text: textOf(historyText(entry)) })),
     ...(eventsFromMs === undefined
       ? []
       : [{ atMs: eventsFromMs, text: t`Earlier events are no longer kept` }]),
@@ -98,7 +98,7 @@ function historyJson(history: ClusterHistory, hasEvents: boolean): object {
 }
 
 function entryJson(entry: StoryEntry): object {
-  const common = { kind: entry.kind, from: isoText(entry.fromMs), text: textOf(entryText(entry)) };
+  const common = { kind: entry.kind, from: isoText(entry.fromMs), text: textOf(historyText(entry)) };
   if (entry.kind === "leader") return common;
   if (entry.kind === "unwatched") return { ...common, to: isoText(entry.toMs) };
 

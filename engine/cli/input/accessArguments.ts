@@ -18,6 +18,9 @@ import { ipOf, looksLikeIp } from "../../base/hostPort.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { Hints } from "../../view/report/inputs.ts";
+import { addressOfWay } from "../../io/network/spareAddresses.ts";
+import { isAnswering } from "../../view/members/poolFacts.ts";
+import type { LocalSession } from "./localSession.ts";
 
 interface Access extends Omit<ApiFlags, "commandApis"> {
   readonly keyFile?: string;
@@ -121,12 +124,6 @@ export class PoolWords {
   hints(whole?: WholeCluster): Hints {
     const { place, access } = this;
     const isInKubernetes = access.kube !== undefined;
-    const ranges = access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "";
-    const source =
-      place === undefined
-        ? wordsOf(API, access)
-        : joined(quoteIfNeeded(place), wordsOf(GOSSIP, access), access.ring === true ? "--ring" : "", ranges);
-
     const toEntry = access.named === undefined ? "" : t` to the addresses of ${access.named.name}`;
     const mendable = whole?.own.problems.find(({ kind, advice }) => kind === "partial" && advice !== "");
     const hasAllServers = whole === undefined || missingRanges(serverIpsIn(whole), access.cidr).length === 0;
@@ -138,10 +135,34 @@ export class PoolWords {
       network: isInKubernetes
         ? t`in a pod, run \`lanekeeper check-pool POD-IP:PORT --cidr POD-RANGE\``
         : whole && this.howToPing(whole),
-      source,
       leaveAll: isInKubernetes ? undefined : `lanekeeper force-leave --failed ${this.wholeCluster()}`,
       openPorts: isInKubernetes ? undefined : `lanekeeper firewall --allow ${this.wholeCluster()}`,
     };
+  }
+
+  /**
+   * For `peers-json`, which uses no spare, and refuses an address that is silent. It gets a gossip address and an API that
+   * answer now: in an outage of a secured cluster, only gossip may have the members, and only an API the peers.
+   */
+  answering(sessions: readonly LocalSession[]): string {
+    const { access } = this;
+    if (access.kube !== undefined) return wordsOf(API, access);
+
+    const answering = sessions.filter(({ view }) => view !== undefined && isAnswering(view));
+    const addresses = (answering.length > 0 ? answering : sessions).map(({ movedTo, request }) =>
+      addressOfWay(movedTo ?? request),
+    );
+    const gossip = addresses.find((each) => apiOf(each) === undefined);
+    const api = addresses.find((each) => apiOf(each) !== undefined);
+    if (gossip === undefined) return wordsOf(API, { ...access, ...apiOf(api) });
+
+    return joined(
+      ...[api ?? [], gossip].flat().map(quoteIfNeeded),
+      api === undefined ? "" : wordsOf(API_FILES, access),
+      wordsOf(GOSSIP, access),
+      access.ring === true ? "--ring" : "",
+      access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "",
+    );
   }
 
   /** The command that starts the runbook. `more` are further options. */

@@ -50,6 +50,8 @@ export interface CheckedCluster {
   readonly readings: Readings;
   /** The addresses, with a spare in place of one that is silent. Of several URLs, those that have answered for this cluster. */
   readonly answering?: readonly string[];
+  /** Those of the given addresses that read this cluster. They have ended. */
+  readonly sessions?: readonly LocalSession[];
 }
 
 /** A check by API starts sooner without this code. */
@@ -93,7 +95,8 @@ export async function checkCluster(
     if (reading?.whole?.own.info.attach === "api") {
       const { whole, readings } = reading;
       const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
-      return ok({ ...checked, answering: current.filter((_, at) => isReadIn(whole, cluster.named[at])) });
+      const answering = current.filter((_, at) => isReadIn(whole, cluster.named[at]));
+      return ok({ ...checked, answering, sessions: cluster.named.filter((each) => isReadIn(whole, each)) });
     }
     if (pings === undefined || (reading === undefined && options.named))
       return fail(await failureWithHint(cluster));
@@ -114,7 +117,7 @@ export async function checkCluster(
       readings: { ...readSessions(cluster)?.readings, background, examined: run.value.examined },
     };
     const all = pings.plane === "wan" ? checked : await withLinks(checked, run.value.wanAddresses);
-    return ok({ ...all, answering: current });
+    return ok({ ...all, answering: current, sessions: cluster.named });
   } finally {
     await cluster.end();
   }

@@ -161,11 +161,13 @@ export class Monitor<Own extends MonitoredSession> {
 
   private withAnswers(tracking: Tracking, ways: readonly string[]): Tracking {
     const answers = this.answersAbout(ways);
-    const conditions = answers.flatMap((each) => (each.kind === "condition" ? each.condition : []));
+    const given = answers.flatMap(({ by, why, ...each }) =>
+      each.kind === "condition" ? { condition: each.condition, by, why } : [],
+    );
     const ends = answers.filter((each) => each.kind === "merge");
     return {
       ...tracking,
-      accepted: withProgress(conditions, tracking.accepted ?? []),
+      accepted: withProgress(given, tracking.accepted ?? []),
       merges: endedByUser(tracking.merges ?? [], ends),
     };
   }

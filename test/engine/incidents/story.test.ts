@@ -1,10 +1,15 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { msg, textOf } from "../../../engine/base/message.ts";
 import { clusterSummary } from "../../../engine/observe/recording/clusterSummary.ts";
 import { Redactor } from "../../../engine/observe/recording/redact.ts";
 import { NO_EVENTS } from "../../../engine/view/pool/event.ts";
 import { eventSentence } from "../../../engine/view/text/eventWords.ts";
-import { continueStory, startStory, entryText } from "../../../engine/incidents/story.ts";
+import { continueStory, startStory } from "../../../engine/incidents/story.ts";
+import { historyText } from "../../../engine/incidents/history.ts";
+import { backgroundOf } from "../../../engine/incidents/track.ts";
+import { endSentence } from "../../../engine/incidents/words.ts";
+import type { Acceptance } from "../../../engine/incidents/acceptances.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { Stories } from "../../../engine/observe/monitor/stories.ts";
 import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
@@ -33,13 +38,21 @@ class Window {
   stored = "{}";
   private nowMs = 0;
   stories = this.open();
+  accepted: Acceptance[] = [];
+  readonly ends: string[] = [];
 
   see(view: PoolView, seconds: number): string[] {
     for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; this.nowMs += 5_000) {
-      this.stories.follow("fra", [], reportOn(view), this.nowMs);
+      const { accepted } = this;
+      const background = backgroundOf({ ...this.stories.trackingOf(["fra"]), accepted });
+      const report = makeReport({ cluster: wholeOf(view), background });
+      const events = this.stories.follow("fra", [], report, this.nowMs, (each) => ({ ...each, accepted }));
+      this.ends.push(
+        ...events.flatMap((event) => (event.kind === "ended" ? textOf(endSentence(event)) : [])),
+      );
       this.stories.keep(["fra"], () => true, this.nowMs);
     }
-    return this.stories.entriesOf("fra").map((entry) => textOf(entryText(entry)));
+    return this.stories.entriesOf("fra").map((entry) => textOf(historyText(entry)));
   }
 
   reloadAfter(seconds: number): void {
@@ -64,6 +77,86 @@ it("tells an outage with its own duration, the dead server before it, and the ne
     "Server down: fra-s2 (recovered after 13 min)",
     "Quorum lost in fra (recovered after 3 min)",
     "fra-s3 became the leader of fra",
+  ]);
+});
+
+describe("with a dead server that Kim accepts", () => {
+  const BY_KIM: Acceptance = { condition: { kind: "name", name: "fra-s2" }, by: "kim", why: "disk swap" };
+  const ACCEPTED = "Server down: fra-s2 (kim accepted fra-s2: disk swap)";
+  const DOWN = withFinding(
+    {
+      ...poolOf("lan", { fra: "fra-s1 fra-s2:failed fra-s3 mail" }),
+      servers: [
+        { cluster: "fra", size: 3, running: 2, leader: "fra-s1", mayFail: 0, areFollowersRead: true },
+      ],
+    },
+    "serversDown",
+    /s2/,
+  );
+
+  function afterAccepting(): Window {
+    const window = new Window();
+    window.see(DOWN, 60);
+    window.accepted = [BY_KIM];
+    expect(window.see(DOWN, 120)).toEqual([ACCEPTED]);
+    return window;
+  }
+
+  function loseQuorum(window: Window, seconds: number): void {
+    const view = poolOf("lan", { fra: "fra-s1 fra-s2:failed fra-s3:failed mail" });
+    window.see(withFinding(view, "quorumLost", /s[23]/, { sinceMs: 180_000 }), seconds);
+  }
+
+  it("a lost quorum that is repaired is over, and not accepted", () => {
+    const window = afterAccepting();
+    loseQuorum(window, 180);
+    expect(window.see(DOWN, 60)).toEqual([ACCEPTED, "Quorum lost in fra (recovered after 3 min)"]);
+    expect(window.ends).toEqual([
+      "Accepted: Server down: fra-s2",
+      "Over: Quorum lost in fra. fra-s3 is back. Still accepted: Server down: fra-s2",
+    ]);
+  });
+
+  it("the quorum is also over if the list lags behind the election", () => {
+    const window = afterAccepting();
+    loseQuorum(window, 180);
+    const lagging = {
+      ...poolOf("lan", { fra: "fra-s1 fra-s2:failed fra-s3:failed mail" }),
+      servers: DOWN.servers ?? [],
+    };
+    window.see(withFinding(lagging, "serversDown", /s[23]/), 10);
+    window.see(DOWN, 60);
+    expect(window.ends.at(-1)).toBe(
+      "Over: Quorum lost in fra. fra-s3 is back. Still accepted: Server down: fra-s2",
+    );
+  });
+
+  it("its duration counts from the failure if the acceptance ends first, also after an outage and a restart", () => {
+    const window = afterAccepting();
+    loseQuorum(window, 180);
+    window.reloadAfter(5);
+    window.see(DOWN, 180);
+    window.accepted = [];
+    window.see(DOWN, 55);
+    expect(window.see(ledBy("fra-s1"), 60)).toContain("Server down: fra-s2 (recovered after 10 min)");
+  });
+
+  it("its next failure has a duration of its own", () => {
+    const window = afterAccepting();
+    window.see(ledBy("fra-s1"), 60);
+    window.accepted = [];
+    window.see(DOWN, 60);
+    expect(window.see(ledBy("fra-s1"), 60)).toEqual([ACCEPTED, "Server down: fra-s2 (recovered after 60 s)"]);
+  });
+});
+
+it("tells why a cluster couldn't be read at all", () => {
+  const cause = { kind: "refused", message: "clusters.yaml, line 15: write key-file.", advice: "" } as const;
+  let story = startStory("fra");
+  for (let atMs = 0; atMs < 120_000; atMs += 5_000)
+    ({ story } = continueStory(story, makeReport({ isFailing: true, cause }), atMs));
+  expect(story.entries.map((entry) => textOf(historyText(entry)))).toEqual([
+    "no answer (ongoing): clusters.yaml, line 15: write key-file.",
   ]);
 });
 

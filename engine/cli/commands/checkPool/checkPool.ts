@@ -82,7 +82,7 @@ async function printCheck(
 }
 
 async function hintsOf(
-  { run, readings }: CheckedCluster,
+  { run, readings, sessions = [] }: CheckedCluster,
   [address, ...others]: readonly string[],
   options: CheckPoolOptions,
 ): Promise<Hints> {
@@ -90,6 +90,7 @@ async function hintsOf(
   const apiView = readings.examined === undefined ? readings.cluster?.own : undefined;
   const hints = {
     ...words.hints(readings.cluster),
+    source: words.answering(sessions),
     ...((await hasOpenRunbook()) && { openPorts: undefined }),
     onePool: `lanekeeper check-pool ${words.observing()} --one-pool`,
   };

@@ -78,9 +78,12 @@ export class ClusterOnPage {
     const { main, whole, report } = this.judged;
     // With a gossip address, the page has a button that pings.
     const pinged = main.pool.api && whole;
-    const { leader, wan, links, network, source = "" } = run.wordsOf(main).hints(pinged);
-    const { separate, onePool } =
-      report.status === "ok" ? {} : (run.reports.all().get(run.reports.mainOf(main))?.hints ?? {});
+    const { leader, wan, links, network } = run.wordsOf(main).hints(pinged);
+    const {
+      source = "",
+      separate,
+      onePool,
+    } = report.status === "ok" ? {} : (run.reports.all().get(run.reports.mainOf(main))?.hints ?? {});
     const hints = {
       leader,
       wan,

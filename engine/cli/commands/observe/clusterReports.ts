@@ -190,7 +190,8 @@ export class ClusterReports {
         assert(whole !== undefined, `${main.name} hasn't answered`);
 
         const { words } = this.answeringIn(main.session) ?? main;
-        const hints = { source: words.hints().source ?? "", ...this.answersFor(whole.own, words) };
+        const given = this.sessionsOf(main.session).filter(({ pool }) => isNamed(pool));
+        const hints = { source: words.answering(given), ...this.answersFor(whole.own, words) };
         const report = makeReport(readings, hints);
         const isWhole =
           !this.showsFederation && this.partsOf(main.session).some(({ pool }) => !isNamed(pool));

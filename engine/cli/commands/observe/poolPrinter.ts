@@ -335,11 +335,12 @@ export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void 
 }
 
 function printReport({ title, words, isCompared, cluster }: PrintedPool, options: PoolPrintOptions): void {
-  const { whole, readings } = cluster();
+  const { whole, readings, hints } = cluster();
   const { own } = whole;
   const onePool = `lanekeeper observe ${words.observing()}${options.once === true ? " --once" : ""} --one-pool`;
   const report = makeReport(readings, {
     ...words.hints(whole),
+    source: hints.source ?? "",
     ...separation(own, words),
     isOneLook: options.once === true,
     ...(options.hasOpenRunbook === true && { openPorts: undefined }),

@@ -71,7 +71,8 @@ export class ShownFindings {
     const known = wasUndone ? undefined : earlier;
     const announced = known?.announced ?? "no";
     const firstFoundMs = known?.sinceMs ?? nowMs;
-    const sinceMs = isAboutHealth(finding) ? firstFoundMs : (finding.sinceMs ?? firstFoundMs);
+    // A merge began when its members arrived. Those of another fault were there long before it.
+    const sinceMs = isMerge(finding) ? (finding.sinceMs ?? firstFoundMs) : firstFoundMs;
     const isCertain = finding.certainty === "certain";
     const isNews = announced === "no" || (announced === "asUncertain" && isCertain && isMerge(finding));
     if (!isNews || !isWorthAnEvent(finding)) return { finding, sinceMs, announced };

@@ -61,8 +61,10 @@ it("a page isn't repeated after a kill and a new address, and an answer ends it"
   expect(pages[1]).toMatch(/^prod: Accepted/);
 
   const history = await run("history prod --since 1d --verbose");
-  expect(history.out).toMatch(/ Server down: fra-3 \(accepted\)\n.* fra-3:? failed/);
-  expect(history.out).toMatch(/\n1 incident in the last 24 h. Nobody watched for 24 h of that time.\n$/);
+  expect(history.out).toMatch(/ Server down: fra-3 \(.+ accepted fra-3: disk swap\)\n.* fra-3:? failed/);
+  expect(history.out).toMatch(
+    /\n1 incident in the last 24 h. Only \d+ (?:s|min) of that time were watched\.\n$/,
+  );
 });
 
 it("a single check knows the remembered ID, and prints the command that accepts a new one", async () => {

@@ -1,6 +1,7 @@
 /** With which words a printed command reaches the pool that is watched. */
 import { expect, it } from "vitest";
 import { PoolWords } from "../../../../engine/cli/input/accessArguments.ts";
+import type { LocalSession } from "../../../../engine/cli/input/localSession.ts";
 import type { PoolView, Reporter } from "../../../../engine/view/pool/poolView.ts";
 
 const listing = (address: string, names: number, isDown = false): Reporter => ({
@@ -37,5 +38,23 @@ it("observes a pool the way it was checked, without a login", () => {
   );
   expect(new PoolWords("https://ops:hush@c:8501", { plane: "wan", cidr: [] }).observing()).toBe(
     "--http https://c:8501 --plane wan",
+  );
+});
+
+it("recovers through an API and a gossip address that answer, and through a spare that is in use", () => {
+  const at = (host: string, port: number) => ({
+    seed: { host, port },
+    ...(port === 8501 && { api: { kind: "consulHttp", url: `https://${host}:${port}` } }),
+  });
+  const session = (request: object, isSilent: boolean, movedTo?: object) =>
+    ({ request, movedTo, view: { isSilent } }) as unknown as LocalSession;
+  const words = new PoolWords("a:8301", { ...access, tokenFile: "t", cidr: ["10.1.0.0/24"] });
+  const gossip = [session(at("a", 8301), true), session(at("b", 8301), false)];
+
+  expect(words.answering([...gossip, session(at("a", 8501), false, at("b", 8501))])).toBe(
+    "https://b:8501 b:8301 --token-file t --key-file 'my key.txt' --cidr 10.1.0.0/24",
+  );
+  expect(words.answering([...gossip, session(at("a", 8501), true)])).toBe(
+    "b:8301 --key-file 'my key.txt' --cidr 10.1.0.0/24",
   );
 });
