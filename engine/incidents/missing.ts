@@ -32,6 +32,8 @@ import { isOneTrouble, symptomOf, type Symptom } from "./symptom.ts";
 export interface Headcount {
   readonly servers?: number | undefined;
   readonly clients?: number | undefined;
+  /** The servers that were gone already, and that `servers` doesn't include. One that returns replaces nobody. */
+  readonly uncounted?: readonly string[] | undefined;
 }
 
 /**
@@ -76,8 +78,14 @@ export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headco
     return { clients: runningClients(place, whole) + absent.length };
   }
 
-  const { size = 0 } = leadershipOf(place, survey);
-  return size > 0 && (rows.length > 0 || symptom.kind === "serversDown") ? { servers: size } : {};
+  const { size = 0, running = 0, gone = [] } = leadershipOf(place, survey);
+  if (size === 0 || (rows.length === 0 && symptom.kind !== "serversDown")) return {};
+
+  const others = gone
+    .map((name) => withoutDatacenter(name, [place]))
+    .filter((name) => !symptom.names.includes(name));
+  const areMissingNamed = running + gone.length - others.length >= size;
+  return { servers: size, ...(areMissingNamed && others.length > 0 && { uncounted: others }) };
 }
 
 export function fateOf(symptom: Followed, report: Report): Fate {
@@ -113,7 +121,11 @@ export function fateOf(symptom: Followed, report: Report): Fate {
     return countsServers(symptom) ? "accounted" : ofClients(unaccepted, removed, symptom, whole);
 
   const { running = 0, size = 0 } = leadershipOf(place, survey);
-  if (running >= symptom.servers || (symptom.names.length > 0 && absent.length === 0)) return "accounted";
+  const returned = (symptom.uncounted ?? []).filter((name) =>
+    isActive(stateIn(whole, rowOf(name, symptom, whole))),
+  );
+  if (running - returned.length >= symptom.servers) return "accounted";
+  if (symptom.names.length > 0 && absent.length === 0) return "accounted";
   if (haveGoneAsSet(absent, running, symptom, whole)) return "accounted";
 
   // Fewer servers run than before. That is intended only if the absent ones were pruned, and all that are still

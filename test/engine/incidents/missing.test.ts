@@ -149,6 +149,22 @@ describe("two failed servers of five", () => {
     expect(playback.see(down, 30)).toMatchObject([{ kind: "worsened" }]);
   });
 
+  it("aren't replaced by a server that had gone before them, and returns", () => {
+    const view = fra(`${SERVERS} fra-s4 fra-s5:failed fra-s6:left`);
+    const servers = view.servers?.map((each) => ({
+      ...each,
+      size: 5,
+      running: 4,
+      gone: ["fra-s5", "fra-s6"],
+    }));
+    const one = reportOn(withFinding({ ...view, servers }, "serversDown", /s5/, { subject }));
+
+    expect(after(one, reportOn(fra(`${SERVERS} fra-s4 fra-s5:left fra-s6`, 5)))).toEqual(["unread"]);
+    expect(after(one, reportOn(fra(`${SERVERS} fra-s4 fra-s5:left fra-s6:left fra-s7`, 5)))).toEqual([
+      "Over",
+    ]);
+  });
+
   it("are over when Raft is as large as before", () => {
     expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left fra-s6 fra-s7`, 5)))).toEqual([
       "Over",
