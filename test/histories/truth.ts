@@ -139,10 +139,12 @@ export class Truth {
         server.removal === "prune" &&
         home.raft.servers.filter((each) => each.removal !== "prune" && !hasGoneHome(each)).length >=
           home.expected;
-      if (isRetired || (isPruned && this.sawRemoval(server, home.lan))) return [];
+      // Autopilot may have marked it as left, so that state doesn't show that the prune has arrived.
+      const isListed = home.lan.listOf(asked).has(server);
+      if (isRetired || (isPruned && !isListed && this.sawRemoval(server, home.lan))) return [];
 
       // A check can't tell a finished replacement from a loss.
-      const isHidden = since.firstS < Infinity || (isEnough && !home.lan.listOf(asked).has(server));
+      const isHidden = since.firstS < Infinity || (isEnough && !isListed);
       const isReplaced = isEnough && since.wasShort && trouble.kind !== "notFollowing";
       const mayBeOver = isPruned || isReplaced || network.nowS - since.firstS >= RETIRED_AFTER_S;
       return { ...trouble, isHidden, mayBeOver, isInDoubt: isEnough };
