@@ -38,6 +38,7 @@ import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Sy
 import {
   followsRepair,
   GOOD_MS,
+  isRefusalOfCutOffAgent,
   mayBeAftermath,
   mayBeStaleList,
   RETIRED_MS,
@@ -133,7 +134,8 @@ export function track(
     const joined =
       incidentFor(problem, symptom, sinceMs, incidents) ??
       incidentOfEffect(problem, sinceMs, report, incidents);
-    if (joined === undefined && isExplained(problem, incidents)) continue;
+    const isKnown = isExplained(problem, incidents) || isRefusalOfCutOffAgent(problem, incidents, report);
+    if (joined === undefined && isKnown) continue;
 
     // Wait longer if the problem may only come from member lists that lag behind a repair (see `Pending`).
     const isAftermath =

@@ -14,6 +14,7 @@ import type { Problem, Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { whereIs } from "../view/kinds/subject.ts";
 import { RESTART_MS } from "../view/members/namedPeers.ts";
+import { memberName } from "../view/pool/poolView.ts";
 import type { Incident } from "./incident.ts";
 import { recoveryOf } from "./recovery.ts";
 import { arePlacedAlike, isOutage, isWaveKind, type Symptom } from "./symptom.ts";
@@ -93,6 +94,24 @@ export function wasAskedAgentCutOff(
   const view = isWanList ? whole?.own : live?.view;
   // Only an answer from an API has a `proof` (a test request to the leader), so these are the agents whose APIs we ask.
   const asked = (view?.raftAnswers ?? []).filter(({ proof }) => proof).map(({ member }) => member);
+  return isAnyCutOff(asked, incidents);
+}
+
+/**
+ * Whether the problem is that an agent gives no list for want of a leader, while an open incident says that it is cut off.
+ * Once such an agent has restarted, it can't look up our token.
+ */
+export function isRefusalOfCutOffAgent(
+  { cause }: Problem,
+  incidents: readonly Incident[],
+  { whole }: Report,
+): boolean {
+  if (cause?.cause !== "noLeader" || whole === undefined) return false;
+  const asked = whole.own.reporters[0]?.member;
+  return asked !== undefined && isAnyCutOff([memberName(whole.own, asked)], incidents);
+}
+
+function isAnyCutOff(asked: readonly (string | undefined)[], incidents: readonly Incident[]): boolean {
   return incidents
     .flatMap(({ symptoms }) => symptoms)
     .some(
