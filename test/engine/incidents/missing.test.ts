@@ -151,7 +151,7 @@ describe("two failed servers of five", () => {
 
   it("aren't replaced by a server that had gone before them, and returns", () => {
     const view = fra(`${SERVERS} fra-s4 fra-s5:failed fra-s6:left`);
-    const servers = view.servers?.map((each) => ({
+    const servers = (view.servers ?? []).map((each) => ({
       ...each,
       size: 5,
       running: 4,
