@@ -199,7 +199,7 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   if (isPeering(known) || isPeering(next)) return isSame(known, next);
   // A watcher that has had no answer since its start doesn't know whose address it asks.
   if (known.kind === "silent" && next.kind === "silent" && whereIs(next.subject).length === 0) return true;
-  if (known.topic === "blind") return isSame(known, next) || isOneSource(known.subject, next.subject);
+  if (known.topic === "blind") return isSame(known, next) || isOneSource(known, next);
   if (known.topic === "merge") return isOneMerge(known, next);
 
   const { check } = PROBLEMS[known.kind];
@@ -214,8 +214,11 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   return shareNames(known, next) || isSame(known, next);
 }
 
-function isOneSource(a: Subject, b: Subject): boolean {
-  return a.kind === "source" && b.kind === "source" && a.address === b.address;
+/** The servers' health is read through one address at a time, and a restart may change which of the spares that is. */
+function isOneSource(known: Symptom, next: Symptom): boolean {
+  const [a, b] = [known.subject, next.subject];
+  if (a.kind !== "source" || b.kind !== "source") return false;
+  return a.address === b.address || [known, next].every(({ harms }) => harms.join() === "unread/raft");
 }
 
 /**

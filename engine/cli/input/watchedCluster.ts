@@ -15,7 +15,9 @@ import { isProvenApiOf, isServerHost, productThatMayNeedTls } from "../../observ
 import { Memory } from "../../observe/monitor/memory.ts";
 import { Monitor, type MonitorHost } from "../../observe/monitor/monitor.ts";
 import { storeInRam } from "../../observe/monitor/store.ts";
-import { isAnswering } from "../../view/members/poolFacts.ts";
+import { isApiOf } from "../../view/cluster/sameCluster.ts";
+import { isAnswering, isTokenRefused } from "../../view/members/poolFacts.ts";
+import type { ClusterId } from "../../view/pool/clusterIds.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { Condition } from "../../view/report/background.ts";
 import type { AttachRequest, PoolMemory, Way } from "../../view/requests/poolProtocol.ts";
@@ -172,7 +174,17 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   }
 
   failedReadersOf(named: LocalSession): Pick<LocalSession, "pool" | "problem">[] {
-    return this.failedSpares.filter(({ guest }) => guest === named);
+    const refusing = this.spares.flatMap(({ pool, view }) => {
+      const problem = view?.reporters[0]?.problem;
+      return isTokenRefused(problem) && view && named.view && isApiOf(named.view, view)
+        ? { pool, problem }
+        : [];
+    });
+    return [...this.failedSpares.filter(({ guest }) => guest === named), ...refusing];
+  }
+
+  get savedId(): ClusterId | undefined {
+    return this.access.named?.clusterId;
   }
 
   get requiresWan(): boolean {
@@ -267,7 +279,9 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   }
 
   private start(pool: PoolAddress, given: AttachRequest, options: WatchOptions = {}): LocalSession {
-    const request = { ...given, memory: this.memoryToStart(given, pool.id) };
+    const knownId =
+      this.monitor.memory.clusters.knownAt([pool.id, ...this.waysOf(pool.id)])?.id ?? this.savedId;
+    const request = { ...given, memory: this.memoryToStart(given, pool.id), knownId };
     const session = new LocalSession(pool, request, options.attach ?? attachAnywhere, options.keepsTrying);
     session.onChange = () => this.renewSoon();
     if (this.state?.isWatcher === true)

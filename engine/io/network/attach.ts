@@ -47,7 +47,7 @@ import {
   refusalToJoin,
   type JoinIdentity,
 } from "../../observe/client/connection/admission.ts";
-import { isRefusal, tokenWithheld } from "../../observe/client/connection/apiProblems.ts";
+import { isRefusal, tokenWithheld, withChangedId } from "../../observe/client/connection/apiProblems.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/connection/problems.ts";
 import { isRemembered } from "../../observe/client/connection/poolMemory.ts";
@@ -68,6 +68,7 @@ import {
   type PoolProblem,
   type PoolView,
 } from "../../view/pool/poolView.ts";
+import { idsIn } from "../../view/pool/clusterIds.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 
@@ -329,7 +330,9 @@ async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Re
   const isUseful = raftAnswers.some(
     ({ leader, proof }) => leader === "" || proof?.outcome === "broken" || watch === "besideGossip",
   );
-  return unlessFailed(pool, isUseful ? undefined : problem);
+  // Nomad's IDs change by themselves, as its keys are rotated.
+  const shownId = request.kind === "nomad" ? undefined : idsIn(raftAnswers)?.own;
+  return unlessFailed(pool, isUseful ? undefined : withChangedId(problem, request.knownId, shownId));
 }
 
 async function unlessFailed<Pool extends PoolSource>(

@@ -7,7 +7,7 @@
  * `makeReport` also uses this file to combine a health check with the "watched" pools, which Lanekeeper reads continuously.
  * For example, the pings say that UDP is blocked at web-7 in fra, and the watched WAN pool adds that ams is cut off.
  */
-import { hasNature, isDoubt } from "../../view/kinds/problemKinds.ts";
+import { hasNature, isDoubt, isKind } from "../../view/kinds/problemKinds.ts";
 import type { Examined } from "../../view/report/inputs.ts";
 import { namesIn, type Survey } from "../../view/cluster/survey.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
@@ -24,15 +24,15 @@ export function gatherExamined({ findings, survey, gaps }: Examined): Gathered {
 
 /**
  * Combines a health check of the cluster's main pool (`own`) with the reasons from the watched pools. The check replaces
- * what was read from that pool by gossip, which is older. Kept are accidental merges of two pools, servers missing from the
- * WAN pool (`offWan`), and all that an HTTP API has said.
+ * what was read from that pool by gossip, which is older. Kept are accidental merges of two pools, replaced data, servers
+ * missing from the WAN pool (`offWan`), and all that an HTTP API has said.
  */
 export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: WholeCluster): Gathered {
   const isReplaced = (reason: Reason): boolean =>
     reason.pool === own &&
     own.info.attach !== "api" &&
     !hasNature(reason, "merge") &&
-    reason.kind !== "offWan";
+    !isKind(reason, "offWan", "replacedData");
   return {
     reasons: [
       ...pinged.reasons.map((reason): Reason => ({ ...reason, pool: own, isPinged: true })),

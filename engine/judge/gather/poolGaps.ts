@@ -18,7 +18,14 @@ import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
 import { durationText } from "../../view/text/formatting.ts";
 import { unansweredQuestion } from "../../view/separation/declaredPools.ts";
-import { exceededLimit, isRaftOnly, lastAnswerMs, mayLackMembers } from "../../view/members/poolFacts.ts";
+import {
+  exceededLimit,
+  isRaftOnly,
+  isTokenRefused,
+  lastAnswerMs,
+  mayLackMembers,
+  unreadLabel,
+} from "../../view/members/poolFacts.ts";
 import type { Effect } from "../../view/kinds/reportParts.ts";
 import { isApiOf } from "../../view/cluster/sameCluster.ts";
 import { isLeaderRead } from "../../view/pool/raft.ts";
@@ -48,9 +55,7 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
   const hasListByGossip = cluster.pools.some(
     (other) => !other.isStale && other.view.info.attach !== "api" && isApiOf(other.view, view),
   );
-  // The members are already read by gossip. An API that has never listed any was added only for Raft, so nothing is
-  // missing.
-  if (hasListByGossip && isRaftOnly(view) && view.count === 0) return;
+  if (hasListByGossip && isGivenForRaft(view)) return;
   if (hasListByGossip && pool.isStale && hasRaft(view.info.kind)) {
     yield lostApi(pool);
     return;
@@ -99,6 +104,15 @@ function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
     yield { kind: "gap", sentence: msg`No member is alive.` };
 }
 
+/**
+ * A URL without a token can still say who leads, so beside a gossip address nothing is missing. With a token, the user
+ * expects all that the token reads.
+ */
+function isGivenForRaft(view: PoolView): boolean {
+  const problem = view.reporters[0]?.problem;
+  return isRaftOnly(view) && view.count === 0 && problem?.kind === "forbidden" && !isTokenRefused(problem);
+}
+
 /** For a client that lists no server, not even a failed one, and whose API confirms that it knows none. */
 function withoutServers(view: PoolView): Reason {
   return {
@@ -129,11 +143,12 @@ export const NO_ANSWER = msg`No member answers, so this is the last known state.
 
 /** The reason for when nothing answers any more, so that the report has only the last known state. */
 export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
+  const cause = causeOf(view);
   return {
     kind: "silent",
     sentence: (isFailing ? undefined : whyNoList(view)) ?? NO_ANSWER,
-    label: msg`no answer for ${durationText(nowMs - lastAnswerMs(view))}`,
-    cause: causeOf(view),
+    ...(!isTokenRefused(cause) && { label: msg`no answer for ${durationText(nowMs - lastAnswerMs(view))}` }),
+    cause,
   };
 }
 
@@ -141,7 +156,8 @@ export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
 function unheard(pool: ClusterPool): Reason {
   const { view } = pool;
   const sentence = (isSilent(pool) ? undefined : whyNoList(view)) ?? unheardSentence(view);
-  return { kind: "unheard", sentence, label: msg`no answer from ${view.info.name}`, cause: causeOf(view) };
+  const cause = causeOf(view);
+  return { kind: "unheard", sentence, label: unreadLabel(view.info.name, cause), cause };
 }
 
 /** Whether this is a source of Consul or Nomad, and one of the same kind, datacenter and type of pool still answers. */
@@ -174,12 +190,17 @@ function lostApi(pool: ClusterPool): Reason {
   const { view } = pool;
   const { address = view.info.name, member, problem } = view.reporters[0] ?? {};
   const isGone = problem?.kind === "noListener" || problem?.kind === "unreachable";
+  const advice = isGone
+    ? msg`Check that agent. If it was replaced, give Lanekeeper the URL of another.`
+    : problem?.advice;
   const lost = {
     ...unheard(pool),
-    sentence: msg`The servers' health is no longer read from ${address}.`,
-    ...(isGone && {
-      step: [{ text: msg`Check that agent. If it was replaced, give Lanekeeper the URL of another.` }],
-    }),
+    sentence:
+      view.count === 0
+        ? msg`The servers' health isn't read from ${address}.`
+        : msg`The servers' health is no longer read from ${address}.`,
+    // Without a leader, the advice would be to add the gossip address that is read already.
+    step: [{ text: (problem?.cause !== "noLeader" && advice) || msg`Check that agent.` }],
   };
   if (!isRaftOnly(view)) return { ...lost, effect: { check: "leader", status: "unchecked" } };
 

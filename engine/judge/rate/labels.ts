@@ -9,7 +9,7 @@
  */
 import { msg, series, type Message } from "../../base/message.ts";
 import { titleOf } from "../../view/kinds/findingKinds.ts";
-import { mergedSides } from "../../view/members/poolFacts.ts";
+import { isTokenRefused, mergedSides } from "../../view/members/poolFacts.ts";
 import { mergeLabel, NAMED_MAX } from "../../view/text/formatting.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { isOrWasMerge, type Problem } from "../../view/report/report.ts";
@@ -35,7 +35,8 @@ const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message, count: number)
 };
 
 export function labelOf(problem: Unlabeled): Message {
-  const { kind, finding, live, names } = problem;
+  const { kind, finding, live, names, cause } = problem;
+  if (kind === "silent" && isTokenRefused(cause)) return msg`token refused`;
   if (finding === undefined)
     return LABELS[kind]?.(series(names, NAMED_MAX), names.length) ?? msg`not fully checked`;
 

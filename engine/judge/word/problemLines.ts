@@ -24,11 +24,16 @@ import { trouble } from "./troubleWords.ts";
 const LINES_MAX = 3;
 const ERROR_LINES_MAX = 7;
 
+/** Beside sources that answer, nothing else would say why one doesn't. */
+function withCause({ kind, sentence, cause }: Problem): Message {
+  return kind === "unheard" && cause ? joinMessages([sentence, cause.message]) : sentence;
+}
+
 /** `sides` are the names of two pools that have merged. If the input `isPasted`, a merge says what in it shows that. */
 export function withProblemLines(report: Report, sides: readonly string[], isPasted: boolean): Report {
   const { problems, headline, survey } = report;
   const lineOf = (problem: Problem): Message =>
-    isPlain(problem, survey, isPasted) ? trouble(problem, survey, sides) : problem.sentence;
+    isPlain(problem, survey, isPasted) ? trouble(problem, survey, sides) : withCause(problem);
   const isUnsaid = (problem: Problem): boolean =>
     !isInMembersRow(problem, problems) &&
     !textOf(headline).includes(textOf(withoutTechnical(lineOf(problem))).replace(/\.$/, ""));

@@ -2,10 +2,10 @@
 import { withPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
-import { changeOf, type Surprise } from "../../view/pool/clusterIds.ts";
+import { changeOf, idsIn, type Surprise } from "../../view/pool/clusterIds.ts";
 import type { Background } from "../../view/report/background.ts";
 import { asOnePool, withoutMeant } from "../../view/separation/declaredPools.ts";
-import { isByGossip } from "../../view/members/poolFacts.ts";
+import { isByGossip, isTokenRefused } from "../../view/members/poolFacts.ts";
 import type { PoolTitle } from "../../incidents/poolStatus.ts";
 import type { LiveReadings } from "../../view/report/inputs.ts";
 import {
@@ -102,7 +102,11 @@ export class ClusterWatch<Own extends Session> {
     const readings = readingsOf(this.sourceOf(main, group), [
       ...parts.map((session) => this.sourceOf(session, group)),
       ...sessions.flatMap((session) => this.federatedPools.missingSourcesOf(session)),
-      ...failedReaders.map((reader): ClusterSource => ({ ...reader, state: "failed", check: "leader" })),
+      ...failedReaders.map((reader): ClusterSource => ({
+        ...reader,
+        state: "failed",
+        check: isTokenRefused(reader.problem) ? "servers" : "leader",
+      })),
     ]);
     const gaps = [...(readings.gaps ?? []), ...strangers.map((session) => inAnotherCluster(session, main))];
     const background = this.past.backgroundOf?.(namedIn(group));
@@ -174,13 +178,42 @@ export class ClusterWatch<Own extends Session> {
     return accepted.length === 0 ? surprises : clusters.compare(seen);
   }
 
-  private seenOf({ pool, view, role, meant }: Own): SeenPool | undefined {
+  /**
+   * An API that has refused the token from the start still shows its ID, and a guest has the members that go with it.
+   * They are compared in the API's name, since that is how the cluster is remembered.
+   */
+  private withRefusingApi(session: Own): Pick<Session, "pool" | "view" | "role" | "meant"> {
+    const { view, role, meant } = session;
+    if (view === undefined || !isByGossip(view)) return session;
+
+    for (const { pool, view: api } of this.host.list()) {
+      if (
+        api?.count !== 0 ||
+        !isTokenRefused(api.reporters[0]?.problem) ||
+        !isReachedAlike(pool, session.pool)
+      )
+        continue;
+      const { answers: raftAnswers } = raftFor(view, [api]);
+      if (idsIn(raftAnswers) !== undefined)
+        return {
+          pool,
+          role,
+          meant,
+          view: { ...view, info: { ...view.info, kind: api.info.kind }, raftAnswers },
+        };
+    }
+    return session;
+  }
+
+  private seenOf(session: Own): SeenPool | undefined {
+    const { pool, view, role, meant } = this.withRefusingApi(session);
     if (view === undefined || role === "followed") return undefined;
     // Both clusters may be called "dc1 LAN", so the address is part of the name.
     const address = withPort(pool.host, pool.port);
     const isOwnName = !/ [LW]AN$/.test(pool.name) && !pool.name.includes(pool.host);
     return {
       poolId: pool.id,
+      savedId: isNamed(pool) ? this.host.savedId : undefined,
       view: this.host.isOnePool === true ? asOnePool(view) : { ...view, ...withoutMeant(view, meant) },
       nameFor: (datacenter) => (isOwnName ? pool.name : t`${datacenter} at ${address}`),
     };

@@ -37,6 +37,8 @@ export interface SeenPool {
   readonly poolId: string;
   readonly view: PoolView;
   readonly nameFor: (datacenter: string) => string;
+  /** The ID to expect if nothing is remembered yet. */
+  readonly savedId?: ClusterId | undefined;
 }
 
 /** The running members of one datacenter or region in a pool, and its ID if that has just been read. */
@@ -68,11 +70,13 @@ export class KnownClusters {
   /** Remembers what the pool shows, unless that is in doubt, and returns how it differs from what was remembered. */
   compare(pool: SeenPool): readonly Surprise[] {
     const { view } = pool;
+    // Nomad may have rotated its keys since they were saved.
+    const savedId = view.info.kind === "consul" ? pool.savedId : undefined;
     const mayLearn = isAnswering(view) && !view.findings.some(hasTwoSides);
 
     return seenIn(pool).flatMap((seen) => {
       if (seen.id !== undefined) this.lastRead.set(keyOf(seen), seen);
-      if (mayLearn) this.learn(seen);
+      if (mayLearn) this.learn(seen, savedId);
       const surprise = this.surpriseOf(seen);
       if (surprise?.changed) this.ruleOutRotation(seen);
       return surprise ?? [];
@@ -114,7 +118,7 @@ export class KnownClusters {
     this.save(this.known);
   }
 
-  private learn(seen: CurrentCluster): void {
+  private learn(seen: CurrentCluster, savedId: ClusterId | undefined): void {
     const { id, poolId, keysIndex } = seen;
     if (id === undefined || seen.servers.length === 0) return;
 
@@ -122,7 +126,7 @@ export class KnownClusters {
     if (own === undefined) {
       const elsewhere = this.inPlace(seen).filter((each) => !isSameId(each.id, id));
       const clients = seen.clients.filter((nodeId) => !elsewhere.some((each) => has(each, nodeId)));
-      return this.put(withMembers(emptyCluster(seen, id), { ...seen, clients }), seen);
+      return this.put(withMembers(emptyCluster(seen, savedId ?? id), { ...seen, clients }), seen);
     }
 
     const isNews =

@@ -4,6 +4,7 @@ import { formatVia, type Via } from "../../base/via.ts";
 import type { ApiAccess, PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { MeantPool } from "../../view/separation/declaredPools.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
+import type { ClusterId } from "../../view/pool/clusterIds.ts";
 import type {
   FindingRow,
   PoolInfo,
@@ -82,6 +83,8 @@ export interface SessionHost<Own extends Session> {
   readonly isOnePool?: boolean;
   /** Whether the addresses were typed in one command, or even as one cluster. In the editor, they are unrelated. */
   readonly namedAs?: "oneCommand" | "oneCluster";
+  /** The ID in the entry of a named cluster. It counts until another is remembered. */
+  readonly savedId?: ClusterId | undefined;
   /** The APIs that should have been `raftReaders` for this pool, but have failed. */
   failedReadersOf?(named: Own): readonly Pick<Session, "pool" | "problem">[];
   /** Starts a session that isn't listed yet, with the secrets of the named pool. */

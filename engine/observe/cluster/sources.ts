@@ -5,6 +5,7 @@ import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { joinIfReplaced } from "../../diagnose/steps/identitySteps.ts";
 import { adviceWithFlags } from "../../view/text/commandWords.ts";
 import { refusedIn } from "../../view/members/namedPeers.ts";
+import { unreadLabel } from "../../view/members/poolFacts.ts";
 import type { Gap, LiveReadings } from "../../view/report/inputs.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
@@ -81,7 +82,7 @@ function gapOf(source: UnreadSource, cluster: WholeCluster): Gap {
     ...(problem && isTransient(problem) && { named: { host: pool.host, port: pool.port } }),
     ...(refuses && { named: { host: pool.host, port: pool.port }, refuses }),
     sentence: problem === undefined ? msg`${name} isn't read.` : msg`${name} isn't read: ${problem.message}`,
-    label: msg`no answer from ${isWanAlong(pool) ? msg`the WAN pool` : name}`,
+    label: unreadLabel(isWanAlong(pool) ? msg`the WAN pool` : name, problem),
     step: advice === "" ? undefined : [{ text: advice }],
   };
 }

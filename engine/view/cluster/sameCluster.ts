@@ -128,7 +128,8 @@ export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
     const agent = agentIn(view, api);
     if (agent?.tags["id"] === undefined) continue;
     // Without a member list, the API's answers about Raft count even if its own agent is gone.
-    if (isRaftOnly(api) && isApiOf(view, api)) answers.push(...(api.raftAnswers ?? []));
+    if (isRaftOnly(api) && isApiOf(view, api))
+      answers.push(...(api.raftAnswers ?? []).map((answer) => placedIn(agent.datacenter, answer)));
     if (!isActive(agent.state) || !isAnswering(api)) continue;
 
     // Keep only the Raft configurations that are at least as new as the API's latest member list.
@@ -137,6 +138,11 @@ export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
     answers.push(...(api.raftAnswers ?? []));
   }
   return { configurations, answers };
+}
+
+/** An API that has never given a member list doesn't say whose ID it shows. */
+function placedIn(cluster: string, answer: RaftAnswer): RaftAnswer {
+  return answer.ids?.cluster === "" ? { ...answer, ids: { ...answer.ids, cluster } } : answer;
 }
 
 /**

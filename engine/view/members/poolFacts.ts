@@ -5,6 +5,7 @@
  * A "reporter" is a member or API that we asked for its member list. A "finding" is a conclusion of the diagnosis. A
  * "merge" means that two pools which should be separate have joined.
  */
+import { msg, type Message } from "../../base/message.ts";
 import { isMissed, ownDatacenter } from "./datacenters.ts";
 import { isMerge } from "../kinds/findingKinds.ts";
 import { isDown, isGone } from "./memberStates.ts";
@@ -75,6 +76,17 @@ export function isOnlyInCatalog({ info, reporters }: PoolView, id: MemberId): bo
 /** Whether the API gives no member list, while servers still say who leads. */
 export function isRaftOnly({ problems }: Pick<PoolView, "problems">): boolean {
   return problems.some(({ kind }) => kind === "raftOnly");
+}
+
+/** Whether the token doesn't exist, has expired, or may not read the members. */
+export function isTokenRefused(problem: PoolProblem | undefined): boolean {
+  return problem?.cause === "unknownToken" || problem?.cause === "tokenRefused";
+}
+
+/** Names the trouble of a source that isn't read, for a list of incidents. */
+export function unreadLabel(source: Message, problem: PoolProblem | undefined): Message {
+  if (isTokenRefused(problem)) return msg`token refused by ${source}`;
+  return problem?.kind === "tls" ? msg`TLS failure with ${source}` : msg`no answer from ${source}`;
 }
 
 /** The members that are alive, but had failed a short while ago. */

@@ -261,6 +261,7 @@ export interface PoolProblem {
    * - `noServers`: the agent says that it knows no server.
    * - `noLeader`: the agent knows no leader, and so can't check a token.
    * - `unknownToken`: the token doesn't exist, or the server that looked it up has only just started.
+   * - `tokenRefused`: the agent gives no member list for the token that we sent.
    * - `withheld`: we chose not to send a secret to this address.
    */
   readonly cause?:
@@ -271,6 +272,7 @@ export interface PoolProblem {
     | "noServers"
     | "noLeader"
     | "unknownToken"
+    | "tokenRefused"
     | "withheld";
   /** The API that got no secret because it didn't prove to be of the secret's cluster. A terminal adds the command. */
   readonly unprovedApi?: { readonly url: string; readonly isHomeUnread: boolean };

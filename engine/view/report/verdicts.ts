@@ -132,7 +132,10 @@ export function toCheckVerdict(report: Report, failOn?: "error" | "warning"): Ch
   // The user lets warnings pass, but they may hide that something wasn't read.
   const hasFailed =
     hasProblem(report, "election") || survey.servers.some(({ failure }) => failure !== undefined);
-  return unproved.length > 0 || hasFailed ? "unknown" : "healthy";
+  const isSourceLost = report.problems.some(
+    (each) => each.status === "unchecked" && ["unheard", "unreached"].includes(each.kind),
+  );
+  return unproved.length > 0 || hasFailed || isSourceLost ? "unknown" : "healthy";
 }
 
 export const OBSERVE_CODES = { healthy: 0, unread: 1, merged: 3, problem: 4, unknown: 5 } as const;

@@ -210,6 +210,8 @@ export interface AttachRequest {
   readonly poolId: string;
   /** Shown name, such as "dc1 LAN". */
   readonly poolName: string;
+  /** The ID that its cluster is supposed to have. If the token is refused, another ID says why. */
+  readonly knownId?: ClusterId | undefined;
   readonly kind: PoolKind;
   readonly plane: Plane;
   readonly environment: PoolInfo["environment"];

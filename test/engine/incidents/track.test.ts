@@ -2,10 +2,21 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { inherit, startTracking } from "../../../engine/incidents/track.ts";
 import { incidentSentence, stepOf } from "../../../engine/incidents/words.ts";
+import {
+  allHidden,
+  apiFailure,
+  httpRefusal,
+  raftOnly,
+} from "../../../engine/observe/client/connection/apiProblems.ts";
 import { outcomeOf } from "../../../engine/view/report/verdicts.ts";
 import { shareOf, type Report } from "../../../engine/view/report/report.ts";
 import type { ServerSummary } from "../../../engine/view/pool/raft.ts";
-import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts";
+import {
+  memberRow,
+  type FindingRow,
+  type PoolProblem,
+  type PoolView,
+} from "../../../engine/view/pool/poolView.ts";
 import { askedAt, poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { reportOn } from "../view/judged.ts";
 import { Playback } from "./playback.ts";
@@ -340,6 +351,53 @@ describe("a watch that loses its API", () => {
 
   it("pages once for sources that it loses together, in the same way", () => {
     expect(play(reportOn(FRA, silent(api), silent(AMS)))).toEqual(["opened changed"]);
+  });
+});
+
+describe("beside gossip, an API that has never given its members", () => {
+  const URL = "https://10.1.0.1:8501";
+  const refusing = (view: PoolView, address: string, problem: PoolProblem): PoolView => ({
+    ...view,
+    problems: [raftOnly(address)],
+    reporters: view.reporters.map((each) => ({ ...each, address, problem })),
+  });
+  const atStart = (problem: PoolProblem): Report => {
+    const { ip, address } = memberRow(FRA, 0);
+    const empty = { ...askedAt(FRA, "fra-s1", "api"), count: 0 };
+    const api = refusing(empty, URL, problem);
+    return reportOn(led(FRA), {
+      ...api,
+      reporters: api.reporters.map((each) => ({ ...each, member: undefined })),
+      raftAnswers: [{ from: URL, leader: address, peers: [], apiHost: ip }],
+    });
+  };
+  const DELETED = httpRefusal(URL, "/v1/agent/members", 403, "ACL not found");
+
+  it.each([
+    ["token refused by", DELETED],
+    ["no answer from", apiFailure(URL, "timeout", "")],
+  ])("is a problem with its cause and advice: %s", (label, problem) => {
+    const { problems, detail, step } = atStart(problem);
+    expect(problems.map((each) => [each.status, textOf(each.label)])).toEqual([
+      ["unchecked", `${label} ${FRA.info.name}`],
+    ]);
+    expect(textOf(detail)).toContain(textOf(problem.message));
+    expect(step[0]?.text).toEqual(problem.advice);
+  });
+
+  it("is no problem if it was given no token", () => {
+    expect(atStart(allHidden(URL)).problems).toEqual([]);
+  });
+
+  it.each([URL, "https://10.1.0.2:8501"])("neither ends nor repeats the page about %s", (address) => {
+    const api = askedAt(led(FRA), "fra-s1", "api");
+    const playback = new Playback();
+    const kinds = (report: Report) => playback.see(report, 600).map(({ kind }) => kind);
+    expect(kinds(reportOn(FRA, refusing(api, address, DELETED)))).toEqual(["opened"]);
+
+    playback.tracking = inherit(startTracking("watch"), playback.tracking.open);
+    expect(kinds(atStart(DELETED))).toEqual(["changed"]);
+    expect(kinds(reportOn(led(FRA), api))).toEqual(["ended"]);
   });
 });
 

@@ -58,7 +58,7 @@ export async function findSpares({ answers, login }: Draft, options: PoolAccess)
   if (problem !== undefined && !needsKey && (options.keyFile !== undefined || isAboutKey(problem)))
     warn(`note: no gossip address was saved. ${problemText(problem)}`);
 
-  const clusterId = urls.length > 1 ? idsIn(view.raftAnswers)?.own : undefined;
+  const clusterId = idsIn(view.raftAnswers)?.own;
   return { entry: { addresses: [...urls, ...gossip], ...(clusterId && { clusterId }) }, needsKey };
 }
 

@@ -25,7 +25,7 @@ export interface ClusterEntry extends Partial<
 > {
   /** The first URL and the first gossip address are read. The others are their spares. */
   readonly addresses?: readonly string[];
-  /** What a spare must show to get the token while the first URL is down. */
+  /** What a spare must show to get the token. In Consul, another ID at the first URL means replaced data. */
   readonly clusterId?: ClusterId;
 }
 

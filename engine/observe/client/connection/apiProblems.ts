@@ -6,6 +6,7 @@ import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/prod
 import { LISTED_MEMBERS_MAX } from "../../../protocol/products/agentJson.ts";
 import { wholeText } from "../../../view/text/formatting.ts";
 import type { PathFault } from "../../../view/kinds/kindRow.ts";
+import { isSameId, shortId, type ClusterId } from "../../../view/pool/clusterIds.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import {
   asksForToken,
@@ -420,6 +421,20 @@ export function refusedWithoutLeader(
           msg`For the members, add the gossip address of one, which needs no token.`,
         );
   return { ...refused, cause: "noLeader" };
+}
+
+/** Adds to a refusal that the cluster has another ID than it should. Tokens are part of its data. */
+export function withChangedId(
+  refusal: PoolProblem,
+  known: ClusterId | undefined,
+  shown: ClusterId | undefined,
+): PoolProblem {
+  if (known === undefined || shown === undefined || isSameId(known, shown)) return refusal;
+  return {
+    ...refusal,
+    message: msg`${refusal.message} The cluster's data was replaced or rebuilt: its ID was ${shortId(known)}, and is now ${shortId(shown)}.`,
+    advice: msg`If you didn't plan that, copy Raft's folder on every server, now: the next snapshot can delete the old data. Then give a token that exists.`,
+  };
 }
 
 /** A Serf agent's RPC refused a command. Source: serf ipc.go. */

@@ -64,9 +64,13 @@ export class ClusterIdReader {
     return this.listed && this.readConfirmed(this.listed, servers);
   }
 
-  /** Asks only the agent. A cluster that another has overwritten has that one's tokens too, so it refuses us its list. */
-  async readWithoutList(now: Instant): Promise<IdReading | undefined> {
-    return this.listed && this.readConfirmed({ ...this.listed, now }, []);
+  /**
+   * Asks only the agent. A cluster whose data was replaced has lost our token too, so it refuses us its list. If it always
+   * has, the reading names no datacenter.
+   */
+  async readWithoutList(now: Instant, isTokenRefused = false): Promise<IdReading | undefined> {
+    const round = this.listed ?? (isTokenRefused ? { self: undefined, cluster: "" } : undefined);
+    return round && this.readConfirmed({ ...round, now }, []);
   }
 
   private async readConfirmed(

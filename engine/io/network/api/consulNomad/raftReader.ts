@@ -35,6 +35,7 @@ import { agentFacts } from "../../../../protocol/products/agentFacts.ts";
 import type { ClusterHealth } from "../../../../protocol/products/agentJson.ts";
 import type { RaftStatus } from "../../../../protocol/products/statusCalls.ts";
 import type { ListedMember } from "../../../../protocol/serf/tags.ts";
+import { isTokenRefused } from "../../../../view/members/poolFacts.ts";
 import type { FederatedDatacenter } from "../../../../view/pool/otherDatacenters.ts";
 import type { LeaderProof, PeerHealth } from "../../../../view/pool/raft.ts";
 import type { PoolProblem, RaftPeer } from "../../../../view/pool/poolView.ts";
@@ -257,7 +258,7 @@ export class RaftReader {
       whyNoList: isAgentUp && !answer.ok ? serversUnreached(this.http.url) : whyNoList,
       status,
       proof,
-      ids: answer.ok ? await this.ids?.readWithoutList(now) : undefined,
+      ids: answer.ok ? await this.ids?.readWithoutList(now, isTokenRefused(whyNoList)) : undefined,
       health: this.unhealthy,
       isUndecided: isAgentUp && this.ownLeader.path.isUndecided,
       otherReports,
@@ -347,10 +348,13 @@ export class RaftReader {
    */
   private causeOf(failure: PoolProblem, status: Answer<RaftStatus>): PoolProblem {
     if (failure.kind !== "forbidden" && failure.kind !== "timeout") return failure;
-    if (!status.ok) return status.error.kind === "stalled" ? status.error : failure;
+    if (!status.ok && status.error.kind === "stalled") return status.error;
+    if (status.ok && status.value.leader === "")
+      return refusedWithoutLeader(this.http.url, failure, status.value.peers);
 
-    const { leader, peers } = status.value;
-    return leader === "" ? refusedWithoutLeader(this.http.url, failure, peers) : failure;
+    return failure.kind === "forbidden" && this.http.hasToken
+      ? { cause: "tokenRefused", ...failure }
+      : failure;
   }
 
   /** Reads Raft's configuration, and each server's health from Autopilot. */

@@ -88,6 +88,19 @@ it("reads a spare when the first address is dead, and gives the token to none of
   expect(exact.err).toMatch(/uses no spare[^]*Give the URL of the server that you want to stop/);
 });
 
+it("says that the data was replaced if the ID isn't the entry's, also if the token has gone with it", async () => {
+  save(entry("prod", urls[0]));
+  fra.meshId = "cccccccc-2222-3333-4444-555555555555.consul";
+  const replaced = expect.stringContaining("its ID was aaaaaaaa, and is now cccccccc") as string;
+  expect(await run("lanekeeper check-pool prod")).toMatchObject({ code: 1, out: replaced });
+
+  fra.refused = /agent|operator/;
+  expect(await run("lanekeeper check-pool prod")).toMatchObject({ code: 2, err: replaced });
+
+  fra.refused = undefined;
+  expect(await run("lanekeeper connect prod --yes && lanekeeper check-pool prod")).toMatchObject({ code: 0 });
+});
+
 it("prints one row for each name, and takes two names for one pool as a merge", async () => {
   save(`${entry("prod", urls[0])}bad:\n  token: x\n`);
   const { code, out } = await run("lanekeeper check-pool --all");
