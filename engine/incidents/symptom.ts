@@ -215,10 +215,9 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
 }
 
 /** The servers' health is read through one address at a time, and a restart may change which of the spares that is. */
-function isOneSource(known: Symptom, next: Symptom): boolean {
-  const [a, b] = [known.subject, next.subject];
+function isOneSource({ subject: a, harms }: Symptom, { subject: b, harms: next }: Symptom): boolean {
   if (a.kind !== "source" || b.kind !== "source") return false;
-  return a.address === b.address || [known, next].every(({ harms }) => harms.join() === "unread/raft");
+  return a.address === b.address || [harms, next].every((each) => each.join() === "unread/raft");
 }
 
 /**
