@@ -24,9 +24,14 @@ export function ipOf(address: string): string {
   return address.replace(PORT, "").replace(/^\[|\]$/g, "");
 }
 
+/** A host as it stands before a port: an IPv6 address is in brackets. */
+export function inBrackets(host: string): string {
+  return host.includes(":") ? `[${host}]` : host;
+}
+
 /** `host:port`, with an IPv6 address in brackets. */
 export function withPort(host: string, port: number): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  return `${inBrackets(host)}:${port}`;
 }
 
 /** Whether the host is written as an IP address, and not as a name. */

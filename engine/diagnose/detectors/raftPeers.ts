@@ -1,4 +1,5 @@
 /** What Raft's peers show: servers of two pools in one configuration, peers that aren't members, or mixed IDs. */
+import { inBrackets } from "../../base/hostPort.ts";
 import { listed, msg } from "../../base/message.ts";
 import type { RaftPeer } from "../../view/pool/raft.ts";
 import { placeRaft } from "../census/raftBetween.ts";
@@ -91,7 +92,7 @@ export const strayRaftPeer: Detector = {
         ({ id, first, end }) =>
           end === undefined &&
           id === "raft-heartbeat-failed" &&
-          [" ", "="].some((before) => first.text.includes(`${before}${ip}:`)),
+          [" ", "="].some((before) => first.text.includes(`${before}${inBrackets(ip)}:`)),
       )?.first;
       if (call === undefined || present.some((member) => member.ip === ip)) continue;
 

@@ -1,4 +1,5 @@
 /** The rings of Loki, Tempo and Mimir in one form, whether gossip, a URL, Kubernetes or pasted text has shown them. */
+import { inBrackets } from "../../base/hostPort.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
@@ -199,5 +200,5 @@ function usualUrl(
   const { httpPort = "PORT", ingestersPage } = PRODUCTS[productNamed(system)];
   const { ip = "MEMBER" } = host ?? {};
   const page = ring.role === "ingester" ? (ingestersPage ?? PRODUCTS.mimir.ingestersPage) : ring.pages[0];
-  return `http://${ip.includes(":") ? `[${ip}]` : ip}:${httpPort}${page ?? ""}`;
+  return `http://${inBrackets(ip)}:${httpPort}${page ?? ""}`;
 }

@@ -3,6 +3,7 @@
  * show an observer. In a log that has them, its joins and failures are routine, and it is no member.
  */
 import { copyText } from "../../../base/collections.ts";
+import { inBrackets } from "../../../base/hostPort.ts";
 import type { Line } from "../text/line.ts";
 import { readMessage, type ParsedMessage } from "./logMessage.ts";
 
@@ -42,7 +43,7 @@ export class ObserversInLog {
         const line = readMessage(text);
         if (line.facts[0]?.kind !== "observerSeen") continue;
         const { member = "", ip = "", port = "" } = line.match?.names ?? {};
-        this.byName.set(copyText(member), { ip, endpoint: ` ${ip}:${port}: `, line });
+        this.byName.set(copyText(member), { ip, endpoint: ` ${inBrackets(ip)}:${port}: `, line });
       }
   }
 

@@ -4,6 +4,7 @@
  * list, and often each server's Raft configuration. `readingsView` makes the dashboard's table of when each was last read,
  * with counts such as 5 of 6 lists. `unreadAgents` finds the agents that have no recent reading.
  */
+import { inBrackets } from "../../../base/hostPort.ts";
 import { listPeers } from "../../../diagnose/model/checks.ts";
 import { either, textOf } from "../../../base/message.ts";
 import { agentProductOf, isWanPool, membersCommandOf } from "../../../base/products.ts";
@@ -26,7 +27,7 @@ export function unreadAgents(context: RunbookContext): Record<"withoutList" | "w
   const raft = raftSince(context, sinceMs);
   // Lists of Loki, Tempo, Mimir and Alertmanager carry no agent id, so match them by the address that they came from.
   const isRead = ({ id, ip }: CaseMember): boolean =>
-    lists.has(id) || (seen.rings ?? []).some(({ from }) => from.includes(`${ip}:`));
+    lists.has(id) || (seen.rings ?? []).some(({ from }) => from.includes(`${inBrackets(ip)}:`));
   return {
     withoutList: agentsToRead(journal).filter((agent) => !isRead(agent)),
     withoutRaft: raftServers(context).filter(({ id }) => !raft.has(id)),

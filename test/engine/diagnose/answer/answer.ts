@@ -20,10 +20,10 @@ export function answerTo(text: string): string {
   return verdict === "unknown" && censuses.some(({ question }) => question) ? "question" : verdict;
 }
 
-/** The name and the text of each log among the fixtures that has at most so many characters. */
-export function fixtureLogs(charsMax: number): (readonly [file: string, text: string])[] {
+/** The name and the text of each log, or file with another `ending`, among the fixtures that has at most so many characters. */
+export function fixtureLogs(charsMax: number, ending = ".log"): (readonly [file: string, text: string])[] {
   return readdirSync("test/fixtures", { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".log"))
+    .filter((file) => file.endsWith(ending))
     .map((file) => [file, readFileSync(`test/fixtures/${file}`, "utf8")] as const)
     .filter(([, text]) => text.length <= charsMax);
 }

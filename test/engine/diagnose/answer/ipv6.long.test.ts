@@ -38,11 +38,26 @@ it.each(EXAMPLES)("the example of $id", ({ example }) => {
   expect(answerTo(inIpv6(log))).toBe(answerTo(log));
 });
 
-// Longer addresses shift the columns of a table that is wrapped, so tables are left to the scenes on real agents.
-const LOGS = fixtureLogs(8_000).filter(([, text]) => inIpv6(text) !== text);
+// Longer addresses would make the lines of a wrapped table longer than its screen.
+const TEXTS = [...fixtureLogs(8_000), ...fixtureLogs(2_000, ".txt")].filter(
+  ([file, text]) => inIpv6(text) !== text && !file.includes("nomad-80-columns"),
+);
 
-it.each(LOGS)("%s", (_, text) => {
+it.each(TEXTS)("%s", (_, text) => {
   expect(answerTo(inIpv6(text))).toBe(answerTo(text));
+});
+
+it("a table that is wrapped at 80 columns", () => {
+  const table = (network: string): string => {
+    const width = network.length + 1;
+    const rows = [1, 2, 3].map(
+      (at) =>
+        `plan-${at}.global  ${network}${at}  4648  alive   ${at === 1 ? "true " : "false"}   3             1.7.5  uppsala     global`,
+    );
+    const header = `Name           ${"Address".padEnd(width)}  Port  Status  Leader  Raft Version  Build  Datacenter  Region`;
+    return [header, ...rows].map((line) => `${line.slice(0, 80).trimEnd()}\n${line.slice(80)}\n`).join("");
+  };
+  expect([table("10.50.1.2"), table("fd10:f:a50:a1::2")].map(answerTo)).toEqual(["apart", "apart"]);
 });
 
 it.each(["2001:db8:xxxx::1", "[fd00::1", "fd00:::1", "fe80::1%eth0", "::ffff:10.1.0.1"])(
