@@ -71,6 +71,8 @@ const QUIET_MS = 300_000;
 const PERIOD_MAX_MS = 3_600_000;
 /** The longest that Raft waits for a leader, or between two calls to a peer, ms. */
 const ELECTION_MS = 20_000;
+/** Autopilot learns of a new leader within this time, and fails until then, ms. Source: raft-autopilot reconcile.go. */
+const TAKE_OVER_MS = 3_000;
 /** How many of the following runs are searched for an ending. */
 const LATER_RUNS_MAX = 50;
 
@@ -226,6 +228,8 @@ export class LogHistory {
         return !isDown && !this.shows(seen, "won") && this.hasEnded("election", seen);
       case "warmUp":
         return seen.count < REPEATED_MIN && (this.shows(seen, "elected") || this.shows(seen, "served"));
+      case "takeOver":
+        return isWhileTakingOver(seen);
       case "once":
         return (
           run.hasInfo &&
@@ -340,6 +344,7 @@ const WORDS: Readonly<Record<Ending, Message>> = {
   promotion: msg`that server became a voter`,
   otherLeader: msg`another server took the lead`,
   warmUp: msg`the servers were ready`,
+  takeOver: msg`the new leader had settled in`,
   once: msg`the agent went on without repeating it`,
   quiet: msg`the log went on for 5 minutes without it`,
   quietJoin: msg`the log went on for 5 minutes without it`,
@@ -453,6 +458,12 @@ function hasReturned(seen: Sighting): boolean {
 
 function isFailure(event: LoggedMemberEvent | undefined): boolean {
   return event?.kind === "memberFailed" || event?.kind === "memberForced";
+}
+
+/** Whether the last such line came in the first moments after this server won an election. */
+function isWhileTakingOver({ run, atMs = NaN }: Sighting): boolean {
+  const afterMs = atMs - (run.latest.get("won")?.get("")?.atMs ?? NaN);
+  return afterMs >= 0 && afterMs < TAKE_OVER_MS;
 }
 
 /** Whether Raft removed the peer after the line, or shortly before it: Raft calls a peer once more after removing it. */

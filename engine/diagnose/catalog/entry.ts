@@ -53,6 +53,7 @@ export type Ending =
   | "promotion"
   | "otherLeader"
   | "warmUp"
+  | "takeOver"
   | "once"
   | "quiet"
   | "quietJoin";

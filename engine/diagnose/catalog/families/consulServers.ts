@@ -298,6 +298,7 @@ export const CONSUL_SERVERS = family("Consul", [
     example: "Failed to reconcile current state with the desired state",
     weight: "watch",
     call: "raft",
+    endedBy: ["takeOver"],
     means:
       "The leader couldn't update Raft peers to match the servers that it sees: {reason|this line gives no reason}.",
     todo: "Nothing right after an election. If it repeats, check the Raft lines around it.",

@@ -185,3 +185,11 @@ it("prints the rows of a list below the words of a log, and no rows for a log al
   expect(both).toMatch(/^\[FAIL\] 1\.log: .*\n {2}1\.log, line \d+.*OK \] Members.*FAIL\] Network/s);
   expect(diagnosisText(diagnosisOf(log))).not.toContain("] Members");
 });
+
+it("takes Autopilot's failure for routine only in the first moments of a new leader", () => {
+  const log = captured("consul-1.21-recovered/prod-server-1.log", 107);
+  const failure = log.split("\n").at(-1) ?? "";
+  const isOpen = (text: string): boolean =>
+    diagnosisText(diagnosisOf(text)).includes("couldn't update Raft peers");
+  expect([log, `${log}\n${failure.replace(":10.", ":20.")}`].map(isOpen)).toEqual([false, true]);
+});
