@@ -1,18 +1,21 @@
 /** Members whose identity or address is wrong, on real agents. `UPDATE=1` captures the answers that CI replays. */
 import { writeFileSync } from "node:fs";
 import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { User } from "../promises/user.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { withCapture } from "../support/agents/captured.ts";
 import { serversAt } from "../support/agents/cluster.ts";
 import type { HttpAnswer } from "../support/agents/curl.ts";
-import { captureOf, IDENTITY_SCENES, type IdentityScene } from "../support/agents/identities.ts";
+import { captureOf, exitCodeOf, IDENTITY_SCENES, type IdentityScene } from "../support/agents/identities.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import type { AgentOptions } from "../support/agents/options.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 
 const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
+/** For so long, the pool gives a failed member's name to no other address. Source: consul config.go, DeadNodeReclaimTime. */
+const NAME_HELD_MS = 30_000;
 const user = new User();
 afterAll(() => user.leave());
 
@@ -39,7 +42,7 @@ async function check(scene: IdentityScene, ...agents: readonly RunningAgent[]): 
   };
 
   const { code, out, err } = await run([]);
-  expect([code, out], err).toEqual([1, expect.stringMatching(IDENTITY_SCENES[scene])]);
+  expect([code, out], err).toEqual([exitCodeOf(scene), expect.stringMatching(IDENTITY_SCENES[scene])]);
   if (process.env["UPDATE"] === "1") writeFileSync(captureOf(scene), portable(captures));
   return out;
 }
@@ -71,6 +74,44 @@ describe.skipIf(isSkipped)("the printed step cures", () => {
     await user.run(commandIn(report, "curl"), { CONSUL_HTTP_ADDR: server.http });
     await until(server, "/v1/catalog/services", /till/);
     expect(await user.run(`lanekeeper check-pool ${server.http}`)).toMatchObject({ code: 0 });
+  });
+
+  it("a client that came back at a new address before it was missed", async () => {
+    const server = await start({ name: "quay-1", ip: `${LOOPBACK}.5.1`, server: true });
+    const client = { name: "crane-1", join: `${LOOPBACK}.5.1`, folder: path.join(user.folder, "moved") };
+    const old = await start({ ...client, ip: `${LOOPBACK}.5.11` });
+    await until(server, "/v1/health/node/crane-1", /passing/);
+    await old.stop();
+    const moved = await start({ ...client, ip: `${LOOPBACK}.5.12` });
+    await until(server, "/v1/health/node/crane-1", /critical/);
+    await until(server, "/v1/catalog/node/crane-1", /\.5\.12"/);
+
+    await check("moved-client", server);
+    await check("moved-client-itself", moved);
+    const bulk = await user.run(`lanekeeper force-leave --failed ${server.http}`);
+    expect(bulk.out + bulk.err).toMatch(/^(?![^]*consul force-leave)[^]*part of an open problem/);
+
+    await sleep(NAME_HELD_MS);
+    await moved.stop();
+    const restarted = await start({ ...client, ip: `${LOOPBACK}.5.12` });
+    await until(server, "/v1/health/node/crane-1", /passing/);
+    for (const { http } of [server, restarted])
+      expect(await user.run(`lanekeeper check-pool ${http}`)).toMatchObject({ code: 0 });
+  });
+
+  it("a second host with a client's name", async () => {
+    const server = await start({ name: "quay-1", ip: `${LOOPBACK}.6.1`, server: true });
+    const client = { name: "crane-1", join: `${LOOPBACK}.6.1` };
+    await start({ ...client, ip: `${LOOPBACK}.6.11` });
+    await until(server, "/v1/health/node/crane-1", /passing/);
+    const second = await start({ ...client, ip: `${LOOPBACK}.6.12` });
+    await eventually("the refusal", () => Promise.resolve(second.log().includes("is reserved by node")));
+
+    await check("second-namesake", second);
+    await second.stop();
+    const renamed = await start({ ...client, name: "crane-2", ip: `${LOOPBACK}.6.12` });
+    await until(server, "/v1/health/node/crane-2", /passing/);
+    expect(await user.run(`lanekeeper check-pool ${renamed.http}`)).toMatchObject({ code: 0 });
   });
 
   it("a server that was renamed", async () => {

@@ -84,12 +84,17 @@ export interface NameClaim {
   readonly sinceMs: number | undefined;
 }
 
-/** A living member whose name Consul's catalog has under another node ID. */
-export interface ReservedName {
+/** A member whose node in Consul's catalog contradicts gossip. */
+export interface NodeDifference {
+  /**
+   * - `otherId`: the member is alive, and the catalog has its name under another node ID.
+   * - `outOfGossip`: the servers take it for failed, but it answers us, or has registered from another address.
+   */
+  readonly kind: "otherId" | "outOfGossip";
   readonly name: string;
   /** The member's `id` tag. */
   readonly id: string;
-  readonly catalogId: string;
+  readonly node: { readonly id: string; readonly ip: string };
 }
 
 /** A name of a failed or left member that lists had dropped and now contain again. */
@@ -194,7 +199,7 @@ export interface Evidence extends RingReadings {
   readonly pods: readonly PodList[];
   readonly oneSided: readonly OneSided[];
   readonly claims: readonly NameClaim[];
-  readonly reservedNames: readonly ReservedName[];
+  readonly nodeDifferences: readonly NodeDifference[];
   readonly returns: readonly Return[];
   /** How a watched pool differs from the clusters that were seen earlier. */
   readonly surprises: readonly Surprise[];
@@ -219,7 +224,7 @@ export const NO_EVIDENCE: Evidence = {
   pods: [],
   oneSided: [],
   claims: [],
-  reservedNames: [],
+  nodeDifferences: [],
   returns: [],
   surprises: [],
   signals: [],

@@ -13,6 +13,7 @@ import { loggedEffects } from "../detectors/loggedEffects.ts";
 import { loneAlertmanager } from "../detectors/loneAlertmanager.ts";
 import { massJoin } from "../detectors/massJoin.ts";
 import { deadNameReturns, nameConflict } from "../detectors/nameConflict.ts";
+import { outOfGossip, reservedName } from "../detectors/catalogNodes.ts";
 import { namesInTwoCases } from "../detectors/namesInTwoCases.ts";
 import { onePool } from "../detectors/onePool.ts";
 import { oneSidedMerge } from "../detectors/oneSidedMerge.ts";
@@ -22,7 +23,6 @@ import { raftInLogs } from "../detectors/raftInLogs.ts";
 import { mixedPeerIds, sharedRaft, strayRaftPeer } from "../detectors/raftPeers.ts";
 import { refusedJoins } from "../detectors/refusedJoins.ts";
 import { reusedAddress, stuckPods, twoReleases } from "../detectors/releases.ts";
-import { reservedName } from "../detectors/reservedName.ts";
 import { ringInstances } from "../detectors/ringInstances.ts";
 import { ringLogs } from "../detectors/ringLogs.ts";
 import { ringMembers } from "../detectors/ringMembers.ts";
@@ -79,6 +79,7 @@ export const DETECTORS: readonly Detector[] = [
   nameConflict,
   sharedNodeId,
   reservedName,
+  outOfGossip,
   namesInTwoCases,
   reusedAddress,
   joinService,

@@ -8,6 +8,7 @@ import { CONSUL, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { afterRemoval, removalOf, type RebuiltServer } from "../../view/pool/raft.ts";
 import { clusterName, isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
+import type { StepSituation } from "../model/finding.ts";
 import { namesOf } from "../model/words.ts";
 import { caution, detail, say, type Parts } from "./stepParts.ts";
 
@@ -28,6 +29,18 @@ export function deregisterOld(names: readonly string[], datacenter?: string): Pa
       ? [say(msg`Do the same for the other ${names.length - COMMANDS_MAX}.`)]
       : []),
     detail(msg`The token needs write access to that node. With TLS, add your certificates to the command.`),
+  ];
+}
+
+/** For clients that have stopped gossiping. The pool gives a name to another address 30 s after it has failed. */
+export function restartClient(situation: StepSituation): Parts {
+  const members = situation.members ?? [];
+  return [
+    say(
+      msg`In a minute, restart ${namesOf(members)}. Clients stop gossiping if another address has their name.`,
+    ),
+    say(msg`If two hosts have one name, rename one.`),
+    detail(msg`The client's log then has "name conflict". If it hasn't, check that its gossip port is open.`),
   ];
 }
 

@@ -24,7 +24,7 @@ import { isRaftAtRisk, type StepSituation } from "../model/finding.ts";
 import { raftBetween } from "../model/raftGroups.ts";
 import { namesOf } from "../model/words.ts";
 import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
-import { deregisterOld } from "./identitySteps.ts";
+import { deregisterOld, restartClient } from "./identitySteps.ts";
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
 import { correctStart } from "./startStep.ts";
 import { isRing, type Pool } from "../model/pools.ts";
@@ -272,6 +272,7 @@ export const FIRST = {
   ],
   deregisterOld: (situation) =>
     deregisterOld(situation.members?.map(({ name }) => name) ?? [], targetOf(situation)),
+  restartClient,
   stopTogether: [
     caution(
       msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft.`,

@@ -68,6 +68,7 @@ const IDENTITIES = [
   "renamed",
   "sharedNodeId",
   "reservedName",
+  "outOfGossip",
   "strayInstance",
 ] as const;
 /** A ring's writes or queries fail. */
@@ -110,8 +111,14 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
 
   // The catalog's node is then the other agent's, and must not be deregistered.
-  { causes: WERE_MERGED, effects: ["reservedName"], share: "datacenter" },
+  { causes: WERE_MERGED, effects: ["reservedName", "outOfGossip"], share: "datacenter" },
   { causes: ["nameConflict"], effects: ["reservedName"], share: "members" },
+  // A failed node gives way to a new ID by itself.
+  {
+    causes: ["outOfGossip"],
+    effects: ["reservedName", "failed", "leftovers", "oneApart", "notReporting"],
+    share: "members",
+  },
 
   // To undo a merge, a runbook cuts the sides apart on purpose, and gives them different keys. That looks like a split,
   // or like members that are down.

@@ -286,15 +286,25 @@ export function readFailedNodes(text: string): Result<readonly string[], string>
   return ok(ofAgents.flatMap((check) => asText(field(check, "Node")) || []).sort());
 }
 
-/** `/v1/catalog/nodes`: the ID of each node by its name, both in lower case, since Consul ignores the case. */
-export function readNodeIds(text: string): Result<ReadonlyMap<string, string>, string> {
+/** By name. Names and IDs are in lower case, since Consul ignores the case. `ip` is "" if the address is a host name. */
+export type CatalogNodes = ReadonlyMap<string, { readonly id: string; readonly ip: string }>;
+
+/** `/v1/catalog/nodes`. */
+export function readCatalogNodes(text: string): Result<CatalogNodes, string> {
   const json = parseJson(text);
   if (!json.ok) return json;
   const nodes = asList(json.value)?.map(asRecord);
   if (nodes === undefined) return fail(t`the body is no list of nodes`);
 
   const lower = (value: unknown): string => (asText(value) ?? "").toLowerCase();
-  return ok(new Map(nodes.map((node) => [lower(field(node, "Node")), lower(field(node, "ID"))])));
+  return ok(
+    new Map(
+      nodes.map((node) => [
+        lower(field(node, "Node")),
+        { id: lower(field(node, "ID")), ip: canonicalIp(lower(field(node, "Address"))) },
+      ]),
+    ),
+  );
 }
 
 /** `/v1/coordinate/nodes`: by node name, seconds. Entries that are no coordinates are left out. */

@@ -202,7 +202,7 @@ function troublesByRow(whole: WholeCluster, { problems, explained }: Report): Ma
     ({ kind, finding }) =>
       finding !== undefined &&
       kind !== "manyLeftovers" &&
-      (isAboutHealth(finding) || kind === "nameConflict"),
+      (isAboutHealth(finding) || kind === "nameConflict" || kind === "outOfGossip"),
   );
   return new Map(
     troubles.flatMap((problem) => rowsNamedBy(problem, whole).map((row) => [row, problem] as const)),

@@ -235,6 +235,16 @@ export const KINDS = {
     endsAtOnce: true,
     step: "deregisterOld",
   },
+  /** It costs no more than a client that is down. */
+  outOfGossip: {
+    title: msg`Out of gossip`,
+    check: "members",
+    nature: "absence",
+    status: "warning",
+    isMissing: true,
+    endsAtOnce: true,
+    step: "restartClient",
+  },
   foreignEndpoint: {
     title: msg`A Service leads to another pool`,
     check: "merges",

@@ -3,7 +3,7 @@ import {
   NO_EVIDENCE,
   type Evidence,
   type MemberList,
-  type ReservedName,
+  type NodeDifference,
   type SeenStore,
 } from "../../../diagnose/evidence/evidence.ts";
 import { deadInstances, hasLoneIngester, ringsIn } from "../../../diagnose/evidence/rings.ts";
@@ -76,7 +76,7 @@ export class LiveFindings {
   readonly ringTracker: RingTracker;
   private readonly ringCopies = new RingCopies();
   private stores: readonly SeenStore[] = [];
-  private reservedNames: readonly ReservedName[] = [];
+  private nodeDifferences: readonly NodeDifference[] = [];
   private pods: readonly PodList[] = [];
   private secondSet: SecondSet | undefined;
   private surprises: readonly Surprise[] = [];
@@ -136,10 +136,10 @@ export class LiveFindings {
   /** Takes what an API's answer has besides members and Raft. */
   handleReading(
     nowMs: number,
-    { rings, ringCopy, unreadRings, stores, pods, reservedNames = [] }: Partial<AgentReading>,
+    { rings, ringCopy, unreadRings, stores, pods, nodeDifferences = [] }: Partial<AgentReading>,
   ): void {
-    if (JSON.stringify(reservedNames) !== JSON.stringify(this.reservedNames)) this.hurry();
-    this.reservedNames = reservedNames;
+    if (JSON.stringify(nodeDifferences) !== JSON.stringify(this.nodeDifferences)) this.hurry();
+    this.nodeDifferences = nodeDifferences;
     if (rings !== undefined) this.handleRings(nowMs, rings);
     if (ringCopy !== undefined) this.handleRingCopy(nowMs, ringCopy);
     else if (rings !== undefined) this.dropRingCopy();
@@ -259,7 +259,7 @@ export class LiveFindings {
       oneSided: pairs,
       surprises: this.surprises,
       claims: this.claims.lasting(this.nameOf, this.addressOf),
-      reservedNames: this.reservedNames,
+      nodeDifferences: this.nodeDifferences,
       returns: this.returns.list(this.nameOf, nowMs),
     };
     this.isTimed = reporters.length > 1 || evidence.raft.length > 1 || evidence.returns.length > 0;

@@ -11,7 +11,7 @@ import {
 } from "../../../view/pool/poolView.ts";
 import type { RingCopy, UnreadRing } from "../../../view/pool/ringCopy.ts";
 import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
-import type { ReservedName, SeenStore } from "../../../diagnose/evidence/evidence.ts";
+import type { NodeDifference, SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";
 import type { RaftReport } from "../raft/raftAnswers.ts";
 import type { RingSummary } from "../rings/ringSummary.ts";
@@ -142,7 +142,7 @@ export interface AgentReading extends RaftReport {
   /** The datacenters in the asked agent's own list. `otherReports` may have more, which only other servers know. */
   readonly agentDatacenters?: readonly string[] | undefined;
   readonly catalog?: CatalogReading | undefined;
-  readonly reservedNames?: readonly ReservedName[] | undefined;
+  readonly nodeDifferences?: readonly NodeDifference[] | undefined;
   /** A request has failed or a follower is late, and another round will show whether that lasts. */
   readonly isUndecided?: boolean;
   /** What other servers say about Raft, those of other datacenters too. */

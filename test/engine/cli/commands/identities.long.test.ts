@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { it } from "vitest";
 import { withCapturedApi, type CapturedApi } from "../../../support/agents/captured.ts";
-import { captureOf, IDENTITY_SCENES } from "../../../support/agents/identities.ts";
+import { captureOf, exitCodeOf, IDENTITY_SCENES } from "../../../support/agents/identities.ts";
 import { runBuilt } from "../../../support/standInApi.ts";
 
 function check([api, ...others]: readonly CapturedApi[], urls: string[] = []): ReturnType<typeof runBuilt> {
@@ -17,6 +17,6 @@ it.concurrent.for(Object.entries(IDENTITY_SCENES))(
     const { code, out, err } = await check(
       JSON.parse(readFileSync(captureOf(scene), "utf8")) as CapturedApi[],
     );
-    expect([code, out], err).toEqual([1, expect.stringMatching(wanted)]);
+    expect([code, out], err).toEqual([exitCodeOf(scene), expect.stringMatching(wanted)]);
   },
 );

@@ -38,7 +38,7 @@ import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import type { ApiAgent } from "../apiPool.ts";
 import { FailedRequests } from "./failedRequests.ts";
 import { MeshReader } from "./meshReader.ts";
-import { NodeIdReader } from "./nodeIdReader.ts";
+import { NodeReader } from "./nodeReader.ts";
 import { OtherServers } from "./otherServers.ts";
 import { RaftReader, type RaftFacts } from "./raftReader.ts";
 import { ServerPermit } from "./serverPermit.ts";
@@ -53,7 +53,7 @@ export class ConsulAgent implements ApiAgent {
   private readonly raft: RaftReader;
   private readonly mesh: MeshReader;
   private readonly catalog: CatalogReader | undefined;
-  private readonly nodeIds: NodeIdReader | undefined;
+  private readonly nodes: NodeReader | undefined;
   private coordinatesDueAt: Instant = -Infinity;
   private metricsDueAt: Instant = -Infinity;
   private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
@@ -88,7 +88,7 @@ export class ConsulAgent implements ApiAgent {
     this.mesh = new MeshReader(http, this.failed);
     this.raft = new RaftReader(http, this.failed, "consul", servers, otherClients && this.mesh, permit);
     this.catalog = servers && plane === "lan" ? new CatalogReader(http, this.failed) : undefined;
-    this.nodeIds = this.catalog && new NodeIdReader(http);
+    this.nodes = this.catalog && new NodeReader(http);
   }
 
   get reporter(): string {
@@ -108,7 +108,7 @@ export class ConsulAgent implements ApiAgent {
 
     // A large catalog takes long to read, so that goes on beside the other requests.
     const hasLeader = status.ok && status.value.leader !== "";
-    const idsRead = hasLeader && this.nodeIds?.read(now, first.value.members);
+    const nodesRead = hasLeader ? this.nodes?.read(now, first.value.members) : undefined;
     const self = await this.failed.ask("self", now, () => this.http.self());
     const coordinates = self.ok && self.value.disabled.coordinates ? [] : await this.coordinates(now);
     const counted = this.counted(self);
@@ -134,7 +134,8 @@ export class ConsulAgent implements ApiAgent {
             await this.raft.read({ now, status, members, self: name, federated, lost, ...own }),
             now,
           );
-    const [catalog] = await Promise.all([this.catalog?.read(now, raft), idsRead]);
+    const [catalog, nodes] = await Promise.all([this.catalog?.read(now, raft), nodesRead]);
+    this.nodes?.compare(nodes, { members, self: name, failed: catalog?.failed ?? [] });
 
     const partial = this.partial(list.value, self, counted);
     const reading: AgentReading = {
@@ -145,7 +146,7 @@ export class ConsulAgent implements ApiAgent {
       hasAgentRun: first.value.hasAgentRun && list.value.hasAgentRun,
       agentDatacenters: this.datacenters,
       catalog,
-      reservedNames: this.nodeIds?.reserved,
+      nodeDifferences: this.nodes?.confirmed,
       partial,
       // Pass on Serf's Lamport clock only if it covers the same members as the list: not for a partial list, and not
       // with network segments, where it covers just one segment.
@@ -156,7 +157,7 @@ export class ConsulAgent implements ApiAgent {
       isEncrypted: self.ok ? this.stats(self.value)?.isEncrypted : undefined,
       hasMeshGateways: self.ok && self.value.hasMeshGateways,
       ...raft,
-      ...(this.nodeIds?.isUndecided && { isUndecided: true }),
+      ...(this.nodes?.isUndecided && { isUndecided: true }),
       problems: [...raft.problems, ...this.aboutPrimary(self)],
       coordinates,
     };

@@ -26,7 +26,8 @@ import {
   readIsServer,
   readLeader,
   readNodeId,
-  readNodeIds,
+  readCatalogNodes,
+  type CatalogNodes,
   readNomadMembers,
   readNomadStats,
   readPeers,
@@ -429,10 +430,10 @@ export class ConsulHttp {
     return this.readFailedNodes(this.inPartition(FAILED_NODES_PATH), ASIDE_TIMEOUT_MS, this.loginHeaders());
   }
 
-  /** The node IDs in the catalog, by name. The query changes with the members, so the last answer has its own key. */
-  async nodeIds(query: string): Promise<Result<ReadonlyMap<string, string>, PoolProblem>> {
+  /** The nodes of the catalog. The query changes with the members, so the last answer has its own key. */
+  async nodes(query: string): Promise<Result<CatalogNodes, PoolProblem>> {
     const answer = await this.ask(this.inPartition(`/v1/catalog/nodes?${query}&`), ASIDE_TIMEOUT_MS);
-    return answer.ok ? this.parse("nodeIds", answer.value, readNodeIds) : answer;
+    return answer.ok ? this.parse("nodes", answer.value, readCatalogNodes) : answer;
   }
 
   failedNodesIn(datacenter: string, withToken: boolean): Promise<Result<FailedNodes, PoolProblem>> {

@@ -47,7 +47,11 @@ class StandIn {
   strangers: string[] = [];
   /** The status and text for requests that contain the key. */
   errors: Record<string, [number, string]> = {};
-  catalog: { Node: string; ID: string }[] = [];
+  catalog: { Node: string; ID: string; Address?: string }[] = [];
+  /** The nodes that the catalog has as failed. */
+  critical: string[] = [];
+  clientStatus = ALIVE;
+  self = "srv-1";
   readonly requests: string[] = [];
 
   page({ pathname, searchParams }: URL): unknown {
@@ -76,6 +80,7 @@ class StandIn {
       ...own[0],
       Name: `app-${at}`,
       Port: 9_000 + at,
+      Status: this.clientStatus,
       Tags: { role: "node", dc: "fra" },
     }));
     const abroad = this.others.map((dc) => ({
@@ -88,13 +93,14 @@ class StandIn {
     const pages: Record<string, unknown> = {
       "/v1/agent/members": [...own, ...(isWan ? abroad : clients)],
       "/v1/agent/self": {
-        Config: { NodeName: "srv-1", Datacenter: "fra", PrimaryDatacenter: this.primary, Server: true },
+        Config: { NodeName: this.self, Datacenter: "fra", PrimaryDatacenter: this.primary, Server: true },
         DebugConfig: this.settings,
       },
       "/v1/connect/ca/roots": {
         TrustDomain: (this.strangers.includes(searchParams.get("dc") ?? "") ? "b" : "a").repeat(36),
       },
       "/v1/catalog/nodes": this.catalog,
+      "/v1/health/state/critical": this.critical.map((Node) => ({ Node, CheckID: "serfHealth" })),
       "/v1/peerings": this.peerings,
       ...Object.fromEntries(this.peerings.map((each) => [`/v1/peering/${each.Name}`, each])),
       "/v1/status/leader": Servers[0]?.Address,
@@ -216,6 +222,35 @@ it("doesn't blame the catalog for a member that has stopped since", async () => 
   const { after } = await watch({ catalog: [OLD_NODE] });
   expect(await after(10)).toBe(REFUSED);
   expect(await after(5, { lan: FAILED })).not.toContain("catalog");
+});
+
+const MOVED_NODE = { Node: "app-0", ID: OLD_NODE.ID, Address: "127.9.0.77" };
+const MOVED = { clients: 1, clientStatus: FAILED, critical: ["app-0"], catalog: [MOVED_NODE] };
+const ASKED = { ...MOVED, self: "app-0", clientStatus: ALIVE };
+
+it.each([
+  ["has registered from 127.9.0.77, but gossip has it as failed at 127.9.0.1", MOVED],
+  ["runs at 127.9.0.1, but the servers have it as failed", ASKED],
+])("warns of a client that %s, until it is back", async (words, layout) => {
+  const { api, after } = await watch(layout);
+  expect(await after(5)).not.toContain(words);
+  expect(await after(5)).toBe(`warning: app-0 ${words}. So its services count as down.`);
+
+  Object.assign(api, { clientStatus: ALIVE, critical: [] });
+  expect(await after(5)).not.toContain("count as down");
+  api.critical = ["app-0"];
+  expect(await after(5)).not.toContain("count as down");
+});
+
+it.each<[string, Partial<StandIn>]>([
+  ["has only died", { catalog: [{ ...MOVED_NODE, Address: "127.9.0.1" }] }],
+  ["is back, as the leader knows before the asked agent", { critical: [] }],
+  ["is back, as the asked agent knows before the leader", { clientStatus: ALIVE }],
+  ["has a node that was registered by hand", { catalog: [{ ...MOVED_NODE, ID: "" }] }],
+  ["has a host name in the catalog", { catalog: [{ ...MOVED_NODE, Address: "app-0.example" }] }],
+])("doesn't call a client out of gossip that %s", async (_, layout) => {
+  const { after } = await watch({ ...MOVED, ...layout });
+  expect(await after(130)).not.toContain("count as down");
 });
 
 it.each(["lan", "wan"] as const)("gives a server that leaves the %s pool five minutes", async (plane) => {
