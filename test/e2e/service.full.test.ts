@@ -232,6 +232,9 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
     service.child.kill("SIGSTOP");
     await page.getByText(/This picture is \d+ s old/).waitFor();
     await page.getByRole("heading", { name: "Can't tell" }).waitFor();
+    expect(await page.getByLabel("State of the cluster").innerText()).toMatch(
+      /^(?![^]*No member)[^]*Lanekeeper has stopped/,
+    );
     await look("hung");
     service.child.kill("SIGCONT");
     await page.getByRole("heading", { name: "is healthy" }).waitFor();
@@ -287,7 +290,7 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
     await page.goto(`${DIRECT}?cluster=prod`);
     await page.getByRole("heading", { name: "quorum" }).waitFor();
     await page.getByRole("button", { name: "What to Do" }).click();
-    await page.getByText(/lanekeeper peers-json/).waitFor();
+    await page.getByText(/lanekeeper peers-json https:\S+ \S+:8301 --token-file/).waitFor();
     await look("outage");
     expect(await clickEverything()).toEqual(
       expect.arrayContaining(["Open Ports…", "List Keys", "Copy Events"]),

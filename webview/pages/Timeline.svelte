@@ -25,6 +25,7 @@
     marksWithStory,
     swimlanesOf,
     swimlanesWithin,
+    withUnwatched,
   } from "../timeline/swimlanes.ts";
   import { LIVE, moved, windowOf, zoomed, type Zoom } from "../timeline/picture.ts";
   import { countText } from "../words.ts";
@@ -38,6 +39,7 @@
     ["failed", "■", t`failed`],
     ["left", "▭", t`leaving, left`],
     ["unknown", "┄", t`unknown`],
+    ["plain", "░", t`not watched`],
     ["plain", "▾", t`refuted`],
     ["plain", "⚑", t`fault`],
   ] as const;
@@ -59,7 +61,12 @@
   const ids = $derived(idsByName(view));
   const events = $derived(log.events.filter((event) => isMatching(event) && isWithin(event.atMs, shown)));
   const lanes = $derived(
-    swimlanesOf(log, all.toMs, titleOf).filter((lane) => hasKnownState(lane) && isShown(lane.member)),
+    swimlanesOf(log, all.toMs, titleOf)
+      .filter((lane) => hasKnownState(lane) && isShown(lane.member))
+      .map((lane) => (pool.playback === undefined ? withUnwatched(lane, dashboard.story) : lane)),
+  );
+  const earlier = $derived(
+    (history?.events ?? []).filter((event) => event.atMs <= log.fromMs && isMatching(event)),
   );
   const within = $derived(swimlanesWithin(lanes, shown, lanesMax));
   const marks = $derived(
@@ -125,13 +132,20 @@
         : t`Members that join, are suspected, refute, fail, or leave appear here, and so do the faults of a test cluster.`}
     </p>
   </div>
-  <div class="timeline-page"><EarlierEvents {history} {isMatching} {titleOf} /></div>
+  <div class="timeline-page"><EarlierEvents events={earlier} fromMs={history?.eventsFromMs} {titleOf} /></div>
 {:else}
   <div class="timeline-page">
     <Incidents {history} />
     <div class="verdict">
       <p>
         {summary}
+        {#if earlier.length > 0}
+          <Button
+            label={t`${wholeText(earlier.length)} earlier ${earlier.length}{event is|events are} listed below.`}
+            look="link"
+            onclick={() => document.getElementById("earlier-events")?.scrollIntoView()}
+          />
+        {/if}
         {#if log.dropped > 0}
           <span class="quiet">
             {log.dropped === 1
@@ -242,6 +256,6 @@
         />
       {/if}
     </section>
-    <EarlierEvents {history} {isMatching} {titleOf} />
+    <EarlierEvents events={earlier} fromMs={history?.eventsFromMs} {titleOf} />
   </div>
 {/if}

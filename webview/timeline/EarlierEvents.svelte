@@ -1,6 +1,5 @@
 <script lang="ts">
   /** The events that the history has from before the page's own. */
-  import type { ClusterHistory } from "../../engine/incidents/history.ts";
   import type { PoolEvent } from "../../engine/view/pool/event.ts";
   import { momentText } from "../../engine/view/text/formatting.ts";
   import { t } from "../l10n.ts";
@@ -8,25 +7,21 @@
   import EventTable from "./EventTable.svelte";
 
   interface Props {
-    history: ClusterHistory | null;
-    isMatching: (event: PoolEvent) => boolean;
+    events: readonly PoolEvent[];
+    /** Set if there may have been events before this time. */
+    fromMs: number | undefined;
     titleOf: (member: string) => string;
   }
-  let { history, isMatching, titleOf }: Props = $props();
-
-  const untilMs = $derived(dashboard.log.fromMs);
-  const events = $derived(
-    (history?.events ?? []).filter((event) => event.atMs <= untilMs && isMatching(event)),
-  );
+  let { events, fromMs, titleOf }: Props = $props();
 </script>
 
 {#if events.length > 0}
-  <section class="card" aria-label={t`Earlier Events`}>
+  <section id="earlier-events" class="card" aria-label={t`Earlier Events`}>
     <h2>{t`Earlier Events`}</h2>
     <EventTable {events} {titleOf} />
-    {#if history?.eventsFromMs !== undefined}
+    {#if fromMs !== undefined}
       <p class="quiet">
-        {t`Events before ${momentText(history.eventsFromMs, dashboard.nowMs)} aren't shown. lanekeeper history --verbose lists all that are kept.`}
+        {t`Events before ${momentText(fromMs, dashboard.nowMs)} aren't shown. lanekeeper history --verbose lists all that are kept.`}
       </p>
     {/if}
   </section>

@@ -1,8 +1,13 @@
 <script lang="ts">
   /** The incidents, newest first, with the times in which nobody watched. */
-  import { distinctEntries, historySentence, type ClusterHistory } from "../../engine/incidents/history.ts";
+  import {
+    distinctEntries,
+    historySentence,
+    historyText,
+    type ClusterHistory,
+  } from "../../engine/incidents/history.ts";
   import { escapeControlChars, momentText, wholeText } from "../../engine/view/text/formatting.ts";
-  import { entryText, isOpen } from "../../engine/incidents/story.ts";
+  import { isOpen } from "../../engine/incidents/story.ts";
   import Button from "../controls/Button.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -42,7 +47,7 @@
         <li class:is-open={isOpen(entry)} class:quiet={entry.kind === "unwatched"}>
           <time class="quiet">{momentText(entry.fromMs, nowMs)}</time>
           <span title={entry.kind === "incident" ? escapeControlChars(textOf(entry.sentence)) : undefined}>
-            {escapeControlChars(textOf(entryText(entry)))}
+            {escapeControlChars(textOf(historyText(entry)))}
           </span>
         </li>
       {/each}

@@ -103,8 +103,8 @@ function paintAxis({ context, picture, colour }: Painter): void {
     context.fillStyle = quiet;
     const text = clockText(atMs);
     const width = context.measureText(text).width;
-    if (x - width / 2 >= labelPx && x + width / 2 <= widthPx)
-      context.fillText(text, x - width / 2, AXIS_PX / 2);
+    // A narrow picture may have only one tick, which must keep its time.
+    context.fillText(text, Math.min(x - width / 2, widthPx - width), AXIS_PX / 2);
   }
 }
 
@@ -117,7 +117,7 @@ function paintMark(
   const { widthPx, labelPx, window, heightPx } = picture;
   const top = rowTop(picture, row);
   const bottom = top + ROW_PX - 2;
-  const tint = mark.kind === "note" ? foreground : foreign;
+  const tint = mark.kind === "note" || mark.kind === "unwatched" ? foreground : foreign;
   const from = Math.max(labelPx, xOf(picture, mark.fromMs));
 
   const text = `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`;
@@ -132,6 +132,13 @@ function paintMark(
   context.fillStyle = tint;
   context.strokeStyle = tint;
   context.lineWidth = 1;
+  if (mark.kind === "unwatched") {
+    // A shade across all rows: nothing in them was seen.
+    context.globalAlpha = 0.12;
+    context.fillRect(from, AXIS_PX - 4, to - from, heightPx);
+    context.globalAlpha = 1;
+    return;
+  }
   context.fillRect(from, bottom - 4, to - from, 4);
 
   if (!isWithin(mark.fromMs, window)) return;

@@ -38,7 +38,7 @@ export interface Swimlane {
 
 /** An event of the whole pool, such as a fault: lasts for a while, or only for a moment. */
 export interface TimelineMark {
-  readonly kind: "fault" | "mix" | "note";
+  readonly kind: "fault" | "mix" | "note" | "unwatched";
   readonly text: string;
   readonly fromMs: number;
   /** Undefined while it lasts; the same as `fromMs` for a moment. */
@@ -63,6 +63,26 @@ export function swimlanesOf(log: EventLog, nowMs: number, titleOf = (member: str
     flaps: flapsOf(events),
     refutes: events.filter(({ kind }) => kind === "memberRefuted").length,
   }));
+}
+
+/** Nothing is known of the times in which nobody watched, whatever the events before and after them say. */
+export function withUnwatched(lane: Swimlane, story: readonly StoryEntry[]): Swimlane {
+  const gaps = story.filter((entry) => entry.kind === "unwatched");
+  return {
+    ...lane,
+    spans: gaps.reduce((spans, gap) => spans.flatMap((span) => cutBy(gap, span)), lane.spans),
+  };
+}
+
+function cutBy(gap: TimeWindow, span: StateSpan): StateSpan[] {
+  const fromMs = Math.max(span.fromMs, gap.fromMs);
+  const toMs = Math.min(span.toMs, gap.toMs);
+  if (fromMs >= toMs) return [span];
+
+  const unknown = { state: "unknown", fromMs, toMs, by: "" } as const;
+  return [{ ...span, toMs: fromMs }, unknown, { ...span, fromMs: toMs }].filter(
+    (each) => each.fromMs < each.toMs,
+  );
 }
 
 /** A finding may name an address that no list has. Its lane would be empty. */
@@ -124,7 +144,7 @@ export function marksOf(events: readonly PoolEvent[]): TimelineMark[] {
 export function marksWithStory(events: readonly PoolEvent[], story: readonly StoryEntry[]): TimelineMark[] {
   const others = events.filter(({ kind }) => kind !== "healthFound" && kind !== "healthEnded");
   const told = story.map((entry): TimelineMark => ({
-    kind: "note",
+    kind: entry.kind === "unwatched" ? "unwatched" : "note",
     text: textOf(entryText(entry)),
     fromMs: entry.fromMs,
     toMs: endOf(entry),

@@ -63,7 +63,7 @@ export function replaceKey(kind: ProductId): Message {
   return msg`To replace a key, stop the agent and move ${twin} away: it overrides \`encrypt\`. \`${commands.listKeys}\` shows the keys in use.`;
 }
 
-const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server.`);
+const KEEP_OTHERS = caution(msg`Don't restart or stop another server yet.`);
 
 /**
  * Appends the precautions for missing servers to a step. If the quorum is lost, it adds recovery with peers.json as the
@@ -240,7 +240,7 @@ export const HEALTH_STEPS = {
     say(
       msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them.`,
     ),
-    caution(msg`If it isn't, start its old servers with their data. Don't use peers.json.`),
+    caution(msg`If the cluster isn't new, start its old servers with their data. Don't use peers.json.`),
   ],
   correctPeers: (situation) =>
     recover(

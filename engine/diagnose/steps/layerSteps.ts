@@ -239,7 +239,7 @@ export const LAYER_STEPS = {
     say(
       msg`Unless the distributors reach ${members.length}{it|them} there, correct ${ringAddress(program)}.`,
     ),
-    caution(msg`Restart one at a time.`),
+    caution(msg`Restart only one instance at a time.`),
   ],
   advertiseRpc: msg`On those servers, set \`advertise.rpc\` to an address that clients can reach, with the same port. Restart them one at a time.`,
   correctPort: ({ program, purpose }) => {

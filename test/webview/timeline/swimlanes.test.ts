@@ -10,6 +10,7 @@ import {
   eventsText,
   markSentence,
   swimlaneSentence,
+  withUnwatched,
   type Swimlane,
 } from "../../../webview/timeline/swimlanes.ts";
 import { confirmed, faulted, happened, logOf } from "./sampleLog.ts";
@@ -38,6 +39,18 @@ it("draws a killed member as alive, suspect, failed and alive again", () => {
 it("draws what was not known as unknown, never as alive", () => {
   const [lane] = swimlanesOf(logOf([happened(110, "memberSuspected")], [], 50), 120);
   expect(lane?.spans[0]).toEqual({ state: "unknown", fromMs: 50, toMs: 110, by: "" });
+});
+
+it("draws a time in which nobody watched as unknown", () => {
+  const lanes = swimlanesOf(logOf(KILLED, [["web-1", "alive"]], 50), 200);
+  const gaps = [
+    { kind: "unwatched", fromMs: 0, toMs: 60 },
+    { kind: "unwatched", fromMs: 170, toMs: 190 },
+  ] as const;
+  const spans = lanes.flatMap((lane) => withUnwatched(lane, gaps).spans);
+  expect(spans.map(({ state, fromMs }) => `${fromMs} ${state}`).join(", ")).toBe(
+    "50 unknown, 60 alive, 110 suspect, 130 failed, 155 alive, 170 unknown, 190 alive",
+  );
 });
 
 it("counts a flap only if a member failed and was back within a minute, as Serf does", () => {

@@ -24,7 +24,18 @@
 
   const kind = $derived(kindOf(report));
   const headline = $derived(escapeControlChars(textOf(report.headline)));
-  const why = $derived(secondLine(report));
+  /** Without its process, the page hears nothing of the cluster, and must not blame the members for that. */
+  const { isOffline } = $derived(dashboard.service);
+  const why: ReturnType<typeof secondLine> = $derived(
+    isOffline
+      ? [
+          {
+            text: t`Lanekeeper has stopped or can't be reached, so this is the last known state.`,
+            isReason: true,
+          },
+        ]
+      : secondLine(report),
+  );
   const [advice = "", cautions = ""] = $derived(
     [false, true].map((isCaution) =>
       why
@@ -52,11 +63,13 @@
 
   type Opened = "step" | "further" | undefined;
   let opened = $state<Opened>();
-  const hasStep = $derived(leadIn(report) !== undefined && (report.step.length > 0 || main === "question"));
+  const hasStep = $derived(
+    !isOffline && leadIn(report) !== undefined && (report.step.length > 0 || main === "question"),
+  );
   /** A browser has no button for these, so it leads to the advice, which has the command. */
   const NEEDS_EDITOR = ["question", "merge", "finding", "setKey"];
   const isStepMain = $derived(main === "step" || (IS_BROWSER && hasStep && NEEDS_EDITOR.includes(main)));
-  const hasFurther = $derived(further.length + notes.length > 0);
+  const hasFurther = $derived(!isOffline && further.length + notes.length > 0);
   // A drawer whose news is over must not spring open with the next news.
   $effect(() => {
     if (opened === "step" ? !hasStep : !hasFurther) opened = undefined;

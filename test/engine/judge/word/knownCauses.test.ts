@@ -40,7 +40,7 @@ function reportOn(behindMtu: string) {
 it("names the effect first, and gives the step of its cause without firewall rules", () => {
   const { headline, step, problems } = reportOn("s3");
   expect(headline).toBe("Server s3 doesn't follow the leader: large packets don't reach it");
-  expect(step).toMatch(/^Check the MTU .*\nUntil then, don't restart or stop another server\.$/);
+  expect(step).toMatch(/^Check the MTU .*\nDon't restart or stop another server yet\.$/);
   expect(problems.slice(0, 2).map(({ kind, status }) => `${kind} ${status}`)).toEqual([
     "notFollowing error",
     "largePacketsDropped error",
