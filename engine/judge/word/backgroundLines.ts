@@ -37,7 +37,7 @@ export function retiredLine(
     ({ check }) => check === "merges" || check === "servers" || check === "leader",
   );
   if (isBusy || !leadershipOf(first.cluster, survey).mayFail) return what;
-  return msg`${what} To remove the old name, run \`${removalOf(first, survey.kind)}\` in ${first.cluster}. ${afterRemoval(first, survey.kind)}`;
+  return msg`${what} To remove the old name, run \`${removalOf(first, survey.kind)}\` on a server of ${first.cluster}. ${afterRemoval(first, survey.kind)}`;
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Writes the advice at the end of a cluster's health report, called the next "step". It is about the most urgent problem,
  * and is a list of parts, each a text with optional commands. For a failed client, it says "If it is gone for good, run this
- * in fra:" and gives `consul force-leave web-7`. `makeReport` calls this.
+ * on a running member of fra:" and gives `consul force-leave web-7`. `makeReport` calls this.
  *
  * A problem that was diagnosed, such as a lost quorum, has a `finding`, and brings its own step (worded in
  * `diagnose/steps/steps.ts`). This file adds urgent warnings from other problems, and further remedies. It also supplies a
@@ -183,7 +183,7 @@ function aboutFailed({ names }: Problem, survey: Survey, isCleanUp: boolean, { l
   // If only Consul's catalog still has a member, the agent that we asked has forgotten it and would refuse the command.
   const where = down.some((each) => each.isOnlyInCatalog)
     ? msg`on the leader of ${placeOf(survey)}`
-    : msg`in ${placeOf(survey)}`;
+    : msg`on a running member of ${placeOf(survey)}`;
   const start = msg`Start ${count}{it|them}, or read ${count}{its log|their logs}.`;
   if (count > COMMANDS_MAX && leaveAll !== undefined)
     return run(msg`${start} If they are gone for good, this prints the commands that remove them:`, leaveAll);

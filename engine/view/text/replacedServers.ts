@@ -17,7 +17,7 @@ export function ifReplaced(left: readonly string[], kind: PoolKind): Step {
       text: msg`Check that every listed server is yours. If one isn't, copy Raft's folder on every server, now.`,
     },
     {
-      text: msg`If all are, and you have replaced ${listed(left)}, remove the old ${count}{name|names}:`,
+      text: msg`If all are, and you have replaced ${listed(left)}, remove the old ${count}{name|names} on one of those servers:`,
       // Stays English, since a shell command must not be translated.
       commands: left.map(
         (name) => `${forceLeave} -prune ${name.startsWith("-") ? "-- " : ""}${quoteIfNeeded(name)}`,

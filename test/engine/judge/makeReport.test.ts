@@ -67,7 +67,7 @@ it("takes a few failed clients for a warning", () => {
   expect(printed(report({ down: failed(2) }))).toMatchInlineSnapshot(`
     "[WARN] fra is healthy, apart from 2 failed clients
 
-    Start them, or read their logs. For each that is gone for good, run this in fra:
+    Start them, or read their logs. For each that is gone for good, run this on a running member of fra:
         consul force-leave web-0
         consul force-leave web-1
 

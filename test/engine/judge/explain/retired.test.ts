@@ -26,7 +26,7 @@ it.each(["10.1.0", `${LOOPBACK}.1`])("a rebuilt server gets one line, and is no 
   expect(status).toBe(0);
   expect(stdout).toMatch(/OK.*Servers.* one may fail/);
   expect(stdout.split("\n").filter((line) => line.includes("fra-0"))).toEqual([
-    `Retired: fra-0 was rebuilt as fra-3. To remove the old name, run \`${REMOVAL}\` in fra. Then restart fra-3, or writes can fail when it leads.`,
+    `Retired: fra-0 was rebuilt as fra-3. To remove the old name, run \`${REMOVAL}\` on a server of fra. Then restart fra-3, or writes can fail when it leads.`,
   ]);
 });
 
