@@ -124,7 +124,7 @@ export class ConsulAgent implements ApiAgent {
       areOthersListed: this.otherClients !== undefined && self.ok && self.value.wan !== undefined,
     };
     const federated = (more: readonly string[]) => this.otherDatacenters(now, self, members, more);
-    const lost = () => this.lostDatacenters(now);
+    const lost = () => this.datacentersWhereAll(now, (status) => status !== "alive");
     const leftGracefully = this.plane === "lan" ? await this.leftGracefully(now, members) : undefined;
     this.mesh.learn(self.ok ? self.value : undefined, members);
     const raft: RaftFacts =
@@ -277,11 +277,14 @@ export class ConsulAgent implements ApiAgent {
       .map(({ name }) => name);
   }
 
-  /** The datacenters that are in the WAN list, but have no alive server there. */
-  private async lostDatacenters(now: Instant): Promise<string[]> {
+  /** The datacenters of the WAN list whose servers all have such a status there. */
+  private async datacentersWhereAll(
+    now: Instant,
+    isSuch: (status: ListedMember["status"]) => boolean,
+  ): Promise<string[]> {
     const datacenters = groupBy(await this.wanList(now), ({ tags }) => tagValue(tags, "dc") ?? "");
     return [...datacenters].flatMap(([name, servers]) =>
-      servers.some(({ status }) => status === "alive") ? [] : name,
+      servers.every(({ status }) => isSuch(status)) ? name : [],
     );
   }
 
@@ -301,7 +304,11 @@ export class ConsulAgent implements ApiAgent {
     // A single check has no incident, and a client may turn to a server that never knew the datacenter between two rounds.
     for (const name of answer.value) this.everListed.add(name);
     const listed = this.raft.isOneLook ? this.everListed : answer.value;
-    const all = [...listed, ...ofServers.filter((name) => !this.everListed.has(name))];
+    const unknown = ofServers.filter((name) => !this.everListed.has(name));
+    // If this agent has seen a datacenter leave, it hasn't forgotten it: the other server has missed that.
+    const left =
+      unknown.length === 0 ? [] : await this.datacentersWhereAll(now, (status) => status === "left");
+    const all = [...listed, ...unknown.filter((name) => !left.includes(name))];
     if (all.length < 2) return ok([]);
 
     const ofLan = this.plane === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
