@@ -119,19 +119,36 @@ function asSecondSet(pool: MemberList, earlier: Members, came: Members): SecondS
     clients: names(laterArrivals(pool, pool.members).filter(isAlong)),
   };
   // Clients alone raise no question. They only keep it open.
-  const isNew = couldBootstrap(came) && isWhole(earlier, earlier) && isInDoubt(pool, { ...set, clients: [] });
+  const isNew =
+    couldBootstrap(came) && isWhole(earlier, earlier) && areBothInPool(pool, { ...set, clients: [] });
   return isNew ? set : undefined;
 }
 
 /**
- * Whether the pool may still hold two clusters: neither set has wholly left. The second counts with its clients. Gossip
- * also shows whether the newcomers joined this pool themselves. An API doesn't, so there every such set counts.
+ * Whether the pool may still hold two clusters: the second set is here, and hasn't replaced the first. That the first is
+ * listed as left proves nothing, since Autopilot lists crashed servers so. One must have been seen to leave, and none to fail.
  */
-export function isInDoubt(pool: MemberList, { earlier, came, clients = [] }: SecondSet): boolean {
-  const remaining = (set: ReadonlySet<string>): Member[] =>
-    pool.members.filter(({ name, state }) => !hasLeft(state) && set.has(name));
-  const isStranger = (member: Member): boolean => pool.isFromApi === true || !joinedHere(member);
-  return remaining(new Set(earlier)).length > 0 && remaining(new Set([...came, ...clients])).some(isStranger);
+export function isInDoubt(pool: MemberList, set: SecondSet): boolean {
+  const { departures = [] } = set;
+  const isOrderly = departures.length > 0 && !departures.some(({ hasFailed }) => hasFailed);
+  return isOrderly ? areBothInPool(pool, set) : hasStrangers(pool, set);
+}
+
+export function areBothInPool(pool: MemberList, set: SecondSet): boolean {
+  return remaining(pool, set.earlier).length > 0 && hasStrangers(pool, set);
+}
+
+/**
+ * The second set counts with its clients. Gossip also shows whether the newcomers joined this pool themselves. An API
+ * doesn't, so there every such set counts.
+ */
+function hasStrangers(pool: MemberList, { came, clients = [] }: SecondSet): boolean {
+  return remaining(pool, [...came, ...clients]).some((each) => pool.isFromApi === true || !joinedHere(each));
+}
+
+function remaining({ members }: MemberList, some: readonly string[]): Member[] {
+  const set = new Set(some);
+  return members.filter(({ name, state }) => !hasLeft(state) && set.has(name));
 }
 
 /** The members from before the second set, and those that came with it. A later watch can't place earlier clients. */

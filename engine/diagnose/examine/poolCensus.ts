@@ -3,14 +3,16 @@ import { cidrContains, formatCidr, parseIp, rangeAround } from "../../base/addre
 import { groupBy, memoize } from "../../base/collections.ts";
 import { joinMessages, listed, msg } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
-import type { CensusQuestion, CensusView, SecondSet } from "../../view/pool/census.ts";
+import type { CensusQuestion, CensusView, Departure, SecondSet } from "../../view/pool/census.ts";
 import { NEWS_MS } from "../../view/report/background.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
+import { LISTED_MS } from "../../view/members/timings.ts";
 import { firstAndMore } from "../../view/text/groupNames.ts";
 import { selectorFor } from "../census/selectorFor.ts";
 import {
+  areBothInPool,
   areTwoSets,
   countedServers,
   idOfServers,
@@ -112,12 +114,14 @@ export function censusOf(
  * The second set for a watch to remember, given the one that it has `known` so far. The count alone would lose it: once
  * one of six servers is pruned, or a restarted agent has forgotten it, the rest look like a cluster of five.
  *
- * It is kept for `NEWS_MS` after one set has left. Autopilot marks crashed servers as left, and those come back.
+ * It is kept for `NEWS_MS` after one set has left, since that may come back. If the first set may have crashed, it is kept
+ * for as long as the pool lists the dead. `seen` has the departures that this watch has seen.
  */
 export function nextSecondSet(
   pool: Pool,
   evidence: Evidence,
   known: SecondSet | undefined,
+  seen: ReadonlyMap<string, Departure>,
 ): SecondSet | undefined {
   const found = secondSetOf(pool, evidence, [], known?.came.length === 0 ? known : undefined);
   if (found?.came.some((name) => !known?.came.includes(name))) return found;
@@ -126,16 +130,27 @@ export function nextSecondSet(
   if (pool.members.length === 1) return known;
 
   const { atMs = 0 } = pool;
-  if (!known?.came.length || atMs - (known.partedAtMs ?? atMs) >= NEWS_MS) {
+  const { partedAtMs = atMs, lostAtMs = atMs } = known ?? {};
+  if (!known?.came.length || atMs - partedAtMs >= NEWS_MS || atMs - lostAtMs >= LISTED_MS) {
     const servers = pool.members.filter(isServer);
     return found ?? (servers.length === 0 ? undefined : withoutSecondSet(servers));
   }
 
-  const { partedAtMs = atMs, ...set } = known;
+  const departures = departuresOf(known, pool, seen);
+  const set = { ...known, departures, partedAtMs: undefined, lostAtMs: undefined };
   if (!isInDoubt(pool, set)) return { ...set, partedAtMs };
+  if (!areBothInPool(pool, set)) return { ...set, lostAtMs };
 
   // Clients may be listed some seconds after their servers.
   return { ...set, clients: [...new Set([...(set.clients ?? []), ...(found?.clients ?? [])])] };
+}
+
+/** What this watch and those before it have seen of the earlier servers that don't run now. */
+function departuresOf(set: SecondSet, { members }: Pool, seen: ReadonlyMap<string, Departure>): Departure[] {
+  return set.earlier
+    .filter((name) => !members.some((member) => member.name === name && member.state === "alive"))
+    .flatMap((name) => seen.get(name) ?? set.departures?.find((each) => each.name === name) ?? [])
+    .filter(({ atMs }) => atMs >= set.atMs);
 }
 
 function secondSetOf(
@@ -170,7 +185,8 @@ function askAboutArrival(pool: Pool, set: SecondSet): CensusView {
   const names = listed(came);
   const step = copyUnlessAdded(pool.product, names);
   const sentence = msg`A second whole set of servers has joined: ${names}. Did you add ${came.length}{it|them}? If not, two clusters have merged.`;
-  const groups = [sides.own, sides.came].map((members) => {
+  const listedSides = [sides.own, sides.came].filter((members) => members.length > 0);
+  const groups = listedSides.map((members) => {
     const selector = selectorFor(members, pool.members, []);
     return describe(selector, escapeControlChars(firstAndMore(members.map(({ name }) => name))), members);
   });

@@ -40,6 +40,17 @@ export interface SecondSet {
   readonly clients?: readonly string[];
   /** Since when one of the two sets has been gone, ms since 1970. Nobody is asked about them while it is. */
   readonly partedAtMs?: number | undefined;
+  /** In place of `partedAtMs`, if the earlier servers are gone but may have crashed. The question stays. */
+  readonly lostAtMs?: number | undefined;
+  /** The earlier servers that were seen to go since the second set came. */
+  readonly departures?: readonly Departure[];
+}
+
+export interface Departure {
+  readonly name: string;
+  readonly atMs: number;
+  /** Otherwise, it went straight from running to left. */
+  readonly hasFailed: boolean;
 }
 
 export interface CensusGroup {

@@ -6,6 +6,8 @@
  *     alive, suspect or failed, left         crashed
  *     alive, leaving for 30 s, left          crashed: Autopilot removed it before the WAN pool missed it
  */
+import { takesPart } from "../../../view/members/memberStates.ts";
+import type { Departure } from "../../../view/pool/census.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
 import type { MemberState } from "../../../view/pool/poolView.ts";
 import type { Contact } from "../connection/contact.ts";
@@ -17,6 +19,8 @@ const RESTART_MS_MAX = 300_000;
 export class Departures {
   /** The `leftGracefully` of an API's latest reading. If it is set, no other member counts. */
   confirmed: readonly string[] | undefined;
+  /** How the members that are gone went, where we saw it. Unlike `recent`, it takes a leave without proof. */
+  readonly seen = new Map<string, Departure>();
   private readonly leavingSinceMs = new Map<string, number>();
   private readonly leftAtMs = new Map<string, number>();
 
@@ -28,12 +32,17 @@ export class Departures {
     this.leavingSinceMs.delete(member);
     this.leftAtMs.delete(member);
 
+    if (kind === "memberJoined") this.seen.delete(member);
+    if (kind === "memberFailed" && takesPart(before))
+      this.seen.set(member, { name: member, atMs, hasFailed: true });
+
     const isWatchedClosely = by === member || this.contact.isFrequent;
     const beginsToLeave = kind === "memberLeaving" && before === "alive";
     if (beginsToLeave && (isWatchedClosely || this.confirmed !== undefined))
       this.leavingSinceMs.set(member, atMs);
     if (kind !== "memberLeft" || !this.contact.hasLastedSince(atMs)) return;
 
+    if (takesPart(before)) this.seen.set(member, { name: member, atMs, hasFailed: before === "suspect" });
     const wasRunning = before === "alive" || leavingMs <= LEAVE_MS_MAX;
     const wouldSeeCrash = this.confirmed?.includes(member) ?? isWatchedClosely;
     if (wasRunning && wouldSeeCrash) this.leftAtMs.set(member, atMs);

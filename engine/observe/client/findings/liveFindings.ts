@@ -292,7 +292,7 @@ export class LiveFindings {
   }
 
   private takeCensus(nowMs: number, pool: Pool, evidence: Evidence): void {
-    this.secondSet = nextSecondSet(pool, evidence, this.secondSet);
+    this.secondSet = nextSecondSet(pool, evidence, this.secondSet, this.signals.departures.seen);
     const census = withMemberIds(censusOf(pool, evidence, [], this.secondSet), pool);
     this.show("census", { ...census, secondSet: this.secondSet });
     this.isCensusStale = false;

@@ -102,6 +102,7 @@ export class LiveSignals {
 
   forgetMember(id: MemberId): void {
     this.failedAtMs.delete(this.viewBuilder.table.name(id));
+    this.departures.seen.delete(this.viewBuilder.table.name(id));
     this.disagreements.forgetMember(id);
   }
 

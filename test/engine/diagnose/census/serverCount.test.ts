@@ -3,10 +3,11 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { examine, toExamined } from "../../../../engine/diagnose/examine/examine.ts";
-import type { SecondSet } from "../../../../engine/view/pool/census.ts";
+import type { Departure, SecondSet } from "../../../../engine/view/pool/census.ts";
 import { censusesOf, censusOf, nextSecondSet } from "../../../../engine/diagnose/examine/poolCensus.ts";
 import type { MemberList, RaftConfiguration } from "../../../../engine/diagnose/evidence/evidence.ts";
 import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
+import type { Pool } from "../../../../engine/diagnose/model/pools.ts";
 import { client, evidence, list, raftOf, server } from "../answer/lists.ts";
 
 const STATES: Readonly<Record<string, Member["state"]>> = { f: "failed", l: "left" };
@@ -83,10 +84,15 @@ it("asks about a second whole set that arrives, with sides, until the first has 
 /** The question after each list of a watch, one a minute. Its first list has node-1 to node-3, and the second set that joined them. */
 function questionsAfter(...lists: readonly (readonly Member[])[]) {
   let known: SecondSet | undefined;
+  const seen = new Map<string, Departure>();
   return [[...FIRST, ...SECOND], ...lists].flatMap((members, minute) => {
-    const { all } = examined(members, { isFromApi: true, atMs: 60_000 * (minute + 1) });
+    const atMs = 60_000 * (minute + 1);
+    for (const { name, state } of members)
+      if (state !== "alive" && !seen.has(name)) seen.set(name, { name, atMs, hasFailed: state === "failed" });
+
+    const { all } = examined(members, { isFromApi: true, atMs });
     return all.pools.map((pool) => {
-      known = nextSecondSet(pool, all.evidence, known);
+      known = nextSecondSet(pool, all.evidence, known, seen);
       return censusOf(pool, all.evidence, [], known).question;
     });
   });
@@ -95,10 +101,13 @@ function questionsAfter(...lists: readonly (readonly Member[])[]) {
 const FIRST = servers("3 3 3");
 const SECOND = servers("3 3 3", 4, 60_000);
 const FIVE = [...FIRST, ...SECOND.slice(1)];
+const REPLACED = [...servers("3l 3l 3l"), ...SECOND];
 
 it.each([
   ["one is pruned", [FIVE]],
   ["only three run", [[...servers("3 3f 3f"), ...servers("3 3 3f", 4, 60_000)]]],
+  ["the first set is listed as left after one has failed", [[...servers("3f 3 3"), ...SECOND], REPLACED]],
+  ["the first set has vanished unseen", [SECOND]],
   ["the asked agent has listed only itself", [FIRST.slice(0, 1), FIVE]],
 ])("a watch keeps the same question if %s", (_, lists) => {
   const questions = questionsAfter(...lists);
@@ -115,7 +124,7 @@ it.each([
   const questions = [before, after].flatMap((list) => {
     const { all } = examined(servers(list), { isFromApi: true });
     return all.pools.map((pool) => {
-      known = nextSecondSet(pool, all.evidence, known);
+      known = nextSecondSet(pool, all.evidence, known, new Map());
       return censusOf(pool, all.evidence, [], known).question;
     });
   });
@@ -123,7 +132,7 @@ it.each([
 });
 
 it.each([
-  ["first", [...servers("3l 3l 3l"), ...SECOND]],
+  ["first", REPLACED],
   ["second", FIRST],
 ])("the question ends when the %s set has left, and returns if it does within ten minutes", (_, parted) => {
   const areAsked = (awayMinutes: number): boolean[] =>
@@ -132,6 +141,17 @@ it.each([
     );
   expect(areAsked(1)).toEqual([true, false, true]);
   expect(areAsked(10).slice(1)).not.toContain(true);
+});
+
+it("the question about a first set that may have crashed lasts for three days", () => {
+  const { all } = examined([...FIRST, ...SECOND], { isFromApi: true, atMs: 60_000 });
+  const arrived = nextSecondSet(all.pools[0] as Pool, all.evidence, undefined, new Map()) as SecondSet;
+  const keptAfter = (hours: number): readonly string[] | undefined => {
+    const later = examined(REPLACED, { isFromApi: true, atMs: hours * 3_600_000 }).all;
+    return nextSecondSet(later.pools[0] as Pool, later.evidence, { ...arrived, lostAtMs: 0 }, new Map())
+      ?.came;
+  };
+  expect([71, 72].map(keptAfter)).toEqual([["node-4", "node-5", "node-6"], []]);
 });
 
 it.each([
