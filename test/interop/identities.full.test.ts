@@ -71,6 +71,16 @@ describe.skipIf(isSkipped)("the printed step cures", () => {
     await eventually("the refusal", () => Promise.resolve(rebuilt.log().includes("is reserved by node")));
 
     const report = await check("rebuilt-client", server);
+    // The shell's variables may be those of another cluster with the same names.
+    const other = await start({ name: "crane-1", ip: `${LOOPBACK}.1.2`, server: true });
+    await until(other, "/v1/health/node/crane-1", /passing/);
+    const node = await other.read("/v1/catalog/nodes");
+    const astray = await user.run(commandIn(report, "curl"), { CONSUL_HTTP_ADDR: other.http });
+    expect(astray.out).toContain("doesn't exist");
+    expect(await other.read("/v1/catalog/nodes")).toMatchObject(
+      (node as { CreateIndex: number }[]).map(({ CreateIndex }) => ({ CreateIndex })),
+    );
+
     await user.run(commandIn(report, "curl"), { CONSUL_HTTP_ADDR: server.http });
     await until(server, "/v1/catalog/services", /till/);
     expect(await user.run(`lanekeeper check-pool ${server.http}`)).toMatchObject({ code: 0 });

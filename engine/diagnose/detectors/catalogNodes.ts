@@ -29,6 +29,7 @@ export const reservedName: Detector = {
             ({ name, id, node }) => msg`${name} has the ID ${id} in gossip, and ${node.id} in the catalog`,
           ),
         members,
+        oldNodes: group.map(({ name, node }) => ({ name, id: node.id })),
       };
     }
   },

@@ -58,6 +58,12 @@ export interface Finding extends Pick<StepSituation, "isEffect" | "affected"> {
   readonly start?: FailedStart;
 }
 
+/** A node as Consul's catalog still has it. */
+export interface OldNode {
+  readonly name: string;
+  readonly id: string;
+}
+
 /** The facts used to choose and word a first step. */
 export interface StepSituation extends StepFacts {
   readonly kind: FindingKind;
@@ -95,6 +101,8 @@ export interface StepSituation extends StepFacts {
   readonly isReadFromAfar?: boolean;
   /** All servers of the cluster are listed as gone. */
   readonly isNoneLeft?: boolean;
+  /** The nodes that hold the names of `members`. */
+  readonly oldNodes?: readonly OldNode[];
   /** The new name of a member that was renamed. */
   readonly successor?: string;
   /** The server's address that has refused the agent's connection. */

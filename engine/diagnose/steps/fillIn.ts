@@ -90,7 +90,7 @@ function fillIn<Of extends CatalogEntry | Cause>(
   const valueOf = (name: string): Message => {
     const found = names[name]?.trim() ?? "";
     return (
-      OF_PRODUCT[name]?.(kind, [group.first.text, ...group.first.more].join(" "), names["member"] ?? "") ??
+      OF_PRODUCT[name]?.(kind, [group.first.text, ...group.first.more].join(" "), names) ??
       (name.startsWith("url") ? addressInUrl(found) : found)
     );
   };

@@ -8,27 +8,47 @@ import { CONSUL, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { afterRemoval, removalOf, type RebuiltServer } from "../../view/pool/raft.ts";
 import { clusterName, isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
-import type { StepSituation } from "../model/finding.ts";
+import type { OldNode, StepSituation } from "../model/finding.ts";
 import { namesOf } from "../model/words.ts";
 import { caution, detail, say, type Parts } from "./stepParts.ts";
 
-const COMMANDS_MAX = 5;
+const NODES_MAX = 5;
 
-/** Frees names that the catalog has under another node ID. Without `datacenter`, that of the asked agent counts. */
-export function deregisterOld(names: readonly string[], datacenter?: string): Parts {
+/** curl with the variables that `consul` itself reads. It has no command that deregisters a node. */
+const CURL = [
+  'curl -X PUT -H "X-Consul-Token: ${CONSUL_HTTP_TOKEN:-$(cat "${CONSUL_HTTP_TOKEN_FILE:-/dev/null}")}"',
+  '${CONSUL_CACERT:+--cacert "$CONSUL_CACERT"}',
+  '${CONSUL_CLIENT_CERT:+--cert "$CONSUL_CLIENT_CERT" --key "$CONSUL_CLIENT_KEY"}',
+].join(" ");
+
+/**
+ * Frees names that the catalog has under another node ID. Without `datacenter`, that of the asked agent counts.
+ *
+ * The shell's variables may lead to another cluster with the same names. So this is a transaction, which fails as a whole
+ * unless the catalog has the old IDs. Source: consul state/txn.go, txnNode.
+ */
+export function deregisterOld(nodes: readonly OldNode[], datacenter?: string): Parts {
+  const operations = nodes.slice(0, NODES_MAX).flatMap(({ name, id }) => [
+    // With an empty ID, Consul would look for the name.
+    { Node: { Verb: "get", Node: { Node: name, ID: id || "OLD_NODE_ID" } } },
+    { Node: { Verb: "delete", Node: { Node: name } } },
+  ]);
+  const query = datacenter === undefined ? "" : `?dc=${datacenter}`;
   // Stays English, since a shell command must not be translated.
-  const commands = names.slice(0, COMMANDS_MAX).map((name) => {
-    const body = quoteIfNeeded(JSON.stringify({ Node: name, Datacenter: datacenter }));
-    return `curl -X PUT -H "X-Consul-Token: $CONSUL_HTTP_TOKEN" -d ${body} "\${CONSUL_HTTP_ADDR:-localhost:8500}/v1/catalog/deregister"`;
-  });
+  const command = `${CURL} -d ${quoteIfNeeded(JSON.stringify(operations))} "\${CONSUL_HTTP_ADDR:-localhost:8500}/v1/txn${query}"`;
 
   return [
     say(msg`If two hosts have one name, rename one.`),
-    say(msg`If a host was rebuilt, deregister its old node. The agent then registers again:`, ...commands),
-    ...(names.length > COMMANDS_MAX
-      ? [say(msg`Do the same for the other ${names.length - COMMANDS_MAX}.`)]
+    say(
+      msg`If one was rebuilt, deregister its old node, with a write token and this cluster's \`CONSUL_*\` variables:`,
+      command,
+    ),
+    ...(nodes.length > NODES_MAX
+      ? [say(msg`Then check again, for the other ${nodes.length - NODES_MAX}.`)]
       : []),
-    detail(msg`The token needs write access to that node. With TLS, add your certificates to the command.`),
+    detail(
+      msg`It changes only a catalog that has the old node ID. The agent then registers again. With TLS, CONSUL_HTTP_ADDR must begin with https://.`,
+    ),
   ];
 }
 
@@ -105,7 +125,9 @@ export function joinIfReplaced(
         msg`If ${server.name} replaces ${old}, run this on ${namesOf(clients.slice(0, 1))}, and correct \`retry_join\`:`,
         `${CONSUL.commands.join} ${quoteIfNeeded(formatAddress(server))}`,
       ),
-      caution(msg`After that, never start ${old} with the old data: two clusters would merge.`),
+      caution(
+        msg`Once the clients have joined ${server.name}, never start ${old} with the old data: two clusters would merge.`,
+      ),
     ],
   };
 }

@@ -62,7 +62,7 @@ export function usuallyOfError(error: FailureError | undefined, kind: ProductId)
 
 /** Fills in a text that has only placeholders of `OF_PRODUCT`. */
 export function inWordsOf(kind: ProductId, text: string): Message {
-  return sentenceOf(text, (name) => OF_PRODUCT[name]?.(kind, "", "") ?? "");
+  return sentenceOf(text, (name) => OF_PRODUCT[name]?.(kind, "", {}) ?? "");
 }
 
 /**
@@ -75,7 +75,11 @@ function ofRaft(words: (product: RaftProduct) => string | number): (kind: Produc
 }
 
 /** `line` is the text of the log message, and `member` the member that it names. Both can be "". */
-type Placeholder = (kind: ProductId, line: string, member: string) => Message;
+type Placeholder = (
+  kind: ProductId,
+  line: string,
+  names: Readonly<Partial<Record<string, string>>>,
+) => Message;
 
 /** The placeholders that depend on the product, by name. */
 export const OF_PRODUCT: Readonly<Partial<Record<string, Placeholder>>> = {
@@ -106,7 +110,7 @@ export const OF_PRODUCT: Readonly<Partial<Record<string, Placeholder>>> = {
   replaceData: (kind) =>
     msg`Only if \`${listPeers(kind)}\` shows that the other servers have a leader while this one is stopped, move its data directory aside and start it. Let it become a voter before you touch the next.`,
   ownAddress: (kind) => ownAddress(kind),
-  deregisterOld: (_kind, _line, member) => inFull(deregisterOld([member])),
+  deregisterOld: (_kind, _line, { member = "", id = "" }) => inFull(deregisterOld([{ name: member, id }])),
   replaceKey,
   planRing: () => CLI.planRing,
   listPeers,

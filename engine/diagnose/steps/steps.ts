@@ -227,7 +227,7 @@ export const FIRST = {
   ],
   forgetAddress: (situation) => [
     say(
-      msg`If that member is coming back, start it now, to announce its new address. If it is gone for good, in ${whereToRun(situation)}:`,
+      msg`If that member returns, start it now, to announce its new address. If it is gone for good, on a server of ${whereToRun(situation)}:`,
       `consul force-leave ${quoteIfNeeded(situation.members?.[0]?.name ?? "NAME")}`,
     ),
     detail(
@@ -250,7 +250,7 @@ export const FIRST = {
   askRaftPeer: (situation) => [
     say(msg`Find out whose server that was, and start it if it should run.`),
     caution(
-      msg`Don't apply firewall rules. Remove it only if it is gone for good and the other voters are a majority.`,
+      msg`Don't apply firewall rules. Remove that server only if it is gone for good and the other voters are a majority.`,
     ),
     ...removePeer(msg`To remove it, on the leader:`, situation),
   ],
@@ -270,8 +270,7 @@ export const FIRST = {
     ),
     caution(msg`A cloned server needs an empty data directory.`),
   ],
-  deregisterOld: (situation) =>
-    deregisterOld(situation.members?.map(({ name }) => name) ?? [], targetOf(situation)),
+  deregisterOld: (situation) => deregisterOld(situation.oldNodes ?? [], targetOf(situation)),
   restartClient,
   stopTogether: [
     caution(
@@ -360,7 +359,7 @@ export const FIRST = {
             msg`Start the instances again, with their data. This shows why a pod doesn't run:`,
             kubectl(page, "describe", "pod", member.name),
           ),
-          caution(msg`Restart no other until they are active.`),
+          caution(msg`Restart no other instance until all are active.`),
         ],
   startOrForget: ({ members: [member] = [], page }) => [
     caution(
@@ -406,7 +405,7 @@ export const FIRST = {
   returnStrays: ({ members = [], program }) => [
     say(msg`Stop ${namesOf(members)}, and correct ${setting(program, "join")} there.`),
     caution(
-      msg`Before the next start, delete serf/local.snapshot there, or that agent joins the two clusters.`,
+      msg`Before the next start of ${namesOf(members)}, delete serf/local.snapshot there, or that agent joins the two clusters.`,
     ),
     say(msg`If the move was intended, ${CLI.acceptMove}.`),
     NO_RULES,

@@ -3,7 +3,8 @@
  * `interop/identities.full.test.ts` stages each on real agents, and `identities.long.test.ts` replays Consul 2's answers.
  */
 export const IDENTITY_SCENES = {
-  "rebuilt-client": /^\[FAIL\] Refused by the catalog.*crane-1[^]*curl -X PUT.*"Node":"crane-1".*deregister/,
+  "rebuilt-client":
+    /^\[FAIL\] Refused by the catalog.*crane-1[^]*curl -X PUT.*"Node":"crane-1","ID":"[\da-f-]{36}".*txn\?dc=harbour/,
   "moved-client":
     /^\[WARN\] Out of gossip(?![^]*(?:Start it|force-leave)).*crane-1[^]*registered from \S+\.12, but gossip has it as failed at \S+\.11\b[^]*restart crane-1/,
   "moved-client-itself":

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { hideSecrets } from "../../../../engine/base/hideSecrets.ts";
 import { textOf } from "../../../../engine/base/message.ts";
 import { memberByName } from "../../../../engine/diagnose/evidence/member.ts";
 import { chooseStep } from "../../../../engine/diagnose/steps/firstStep.ts";
@@ -35,6 +36,24 @@ it("has at most 25 words, besides commands and cautions", () => {
     ({ parts }) => parts.flatMap(({ text, caution }) => (caution ? [] : textOf(text).split(" "))).length > 25,
   );
   expect(tooLong.map(({ kind, name }) => `${kind} ${name}`)).toEqual([]);
+});
+
+it("words each caution so that it can stand first, as it does in the banner", () => {
+  const cautions = STEPS.flatMap(({ parts }) =>
+    parts.flatMap(({ text, caution }) => (caution === "always" ? textOf(text) : [])),
+  );
+  expect(
+    cautions.filter((text) => /^(?:Until then|After that|Then|Otherwise|If it isn't|If not)\b/.test(text)),
+  ).toEqual([]);
+});
+
+it("has nothing that is hidden as a secret when it is printed", () => {
+  for (const { name, parts } of STEPS) {
+    const printed = parts
+      .flatMap(({ text, commands = [] }) => [text, ...commands].map((each) => textOf(each)))
+      .join("\n");
+    expect(hideSecrets(printed), name).toBe(printed);
+  }
 });
 
 it("keeps the copy of Raft's folder, and every warning against force-leave", () => {
