@@ -97,7 +97,9 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
     const reason: unknown = expect.stringMatching(
       isConsulFrom(1, 11) ? /alive/ : /^a1\.dc1 \([\d.]+\) does not know force-leave -wan$/,
     );
-    expect(plan.sets.map(({ targets, refused }) => [targets.length, refused[0]?.reason])).toEqual([
+    expect(
+      plan.sets.map(({ targets, refused }) => [targets.length, textOf(refused[0]?.reason ?? "")]),
+    ).toEqual([
       [0, reason],
       [0, reason],
     ]);

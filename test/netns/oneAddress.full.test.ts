@@ -105,8 +105,8 @@ describe.skipIf(isSkipped).concurrent.each([
     const answers = await checkAll();
     note(scene, answers);
     for (const { code, said } of answers) {
-      expect.soft([1, 2], `${scene}: ${said}`).toContain(code);
-      expect.soft(said, scene).toMatch(/^\[(FAIL|WARN| \?\? )\] /m);
+      expect([1, 2], `${scene}: ${said}`).toContain(code);
+      expect(said, scene).toMatch(/^\[(FAIL|WARN| \?\? )\] /m);
     }
   }
 
@@ -161,7 +161,7 @@ describe.skipIf(isSkipped).concurrent.each([
     nft(`ip saddr ${home}.0/24 ip daddr ${far}.0/24 drop`);
     // Only the URLs show this cut: on loopback, the WAN pool's pings over TCP come from 127.0.0.1, and get through.
     const [ofServer, ofClient] = await checkAll();
-    for (const { code, said } of [ofServer, ofClient]) expect.soft(code, said).toBe(1);
+    for (const { code, said } of [ofServer, ofClient]) expect(code, said).toBe(1);
     rows.push(
       `| a link that was just cut | ${[ofServer, ofClient].map((each) => `${each.code} in ${each.seconds} s`).join(" | ")} | |`,
     );

@@ -57,7 +57,8 @@ it("describes every command that prints JSON", () => {
   const { stdout } = spawnSync("node", ["dist/lanekeeper.cjs", "manual"], { encoding: "utf8" });
   const withJson = stdout
     .split(".SH LANEKEEPER ")
-    .filter((help) => /"json"|as JSON/.test(help))
+    // The formats of a webhook aren't printed.
+    .filter((help) => /"json"(?!,\s+"alertmanager")|as JSON/.test(help))
     .map((help) => help.replace(/\\|\n[^]*/g, "").toLowerCase());
   expect(new Set(described)).toEqual(new Set(withJson));
 });
