@@ -263,8 +263,9 @@ const WORDS = /[\p{L}\p{N}_.\-:[\]%@]+/gu;
 const LETTER_OR_DIGIT = /[\p{L}\p{N}]/u;
 const PUNCTUATION = /[.:,]+$/;
 const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:[\]]+):(\d{1,5})$/;
-/** Numbers too short for an account, pseudonyms, and words of ours that have more than letters in them. */
-const HARMLESS = /^(\d{1,5}(\.\d+)?(ms|s|min|h|d|x)?|(retry|start)_join(_wan)?|x[0-9a-f]{8}|GM\d{3})$/;
+/** Times, numbers too short for an account, pseudonyms, and words of ours that have more than letters in them. */
+const HARMLESS =
+  /^(\d{4}-\d\d-\d\d|\d\d:\d\d:\d\dZ|\d{1,5}(\.\d+)?(ms|s|min|h|d|x)?|(retry|start)_join(_wan)?|x[0-9a-f]{8}|GM\d{3})$/;
 /** Words in Node's error messages about connections and files. */
 const ERRORS = new Set([
   ...["ECONNREFUSED", "ECONNRESET", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "ENOTFOUND", "EPIPE"],

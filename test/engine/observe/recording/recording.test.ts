@@ -431,3 +431,10 @@ describe("the servers and the subjects of findings", () => {
     expect(lastView(entries)?.findings[2]).not.toHaveProperty("subject");
   });
 });
+
+it("keeps a time in a redacted sentence", () => {
+  const sentence = { pattern: "{0} has been silent since {1}", args: ["web-7", "2026-11-23 01:36:48Z"] };
+  expect(new Redactor(new Uint8Array(16)).message(sentence)).toMatchObject({
+    args: [expect.stringMatching(/^x[\da-f]{8}$/), "2026-11-23 01:36:48Z"],
+  });
+});
