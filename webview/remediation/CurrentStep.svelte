@@ -1,6 +1,8 @@
 <script lang="ts">
   /** The current step: one instruction, its commands, one button, and its progress. The reasons are folded. */
   import { onMount, untrack } from "svelte";
+  import { listed } from "../../engine/base/message.ts";
+  import { knownMergesIn } from "../../engine/view/report/report.ts";
   import type { NowView, RunbookView, StepView } from "../../engine/view/separation/runbookPage.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
@@ -19,6 +21,10 @@
   const wait = $derived(waitOf(now, dashboard.runbookNowMs));
   const isAlarm = $derived(runbook.alarm !== "");
   const { joinLines } = $derived(dashboard.remedy.current);
+
+  const withoutRules = $derived(
+    knownMergesIn(dashboard.report).flatMap(({ separation }) => separation.withoutRules),
+  );
 
   /** The list of missing items expands once the step outlasts both its expected time and one round of readings. */
   const READING_ROUND_MS = 45_000;
@@ -55,6 +61,14 @@
   function ignoreOutdated(): void {}
 </script>
 
+{#snippet markStopped(look: "link" | "secondary")}
+  <Button
+    label={t`Mark an Agent as Stopped…`}
+    {look}
+    onclick={() => dashboard.send("sayStopped", { runbook: runbook.id })}
+  />
+{/snippet}
+
 <section bind:this={card} class="card now" class:is-alarm={isAlarm} aria-labelledby="now-title">
   <h2 id="now-title">
     {t`Step ${runbook.steps.indexOf(step) + 1} of ${runbook.steps.length}: ${step.title}`}
@@ -67,6 +81,11 @@
     {/if}
     {#if step.outage !== ""}
       <p class="outage" role="note">⚠ <Sentence text={step.outage} /></p>
+    {/if}
+    {#if now.step === "waitFailed" && withoutRules.length > 0}
+      <p class="outage" role="status">
+        ⚠ {t`Apply the rules on ${listed(withoutRules)} too, and keep them on all other hosts.`}
+      </p>
     {/if}
     <p class="instruction"><Sentence text={step.instruction} /></p>
   {/if}
@@ -125,6 +144,8 @@
             onclick={() => dashboard.send("sayOfStep", { runbook: runbook.id, step: now.step, what })}
           />
         {/each}
+        <!-- A member that is really down is the likelier cause of an alarm, so this comes before the undo. -->
+        {#if isAlarm && hidden[0]?.key === "rollBack"}{@render markStopped("secondary")}{/if}
         {#each isOptional ? hidden : [] as { id, key, title } (id)}
           <Button label={t`Show Commands: ${title}`} onclick={() => show(key).catch(dashboard.showError)} />
         {/each}
@@ -167,10 +188,6 @@
     {#if now.step === "stopAll" && runbook.isShortCure}
       <PasteOutput runbook={runbook.id} label={t`Newer output of \`cure.sh save\`:`} />
     {/if}
-    <Button
-      label={t`Mark an Agent as Stopped…`}
-      look="link"
-      onclick={() => dashboard.send("sayStopped", { runbook: runbook.id })}
-    />
+    {@render markStopped("link")}
   </details>
 </section>

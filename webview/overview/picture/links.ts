@@ -215,7 +215,8 @@ function unmergedLink(from: DrawnGroup, to: DrawnGroup, report: Report): Describ
 function mergeLink(from: DrawnGroup, to: DrawnGroup, merge: Problem): Described {
   const { kind, tone, finding, live, merge: known } = merge;
   const ends = { from, to, finding: live?.finding, problems: [merge] };
-  if (kind === "pastMerge")
+  // A runbook makes a merge of this kind before any rule exists.
+  if (kind === "pastMerge" && known?.separation.isMixed !== true)
     return { ...ends, kind: "separated", label: t`were merged`, detail: t`no longer gossip` };
 
   if (known?.separation.stage === "partlyApart")

@@ -240,7 +240,7 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
       : t`Root on every host of both sides, host by host.`;
 
   return ok({
-    title: kind === "lift" ? t`Remove the rules` : t`Undo the rules, because they do harm`,
+    title: kind === "lift" ? t`Remove the rules` : t`Undo the rules, if they block too much`,
     where: withOtherServers(hasScript ? where : t`Where the rules were put, for both sides.`, journal),
     files: undo,
     lines: hasScript ? ["sh undo.sh"] : [],
