@@ -1,6 +1,7 @@
 /** `lanekeeper dashboard`: one process that watches clusters, pages for them, and serves their pages to browsers. */
 import { hostname } from "node:os";
 import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { withPort } from "../../../base/hostPort.ts";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -9,7 +10,8 @@ import { usualStateFolder } from "../../../io/files/stateFolder.ts";
 import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
 import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
 import { runningAgents } from "../../../view/testCluster/testCluster.ts";
-import { namedClusters } from "../../input/namedClusters.ts";
+import { RETRY_MS } from "../../input/localSession.ts";
+import { namedClusters, type NamedCluster } from "../../input/namedClusters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { exitWith, streams, warn, type CommandProblem } from "../../terminal.ts";
 import { sendTestAlarm } from "../observe/alarmReceiver.ts";
@@ -25,6 +27,12 @@ export interface DashboardOptions extends ClusterOptions, AddressOptions {
   readonly clustersFile?: string;
   /** Name of a test cluster that runs here; the dashboard shows its first pool. */
   readonly cluster?: string | true;
+}
+
+interface Clusters {
+  readonly all: ServedCluster[];
+  /** Those that the file has gained. Absent unless all of its clusters are wanted. */
+  readonly findNew?: () => Promise<ServedCluster[]>;
 }
 
 /** Exit code: 0 after it was stopped, 1 if the given addresses did not answer, 2 for wrong use. */
@@ -59,7 +67,7 @@ async function clustersOf(
   words: readonly string[],
   options: DashboardOptions,
   receivers: Receivers & Pick<PageAddress, "publicUrl">,
-): Promise<Result<ServedCluster[], CommandProblem>> {
+): Promise<Result<Clusters, CommandProblem>> {
   if (options.cluster !== undefined) {
     const addresses = await addressesOfTestCluster(options.cluster === true ? "test" : options.cluster);
     if (!addresses.ok) return fail({ code: 1, text: addresses.error });
@@ -73,36 +81,59 @@ async function clustersOf(
   if (named.value.length === 0)
     return listOf(await ServedCluster.atAddresses(words, await withDefaultPool(words, options), receivers));
 
-  if (named.value.length > 1 && (options.clusterName ?? options.accept) !== undefined)
+  const isForOne = (options.clusterName ?? options.accept) !== undefined;
+  if (isForOne && (named.value.length > 1 || options.all === true))
     return fail({
       code: 2,
       text: t`--cluster-name and --accept are for one cluster. With several, use \`lanekeeper accept NAME\``,
     });
 
   const names = new NameComparison();
-  return ok(named.value.map((cluster) => ServedCluster.named(cluster, options, receivers, names)));
+  const clusterOf = (entry: NamedCluster<ClusterOptions>) =>
+    ServedCluster.named(entry, options, receivers, names);
+  const all = named.value.map(clusterOf);
+  const findNew = async (): Promise<ServedCluster[]> => {
+    const entries = await namedClusters(words, options);
+    const isNew = ({ name }: NamedCluster<ClusterOptions>) => !all.some((known) => known.name === name);
+    return entries.ok ? entries.value.filter(isNew).map(clusterOf) : [];
+  };
+  return ok({ all, ...(options.all === true && { findNew }) });
 }
 
-function listOf(cluster: Result<ServedCluster, CommandProblem>): Result<ServedCluster[], CommandProblem> {
-  return cluster.ok ? ok([cluster.value]) : cluster;
+function listOf(cluster: Result<ServedCluster, CommandProblem>): Result<Clusters, CommandProblem> {
+  return cluster.ok ? ok({ all: [cluster.value] }) : cluster;
+}
+
+/** Watches the clusters that are connected from now on, until `signal` aborts. */
+async function addNew({ all, findNew }: Clusters, signal: AbortSignal): Promise<void> {
+  while (findNew !== undefined && (await sleep(RETRY_MS, true, { signal }).catch(() => false)))
+    for (const cluster of await findNew()) {
+      warn(t`now also watching ${cluster.name}`);
+      all.push(cluster);
+      cluster.start();
+    }
 }
 
 async function serve(
-  clusters: readonly ServedCluster[],
+  clusters: Clusters,
   address: PageAddress,
   { stateDir = usualStateFolder() }: DashboardOptions,
   stopped: Promise<void>,
 ): Promise<number> {
   const login = new Login(path.resolve(stateDir));
-  const server = await servePages(address, login, new OpenPages(clusters, stopped));
+  const server = await servePages(address, login, new OpenPages(clusters.all, stopped));
+  const ended = new AbortController();
+  const adding = addNew(clusters, ended.signal);
   try {
     if (!server.ok) return exitWith(2, server.error);
-    for (const cluster of clusters) cluster.start();
+    for (const cluster of clusters.all) cluster.start();
     announce(address, server.value.port, login);
     await stopped;
     return 0;
   } finally {
-    await Promise.all([server.ok && server.value.end(), ...clusters.map((cluster) => cluster.end())]);
+    ended.abort();
+    await adding;
+    await Promise.all([server.ok && server.value.end(), ...clusters.all.map((cluster) => cluster.end())]);
     login.end();
   }
 }
