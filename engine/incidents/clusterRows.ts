@@ -1,8 +1,9 @@
 /** One row for each of several clusters, the worst first. The dashboard's first page and `check-pool --all` show them. */
 import type { Mark } from "../base/document.ts";
 import { t, textOf, type Message } from "../base/message.ts";
+import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 import { lastAnswerMs } from "../view/members/poolFacts.ts";
-import { countStates } from "../view/pool/poolView.ts";
+import { addressOf, allIds, countStates, stateOf } from "../view/pool/poolView.ts";
 import { overallTone, type Report, type Tone } from "../view/report/report.ts";
 import { durationText, wholeText } from "../view/text/formatting.ts";
 import { compareNames } from "../view/text/nameOrder.ts";
@@ -27,9 +28,21 @@ export function clusterRow(name: string, report: Report, sinceMs?: number): Clus
 
   return {
     ...row,
-    members: whole.view.count - countStates(whole.view).left,
+    members: countMembers(whole),
     readAtMs: Math.max(...whole.pools.map(({ view }) => lastAnswerMs(view))),
   };
+}
+
+/** A source that is no longer read may list members of before a rebuild, and a restarted peer has a new name. */
+function countMembers(whole: WholeCluster): number {
+  const { view } = whole;
+  const { alive, left } = countStates(view);
+  if (alive + left === view.count) return alive;
+
+  const current = allIds(view).filter(
+    (id) => stateOf(view.columns.state[id]) !== "left" && !whole.isOutdated(whole.placeOf(id).view),
+  );
+  return new Set(current.map((id) => addressOf(view, id) || id)).size;
 }
 
 /** The row of a cluster that has no report, as when its entry has a mistake. */

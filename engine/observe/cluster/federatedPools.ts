@@ -6,7 +6,7 @@ import { t } from "../../base/message.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { areLinked, lanAddressesOf, wanAddressesOf } from "../../view/cluster/linkedPools.ts";
-import { isAnswering } from "../../view/members/poolFacts.ts";
+import { isAnswering, isRaftOnly } from "../../view/members/poolFacts.ts";
 import { roleOf } from "../../view/members/role.ts";
 import type { PoolProblem, Plane, PoolView } from "../../view/pool/poolView.ts";
 import { isRemembered } from "../client/connection/poolMemory.ts";
@@ -85,6 +85,11 @@ export class FederatedPools<Own extends Session> {
       this.searches.set(each.wanted.pool.id, search);
 
       if (search.session?.hasEnded === true) this.tryLater(search);
+      // An API that gives no list is reported by itself. Its WAN list would fail alike, and that failure would outlast it.
+      if (each.named.view !== undefined && isRaftOnly(each.named.view)) {
+        if (search.dueAtMs < Infinity) Object.assign(search, { tries: 0, dueAtMs: 0, problem: undefined });
+        continue;
+      }
       const isDue = this.clock() >= search.dueAtMs && this.needsReader(search);
       if (isDue && this.seedsOf(search).length > 0) tries.push(this.ask(search));
     }

@@ -266,7 +266,8 @@ export class WholeCluster {
         // Datacenters often reuse names. If fra already has a web-1, that of ams is shown as web-1.ams.
         const name = takenNames.has(memberName(view, id)) ? fullName : memberName(view, id);
         takenNames.add(name);
-        byName.set(fullName, count);
+        // An outdated list may have a rebuilt member's namesake, which later pools don't mean.
+        if (twin === undefined || !this.isStale(view)) byName.set(fullName, count);
         this.places.set(count, [place]);
         copies.push({ id, row: count, name, decidesState: true });
         rows[id] = count;

@@ -6,7 +6,7 @@ import {
   unreadRow,
   worstFirst,
 } from "../../../engine/incidents/clusterRows.ts";
-import { askedAt, poolOf } from "../../webview/overview/scenes.ts";
+import { askedAt, namesakeOf, poolOf } from "../../webview/overview/scenes.ts";
 import { SAMPLE_MS } from "../../webview/samplePool.ts";
 import { reportOn } from "../view/judged.ts";
 
@@ -28,6 +28,15 @@ it("says since when, how many members, and how old the reading is", () => {
   const row = rowOf("prod", "fra-s1 fra-c1:failed fra-c2:left", SAMPLE_MS - 238_000);
   expect(rowFacts(row, SAMPLE_MS + 2_000)).toEqual(["for 4 min", "2 members", "read 2 s ago"]);
   expect(rowFacts(unreadRow("typo", "no address."), SAMPLE_MS)).toEqual(["", "", ""]);
+});
+
+it("counts neither what only a silent source lists, nor a restarted peer twice", () => {
+  const view = askedAt(poolOf("lan", { fra: "fra-s1 new old:failed" }), "fra-s1");
+  view.columns.ip[2] = view.columns.ip[1] ?? 0;
+  const earlier = namesakeOf(askedAt(poolOf("lan", { fra: "fra-s1 a b c" }), "fra-s1", "api"));
+  const wan = poolOf("wan", { fra: "fra-s1" });
+  wan.columns.port[0] = 8302;
+  expect(clusterRow("prod", reportOn(view, { view: earlier, isFailing: true }, wan)).members).toBe(2);
 });
 
 it("calls all clusters healthy only if each was read and found so", () => {

@@ -1,6 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import type { PoolProblem, PoolView } from "../../../../engine/view/pool/poolView.ts";
+import { raftOnly } from "../../../../engine/observe/client/connection/apiProblems.ts";
 import { wanPoolOf } from "../../../../engine/observe/cluster/session.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
 import { PoolSession } from "../../../../extension/pools/poolSession.ts";
@@ -101,6 +102,21 @@ it("reads the WAN pool through a server's API only until a guest reads it", asyn
   window.listed.push(guest);
   await window.run();
   expect(window.listed.slice(1)).toEqual([guest]);
+});
+
+it("doesn't report the WAN pool of an API that gives no list at all, and asks as soon as it does", async () => {
+  const api = askedAt(EAST, "east-s1", "api");
+  const window = windowWith([], "forbidden", api);
+  await window.run();
+  expect(window.missing()).toEqual(["dc1 WAN failed"]);
+
+  window.lan.handle({ kind: "snapshot", view: { ...api, problems: [raftOnly("")] } });
+  await window.run();
+  expect([window.missing(), window.asked.length]).toEqual([[], 1]);
+
+  window.lan.handle({ kind: "snapshot", view: api });
+  await window.run();
+  expect(window.asked).toHaveLength(2);
 });
 
 it("doesn't list a WAN pool that lacks this pool's servers", async () => {
