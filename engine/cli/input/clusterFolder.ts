@@ -39,6 +39,7 @@ import type { LocalSession } from "./localSession.ts";
 export interface StateOptions {
   readonly stateDir?: string;
   readonly clusterName?: string;
+  readonly clustersFile?: string;
   readonly named?: NamedAccess;
   readonly mcpPools?: readonly string[];
 }
@@ -59,7 +60,7 @@ export class ClusterFolder {
   /** For a single check: what it takes from a watcher's memory, and how old that is. */
   readonly taken: Message | undefined;
 
-  /** Undefined for a test cluster, whose addresses are used again and again, and for a check that finds nothing. */
+  /** Undefined for a test cluster, whose addresses are used again and again, and for a check of addresses that finds nothing. */
   static open(
     requests: readonly AttachRequest[],
     role: "watcher" | "check",
@@ -74,7 +75,7 @@ export class ClusterFolder {
       options.named === undefined
         ? keptCluster(root, options.clusterName, requests.map(placeOf), reach)
         : keptForEntry(root, options.clusterName ?? options.named.name, requests.flatMap(placesOf), reach);
-    return role === "check" && kept.index === undefined
+    return role === "check" && (kept.index ?? options.named) === undefined
       ? undefined
       : new ClusterFolder(requests, role, options, kept);
   }
@@ -164,12 +165,16 @@ export class ClusterFolder {
 
   /** The command that gives an answer about this cluster, without the answer. Undefined if nothing is kept of it. */
   get acceptCommand(): string | undefined {
-    const { clusterName = this.earlier?.name, stateDir } = this.options;
+    const { clusterName = this.earlier?.name, stateDir, clustersFile } = this.options;
     const [first] = this.requests;
     if (!this.isKept || first === undefined) return undefined;
 
     const folder = stateDir === undefined ? [] : ["--state-dir", path.resolve(stateDir)];
-    return ["lanekeeper accept", ...[...folder, clusterName ?? placeOf(first)].map(quoteIfNeeded)].join(" ");
+    // Until a watcher has kept the name, only its file knows it.
+    const isUnknown = clustersFile !== undefined && this.earlier === undefined && !this.isWatcher;
+    const file = isUnknown ? ["--clusters-file", path.resolve(clustersFile)] : [];
+    const words = [...folder, ...file, clusterName ?? placeOf(first)];
+    return ["lanekeeper accept", ...words.map(quoteIfNeeded)].join(" ");
   }
 
   private whatIsKept(): Message | undefined {

@@ -78,7 +78,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     await Promise.all(cluster.named.map((session) => session.settled()));
     await cluster.addSpareApi();
     await cluster.readFurtherPools();
-    cluster.notes.push(...sparesNotes(cluster.watch.clusters()));
+    if (access.named === undefined) cluster.notes.push(...sparesNotes(cluster.watch.clusters()));
 
     cluster.phase = "open";
     return cluster;

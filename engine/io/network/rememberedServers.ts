@@ -15,7 +15,7 @@ import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { AttachRequest, Way } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { attachPool } from "./attach.ts";
-import { provedSpares } from "./spareAddresses.ts";
+import { addressOfWay, provedSpares } from "./spareAddresses.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 
 export async function attachAtAnyServer(
@@ -23,7 +23,12 @@ export async function attachAtAnyServer(
   onMove?: (way: Way) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
   const attached = await attachPool(request);
-  const problem = attached.ok ? attached.value.snapshot().reporters[0]?.problem : attached.error;
+  const asked = attached.ok ? attached.value.snapshot().reporters[0] : undefined;
+  // A guest goes on with a remembered member by itself, and that may be a spare.
+  const found = request.spares?.ways.slice(1).find((way) => !way.api && addressOfWay(way) === asked?.address);
+  if (found !== undefined) onMove?.(found);
+
+  const problem = attached.ok ? asked?.problem : attached.error;
   const moved = problem !== undefined && isTransient(problem) ? await attachElsewhere(request) : undefined;
   if (moved === undefined) return attached.ok ? attached : fail(withSilentSpares(attached.error, request));
 

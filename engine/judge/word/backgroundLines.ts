@@ -82,7 +82,7 @@ function ofUnknownAge(names: readonly string[], problems: readonly Problem[], re
   if (problems.some(({ kind }) => kind === "manyLeftovers")) return "";
 
   const areFew = names.length <= ACCEPTED_NAMES_MAX && names.every((name) => PLAIN_NAME.test(name));
-  const flags = withValues(CLI.acceptOne, names.join(" --accept "));
+  const flags = withValues(CLI.acceptOne, names.join(","));
   return joinMessages([
     // The step for the first problem has the removal.
     problems[0]?.kind === "leftovers" ? "" : removal,

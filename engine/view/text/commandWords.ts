@@ -71,12 +71,14 @@ export function withValues({ pattern }: Sentence, ...args: Sentence["args"]): Se
  * cluster's name. Without it, nothing is remembered of the cluster, so a restart takes its place.
  */
 export function acceptWords(command: string | undefined): Bundle {
-  const { acceptId, acceptMove, endMerge, endAbsence } = CLI;
+  const { accept, acceptOne, acceptId, acceptMove, endMerge, endAbsence } = CLI;
   if (command !== undefined)
     return Object.fromEntries(
-      [acceptId, acceptMove, endMerge, endAbsence].map(({ pattern }) => [
+      [accept, acceptOne, acceptId, acceptMove, endMerge, endAbsence].map(({ pattern }) => [
         pattern,
-        pattern.replace("lanekeeper accept CLUSTER", () => command),
+        pattern
+          .replace("add `--accept", "run `lanekeeper accept CLUSTER")
+          .replace("lanekeeper accept CLUSTER", () => command),
       ]),
     );
   return {

@@ -4,12 +4,13 @@ import { looksLikeIp, withPort } from "../../../base/hostPort.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import type { ClusterEntry } from "../../../io/network/access/clusterEntry.ts";
 import { addressOfWay } from "../../../io/network/spareAddresses.ts";
+import { CHECKED_MAX } from "../../../observe/check/plan.ts";
 import { isAboutKey } from "../../../observe/client/connection/problems.ts";
 import { contactable } from "../../../observe/client/connection/ranges.ts";
 import { serversOf } from "../../../view/cluster/linkedPools.ts";
 import { showSamePool } from "../../../view/cluster/sameCluster.ts";
 import { ownDatacenter } from "../../../view/members/datacenters.ts";
-import { isRingView } from "../../../view/members/ringRoles.ts";
+import { ALERTMANAGER, isRingView, productIn } from "../../../view/members/ringRoles.ts";
 import { isObserver } from "../../../view/members/role.ts";
 import { idsIn } from "../../../view/pool/clusterIds.ts";
 import { allIds, memberRow, type MemberRow, type PoolView } from "../../../view/pool/poolView.ts";
@@ -19,13 +20,18 @@ import { problemText, warn } from "../../terminal.ts";
 import type { Draft } from "./draft.ts";
 
 export interface FoundSpares {
-  readonly entry: Pick<ClusterEntry, "addresses" | "clusterId">;
+  readonly entry: Pick<ClusterEntry, "addresses" | "spares" | "clusterId">;
   /** The pool is encrypted, so no gossip address could be tried. */
   readonly needsKey: boolean;
 }
 
 /** Of each kind, URL or gossip address. Each that is down takes a timeout to pass over. */
 const ADDRESSES_MAX = 5;
+
+/** Alertmanagers are all saved, and all read: their pool forgets its dead, and has no ring that would list them. */
+function mostFor(view: PoolView): number {
+  return productIn(view) === ALERTMANAGER ? CHECKED_MAX : ADDRESSES_MAX;
+}
 
 export async function findSpares({ answers, login }: Draft, options: PoolAccess): Promise<FoundSpares> {
   const api = answers.find(({ request }) => request.api);
@@ -39,7 +45,7 @@ export async function findSpares({ answers, login }: Draft, options: PoolAccess)
     answer.view !== undefined && showSamePool(view, answer.view);
   const addressesOf = (given: AttachRequest | undefined, asked: readonly AddressAnswer[]): string[] => {
     const ways = [given ?? [], asked.filter(isOurs).map((each) => each.request)].flat();
-    return [...new Set(ways.map(addressOfWay))].slice(0, ADDRESSES_MAX);
+    return [...new Set(ways.map(addressOfWay))].slice(0, mostFor(view));
   };
 
   // A ring's page doesn't say which label its gossip needs.
@@ -59,7 +65,11 @@ export async function findSpares({ answers, login }: Draft, options: PoolAccess)
     warn(`note: no gossip address was saved. ${problemText(problem)}`);
 
   const clusterId = idsIn(view.raftAnswers)?.own;
-  return { entry: { addresses: [...urls, ...gossip], ...(clusterId && { clusterId }) }, needsKey };
+  const allRead = productIn(view) === ALERTMANAGER && { spares: false };
+  return {
+    entry: { addresses: [...urls, ...gossip], ...allRead, ...(clusterId && { clusterId }) },
+    needsKey,
+  };
 }
 
 /** The running servers of the agent's datacenter, or in a pool without servers, its members. */
@@ -74,7 +84,7 @@ function candidatesIn(
       ? servers
       : allIds(view).flatMap((id) => (isObserver(view, id) ? [] : memberRow(view, id)));
   const running = all.filter(({ state }) => state === "alive").filter(contactable(seed.host, cidr));
-  return askServers === false ? [] : running.slice(0, ADDRESSES_MAX);
+  return askServers === false ? [] : running.slice(0, mostFor(view));
 }
 
 /** A DNS name follows the cluster by itself, and IP addresses beside it would only grow old. */

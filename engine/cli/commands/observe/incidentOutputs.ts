@@ -162,5 +162,5 @@ export class IncidentOutputs {
 
 /** The texts that are made next have this cluster in `lanekeeper accept`. One process may watch several. */
 export function nameInAdvice({ state }: WatchedCluster): void {
-  if (state !== undefined) setCommandWords(acceptWords(state.acceptCommand));
+  setCommandWords(state && acceptWords(state.acceptCommand));
 }

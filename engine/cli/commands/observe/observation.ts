@@ -26,7 +26,7 @@ import {
   type PoolPrintOptions,
   type PrintedPool,
 } from "./poolPrinter.ts";
-import { IncidentOutputs } from "./incidentOutputs.ts";
+import { IncidentOutputs, nameInAdvice } from "./incidentOutputs.ts";
 import type { ReceiverOptions, Receivers } from "./receivers.ts";
 import type { RequestedPool } from "./requestedPools.ts";
 
@@ -131,6 +131,7 @@ export class ObserveRun {
     const report = reports.all().get(session)?.report;
     if (incidents === undefined || report === undefined || this.options.format !== "text") return;
 
+    nameInAdvice(this.cluster);
     const names = { pool: this.hasSeveralTables ? this.titleOf(session) : "", words: this.wordsOf(session) };
     printBelow([
       ...summaryDocument(incidents.watched(session), reports.viewOf(session), report, names),
@@ -166,6 +167,7 @@ export class ObserveRun {
     const printer = new PoolPrinter(pool, options);
     if (isNamed(session.pool) && !isMain) return session.subscribe(onlySilences(printer));
     this.printers.push(printer);
+    session.subscribe({ handle: () => nameInAdvice(this.cluster) });
     session.subscribe(printer);
   }
 
@@ -191,6 +193,7 @@ export class ObserveRun {
       wanAddressesOf(whole.own).length === 0
     )
       warn(t`No alive server of this pool advertises a WAN pool.`);
+    nameInAdvice(this.cluster);
     printFirst(pool, options);
     if (options.once === true) this.codes.push(toObserveCode(report, options));
     return true;

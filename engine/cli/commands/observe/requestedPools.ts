@@ -11,7 +11,8 @@ export interface RequestedPool {
 
 /**
  * A pool is called by its address, unless `cluster` has the name of an entry: two entries may have the same address behind
- * different tunnels, and an address may change. An API beside a gossip address is then `prod API`.
+ * different tunnels, and an address may change. An API beside a gossip address is then `prod API`, and
+ * a further peer `alerts 10.4.0.2:9094`.
  */
 export function requestedPools(
   addresses: readonly string[],
@@ -25,10 +26,11 @@ export function requestedPools(
   if (cluster === undefined) return pools;
 
   const main = pools.find(({ api }) => api === undefined) ?? pools[0];
-  return pools.map((pool) => ({
-    ...pool,
-    name: pool === main ? cluster : `${cluster} ${pool.api?.rpc ? "RPC" : "API"}`,
-  }));
+  const partOf = ({ name, api }: RequestedPool): string => {
+    if (api === undefined || pools.some((other) => other.name !== name && other.api)) return name;
+    return api.rpc ? "RPC" : "API";
+  };
+  return pools.map((pool) => ({ ...pool, name: pool === main ? cluster : `${cluster} ${partOf(pool)}` }));
 }
 
 function poolAt(address: string): RequestedPool {

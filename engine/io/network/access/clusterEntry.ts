@@ -8,6 +8,7 @@ import { parseCidr, parseHostPort } from "../../../base/address.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { looksLikeIp } from "../../../base/hostPort.ts";
 import { msg, series, t } from "../../../base/message.ts";
+import { PRODUCTS } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { splitList } from "../../../base/shell.ts";
 import { parseVia } from "../../../base/via.ts";
@@ -25,6 +26,8 @@ export interface ClusterEntry extends Partial<
 > {
   /** The first URL and the first gossip address are read. The others are their spares. */
   readonly addresses?: readonly string[];
+  /** False if every address is read. Nothing else tells how many Alertmanagers there should be. */
+  readonly spares?: boolean;
   /** What a spare must show to get the token. In Consul, another ID at the first URL means replaced data. */
   readonly clusterId?: ClusterId;
 }
@@ -58,6 +61,7 @@ export const ENTRY_KEYS: Keys = {
   ring: ["ring", flag],
   askServers: ["ask-servers", flag],
   environment: ["environment", choice("production", "staging", "development", "unknown")],
+  spares: ["spares", flag],
   clusterId: ["cluster-id", list(() => undefined)],
 };
 
@@ -82,13 +86,25 @@ export function isClusterName(word: string): boolean {
 /** The arguments for `parseClusterAccess`. `words` are for printed commands. */
 export function entryAccess(
   name: string,
-  { addresses = [], clusterId, ...options }: ClusterEntry,
+  {
+    addresses = [],
+    spares: hasSpares = !addresses.every(isOfAlertmanager),
+    clusterId,
+    ...options
+  }: ClusterEntry,
   words = name,
 ): { readonly addresses: string[]; readonly options: Partial<PoolAccess> } {
-  const kinds = groupBy(addresses, (address) => Object.keys(apiOf(address) ?? {}).join());
+  const kinds = groupBy(addresses, (address) =>
+    hasSpares ? Object.keys(apiOf(address) ?? {}).join() : address,
+  );
   const spares = new Map([...kinds.values()].map(([first = "", ...others]) => [first, others]));
   const named = { name, words, plane: options.plane ?? "lan", spares, clusterId };
   return { addresses: [...spares.keys()], options: { ...options, named } };
+}
+
+function isOfAlertmanager(address: string): boolean {
+  const { gossipPort, httpPort } = PRODUCTS.alertmanager;
+  return [gossipPort, httpPort].includes(Number(/:(\d+)(?:\/|$)/.exec(address)?.[1]));
 }
 
 export async function entryRequests(

@@ -19,7 +19,7 @@ function checkOf(failed: number, ...accepted: string[]): Report {
 
 it("a single check suggests accepting a few failed clients by name", () => {
   expect(textOf(checkOf(2).backgroundLines.leftovers)).toBe(
-    "If web-1 and web-2 are meant to be down, add `--accept web-1 --accept web-2`.",
+    "If web-1 and web-2 are meant to be down, add `--accept web-1,web-2`.",
   );
 });
 

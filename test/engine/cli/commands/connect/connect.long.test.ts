@@ -4,6 +4,7 @@ import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { User } from "../../../../promises/user.ts";
 import { LOOPBACK } from "../../../../support/agents/loopback.ts";
 import { StandInCluster } from "../../../../support/standInCluster.ts";
+import { alertmanagerPages, peerIp, servePeers } from "../../../../support/standInPeers.ts";
 
 let user: User;
 let fra: StandInCluster;
@@ -92,13 +93,47 @@ it("says that the data was replaced if the ID isn't the entry's, also if the tok
   save(entry("prod", urls[0]));
   fra.meshId = "cccccccc-2222-3333-4444-555555555555.consul";
   const replaced = expect.stringContaining("its ID was aaaaaaaa, and is now cccccccc") as string;
-  expect(await run("lanekeeper check-pool prod")).toMatchObject({ code: 1, out: replaced });
+  const found = await run("lanekeeper check-pool prod");
+  expect(found).toMatchObject({ code: 1, out: replaced });
 
   fra.refused = /agent|operator/;
   expect(await run("lanekeeper check-pool prod")).toMatchObject({ code: 2, err: replaced });
 
   fra.refused = undefined;
-  expect(await run("lanekeeper connect prod --yes && lanekeeper check-pool prod")).toMatchObject({ code: 0 });
+  await user.run(/lanekeeper accept [^`]+/.exec(found.out)?.[0] ?? "");
+  expect(await run("lanekeeper check-pool prod")).toMatchObject({ code: 0 });
+});
+
+it.each([
+  ["123 123 123", 0, "All 3 peers"],
+  ["- 23 23", 1, `Peer ${peerIp(1)} is missing`],
+])("reads every Alertmanager of an entry, whose peers list %s", async (lists, code, headline) => {
+  const peers = await servePeers(alertmanagerPages, lists);
+  save(`alerts: { addresses: [${peers.join(", ")}], spares: false }`);
+  const { out, ...result } = await run("lanekeeper check-pool alerts");
+  expect([result.code, out]).toEqual([code, expect.stringContaining(headline)]);
+  expect(out).not.toContain("--accept");
+});
+
+it("saves Alertmanagers as peers, and not as spares", async () => {
+  const peers = await servePeers(alertmanagerPages, "12 12");
+  save("");
+  await run(`lanekeeper connect alerts ${peers[0]} --yes`);
+  expect(saved()).toContain(`addresses: [${peers.join(", ")}]\n`);
+  expect(saved()).toContain("spares: false");
+});
+
+it("gives each of several clusters its own name in advice", async () => {
+  writeFileSync(`${user.folder}/ams.txt`, ams.token);
+  save(`${entry("prod", urls[0])}staging: { addresses: [${await ams.serve("ams-2")}], token-file: ams.txt }`);
+  for (const [at, { agents, datacenter }] of [fra, ams].entries())
+    agents.push({ name: `${datacenter}-web`, ip: `${LOOPBACK}.${at + 1}.9`, datacenter, status: "failed" });
+
+  const { out } = await run("lanekeeper observe prod staging --once");
+  expect([...out.matchAll(/lanekeeper accept .* (\S+ \S+)`/g)].map(([, words]) => words)).toEqual([
+    "prod fra-web",
+    "staging ams-web",
+  ]);
 });
 
 it("prints one row for each name, and takes two names for one pool as a merge", async () => {
