@@ -38,6 +38,8 @@ export interface Symptom {
   readonly names: readonly string[];
   /** The full number of members, if the symptom was restored from an alert that kept only the first `names`. */
   readonly sampleOf?: number | undefined;
+  /** Tells a remembered merge from others, whichever of its sides the problem names. */
+  readonly mergeSinceMs?: number | undefined;
   /**
    * Keys for the harm that the problem does, such as `outage/ams`, `server/ams/srv-1`, or `cut` for a network failure
    * between datacenters or members that stops service. A symptom with a new key makes its incident worse.
@@ -59,6 +61,7 @@ export function symptomOf(problem: Problem): Symptom {
     kind,
     subject: subject.kind === "members" ? { ...subject, names: [] } : subject,
     names: names.sort(),
+    ...(problem.merge && { mergeSinceMs: problem.merge.sinceMs }),
     harms: [],
   };
   return { ...symptom, harms: harmsOf(problem, symptom) };
@@ -229,6 +232,7 @@ function isOneSource({ subject: a, harms }: Symptom, { subject: b, harms: next }
 function isOneMerge(known: Symptom, next: Symptom): boolean {
   const sides = placesOf(known.subject);
   if (sides.length > 0 && !placesOf(next.subject).every((side) => sides.includes(side))) return false;
+  if (known.mergeSinceMs !== undefined && known.mergeSinceMs === next.mergeSinceMs) return true;
 
   const areBothListed = known.kind === next.kind && known.names.length > 0 && next.names.length > 0;
   return sides.length > 1 || !areBothListed || shareNames(known, next) || next.names.length === NAMES_MAX;

@@ -3,7 +3,8 @@
  * accident. The diagnosis sees it only while both sides gossip. Once a firewall blocks them, one side just looks failed, but
  * the pools merge again as soon as the block is lifted.
  *
- * A side is "clean" if we have read its member list, and that no longer has the other side as alive or failed. For two pools
+ * A side is "clean" if we have read its member list, and that no longer has the other side as alive or failed. So must
+ * its list in Consul's WAN pool. For two pools
  * called cache and queue, the report says:
  * - while they gossip in one pool: "merged", as the diagnosis last worded it;
  * - while the rules go on: "partly apart" (`parting.ts`);
@@ -16,8 +17,8 @@
  * through which we read the pool, and `far` the other. A `Reason` is a problem that has no severity yet, and its `finding`
  * is what the diagnosis said.
  */
-import { listed, msg, type Message } from "../../base/message.ts";
-import { hasForceLeave, PRODUCTS } from "../../base/products.ts";
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { hasForceLeave, membersCommandOf, PRODUCTS } from "../../base/products.ts";
 import { stateAt, type PoolFinding, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { forbidsCut, hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { hasNature } from "../../view/kinds/problemKinds.ts";
@@ -29,6 +30,7 @@ import { idsByName, type FindingWords, type PoolView, type RaftPeer } from "../.
 import { isCompared } from "../../view/report/places.ts";
 import {
   areOneMerge,
+  hasForgotten,
   hasLostMembers,
   isClean,
   isLongApart,
@@ -39,6 +41,7 @@ import {
   type KnownMerge,
   type KnownSide,
   type Separation,
+  type SideState,
 } from "../../view/separation/knownMerge.ts";
 import { mergeStart } from "../../view/separation/mergedPool.ts";
 import { readSides } from "../../view/separation/sideLists.ts";
@@ -172,7 +175,10 @@ function reasonFor(
   const views = pools.map(({ view }) => view);
   const stale = pools.flatMap(({ view, isStale }) => (isStale ? view : []));
   const pool = live?.pool ?? views[0] ?? cluster.own;
-  const { separation, ...parting } = partingOf(merge, readSides(merge, views, stale), pool, nowMs);
+  const wan = cluster.pools.flatMap(({ view, isStale }) =>
+    view.info.plane === "wan" && !isStale ? view : [],
+  );
+  const { separation, ...parting } = partingOf(merge, readSides(merge, views, stale, wan), pool, nowMs);
   const { isMixed, near, far } = separation;
   const { finding, cure } = merge;
   if (merge.isSaidOne === true && cure === undefined && !(live && isAlarm(live))) return undefined;
@@ -279,11 +285,22 @@ function whatRemains({ stage, withoutRules, near, far }: Separation, cure: Cure 
   const byRunbook = new Set(cure?.stillListed);
   const stillListed =
     side.stillLists.length > 0 ? side.stillLists : other.members.filter((name) => byRunbook.has(name));
-  if (stillListed.length > 0)
-    return msg`The pools were merged. Agents of ${side.name} still list ${listed(stillListed)} of ${other.name}, and keep trying to reconnect.`;
+  if (stillListed.length > 0) {
+    // A side may be named after its only server.
+    const whom = stillListed.includes(other.name)
+      ? listed(stillListed)
+      : msg`${listed(stillListed)} of ${other.name}`;
+    return msg`The pools were merged. Agents of ${side.name} still list ${whom}, and keep trying to reconnect.`;
+  }
+
+  const inWan = [near, far].find(({ wan }) => wan?.stillLists.length);
+  if (inWan?.wan !== undefined)
+    return msg`The pools were merged. In the WAN pool, servers of ${inWan.name} still list ${listed(inWan.wan.stillLists)}, and keep trying to reconnect.`;
   if (isClean(near) && isClean(far)) return msg`The pools were merged. Both sides have been read clean.`;
   if (cure?.isCleaned === true) return msg`The pools were merged. Both sides have been cleaned.`;
   if (!near.isRead) return msg`The pools were merged. No whole member list of ${near.name} was read.`;
+  if (far.isRead)
+    return msg`The pools were merged. Their LAN pools are clean, but no WAN list of ${listed(namesOf([near, far], isOpenInWan))} was read. Those servers may still try to reconnect.`;
   return cure === undefined
     ? msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} can't be read from here, and may still try to reconnect.`
     : msg`The pools were merged. Agents of ${near.name} no longer list ${far.name}. But ${far.name} isn't known to be clean, and may still try to reconnect.`;
@@ -292,10 +309,19 @@ function whatRemains({ stage, withoutRules, near, far }: Separation, cure: Cure 
 function toFinish(separation: Separation, pool: PoolView, wasRaftAtRisk: boolean): Step {
   const { near, far } = separation;
   const forceLeave = PRODUCTS[surveyPool(pool).kind].commands?.forceLeave ?? "force-leave";
-  const open = [near, far].filter((side) => !isClean(side)).map(({ name }) => name);
-  if (open.length === 0)
+  if (isClean(near) && isClean(far))
     return [{ text: msg`Keep any firewall rules for one more minute.`, caution: "always" }];
 
+  const inLan = namesOf([near, far], (side) => !hasForgotten(side));
+  const inWan = namesOf([near, far], isOpenInWan);
+  const toClean = joinMessages([
+    inLan.length === 0
+      ? ""
+      : msg`On ${listed(inLan)}, remove each failed member of the other side with \`${forceLeave}\`.`,
+    inWan.length === 0
+      ? ""
+      : msg`On ${listed(inWan)}, force-leave each server of the other side that \`${membersCommandOf("consul", "wan")}\` lists as failed.`,
+  ]);
   return [
     {
       text: wasRaftAtRisk
@@ -303,8 +329,14 @@ function toFinish(separation: Separation, pool: PoolView, wasRaftAtRisk: boolean
         : msg`If a firewall blocks the two sides, keep its rules until both are clean. Otherwise the pools merge again.`,
       caution: "always",
     },
-    {
-      text: msg`On ${listed(open)}, remove each failed member of the other side with \`${forceLeave}\`.${isUpToUser(separation) ? withValues(CLI.endMerge, far.name) : ""}`,
-    },
+    { text: msg`${toClean}${isUpToUser(separation) ? withValues(CLI.endMerge, far.name) : ""}` },
   ];
+}
+
+function isOpenInWan({ wan }: SideState): boolean {
+  return wan !== undefined && !hasForgotten(wan);
+}
+
+function namesOf(sides: readonly SideState[], isIt: (side: SideState) => boolean): string[] {
+  return sides.filter(isIt).map(({ name }) => name);
 }

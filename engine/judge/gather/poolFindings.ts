@@ -10,7 +10,7 @@
  */
 import { PRODUCTS } from "../../base/products.ts";
 import { NEWS_MS } from "../../view/report/background.ts";
-import { ownDatacenter, shownDatacenter } from "../../view/members/datacenters.ts";
+import { isServer, ownDatacenter, shownDatacenter } from "../../view/members/datacenters.ts";
 import { countsServers, isAboutHealth, isMerge } from "../../view/kinds/findingKinds.ts";
 import { isByGossip, isIncomplete, isOver, mergedSides, seenForMs } from "../../view/members/poolFacts.ts";
 import { hasNature, isProblemKind } from "../../view/kinds/problemKinds.ts";
@@ -18,7 +18,12 @@ import { isCompared } from "../../view/report/places.ts";
 import { isApiOf } from "../../view/cluster/sameCluster.ts";
 import { distinctDatacenters, urlPlaceholder, type Subject } from "../../view/kinds/subject.ts";
 import { memberName, shownName, type MemberId, type PoolView } from "../../view/pool/poolView.ts";
-import { stateAt, type PoolFinding, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import {
+  stateAt,
+  type MemberRef,
+  type PoolFinding,
+  type WholeCluster,
+} from "../../view/cluster/wholeCluster.ts";
 import { isAbout, ofFinding, type Reason } from "../reason.ts";
 
 export function findingsOfPools(cluster: WholeCluster): Reason[] {
@@ -108,6 +113,7 @@ function hasBetterSource(found: PoolFinding, cluster: WholeCluster): boolean {
   if (!isAboutHealth(finding) || cluster.pools.length === 1) return false;
   if (homePoolOf(found, cluster) !== undefined) return true;
   if (finding.kind === "flapping" && isSeenByGossipToo(found, cluster)) return true;
+  if (finding.kind === "quorumLost" && isRefutedByApi(found, cluster)) return true;
   if (finding.members.length === 0) return cluster.isOutdated(view);
 
   // Drop the finding if each of its members is also in a pool that knows it better, as the LAN pool of ams does for a
@@ -115,6 +121,25 @@ function hasBetterSource(found: PoolFinding, cluster: WholeCluster): boolean {
   // pool doesn't list the member as alive either.
   return finding.members.every((id) =>
     cluster.betterPlaces({ view, id }).some((other) => countsServers(finding) || stateAt(other) !== "alive"),
+  );
+}
+
+/** Whether a server that gossip alone has as down answers at its own API, and has a leader. */
+function isRefutedByApi({ view, finding }: PoolFinding, cluster: WholeCluster): boolean {
+  const apis = cluster.pools.flatMap((pool) =>
+    pool.view.info.attach === "api" && !pool.isStale ? pool.view : [],
+  );
+  const hasLeader = ({ view: api, id }: MemberRef): boolean =>
+    apis.includes(api) &&
+    isServer(api, id) &&
+    (api.raftAnswers ?? []).some(
+      ({ member, leader, forwardedTo, isOfSeveral }) =>
+        member === memberName(api, id) && Boolean(leader) && forwardedTo === undefined && !isOfSeveral,
+    );
+  return (
+    isByGossip(view) &&
+    finding.certainty !== "certain" &&
+    finding.members.some((id) => cluster.placesOf(cluster.rowOf({ view, id }) ?? -1).some(hasLeader))
   );
 }
 

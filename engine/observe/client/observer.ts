@@ -113,8 +113,12 @@ export class Observer {
     serf: SerfState | undefined,
     rings?: RingSummary,
   ): void {
-    // After a separation, the other cluster still answers. Its list would bring the merge back.
-    if (rings !== undefined && this.handleRingCopy(nowMs, reporter, rows, rings) === "otherCluster") {
+    if (serf !== undefined) this.partition.noteMerge(nowMs, this.viewBuilder);
+
+    // After a separation, the other cluster still answers. Its list would bring the merge back, or replace ours.
+    const isOtherRing =
+      rings !== undefined && this.handleRingCopy(nowMs, reporter, rows, rings) === "otherCluster";
+    if (isOtherRing || this.partition.isIgnored(reporter)) {
       this.partition.noteOtherSide();
       this.reporters.remove(reporter);
       return this.publishReporters();
@@ -157,7 +161,7 @@ export class Observer {
   /** Handles gossip that came with an ack from the member at `by`. */
   handleGossip(nowMs: number, by: string, message: Suspect | ReceivedAlive | Dead): void {
     // The other side of a partition accuses the members of the side that is shown.
-    if (this.partition.isAcross(by)) return;
+    if (this.partition.isIgnored(by) || this.partition.isAcross(by)) return;
 
     if (message.kind === "alive") this.handleAlive(nowMs, by, message);
     else this.handleSuspectOrDead(nowMs, by, message);

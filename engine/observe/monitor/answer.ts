@@ -7,6 +7,7 @@ import { conditionText, type Condition } from "../../view/report/background.ts";
 import type { FindingRow } from "../../view/pool/poolView.ts";
 import type { Report } from "../../view/report/report.ts";
 import { mayBeOnePool, meantFor, type MeantPool } from "../../view/separation/declaredPools.ts";
+import { mayBeClean } from "../../view/separation/knownMerge.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 
 export type Statement =
@@ -59,8 +60,7 @@ export function statementsFor(report: Report): Statement[] {
   );
   const merges = [...report.problems, ...report.notes].flatMap(({ merge, live }) => {
     if (merge === undefined) return [];
-    const { isMixed, near, far } = merge.separation;
-    const isClean = !isMixed && near.stillLists.length + far.stillLists.length === 0;
+    const isClean = mayBeClean(merge.separation);
     return isClean || live === undefined || mayBeIntended(live.finding)
       ? { sinceMs: merge.sinceMs, isClean }
       : [];

@@ -106,6 +106,8 @@ export interface SideState extends KnownSide {
   readonly isCurrent: boolean;
   /** The members of the other side that its agents still list as alive or failed, and so still try to reach. */
   readonly stillLists: readonly string[];
+  /** The same of its servers' lists in the WAN pool. Absent unless both sides may have servers there. */
+  readonly wan?: Forgetting | undefined;
   /** Its members that its own agents list as failed, or no longer have. No cut between the sides explains those. */
   readonly failedAtHome: readonly string[];
   readonly leftAtHome: readonly string[];
@@ -118,9 +120,21 @@ export interface SideState extends KnownSide {
   readonly readAcrossAtMs: number;
 }
 
-/** Whether the side was read, and has forgotten the other one. */
-export function isClean({ isRead, stillLists }: SideState): boolean {
+export type Forgetting = Pick<SideState, "isRead" | "stillLists">;
+
+/** Whether the lists of one pool were read, and no longer have the other side. */
+export function hasForgotten({ isRead, stillLists }: Forgetting): boolean {
   return isRead && stillLists.length === 0;
+}
+
+/** Whether the side has forgotten the other one, also in the WAN pool. */
+export function isClean(side: SideState): boolean {
+  return hasForgotten(side) && (side.wan === undefined || hasForgotten(side.wan));
+}
+
+/** Whether no list that was read still has the other side. */
+export function mayBeClean({ isMixed, near, far }: SideLists): boolean {
+  return !isMixed && [near, far, near.wan, far.wan].every((lists) => !lists?.stillLists.length);
 }
 
 /** Through one host without rules, the sides meet again and again. Each agent tries to reconnect every 30 s. */
@@ -134,9 +148,10 @@ export function isLongApart({ apartSinceMs = Infinity }: KnownMerge, nowMs: numb
 /** A remembered merge as a report has it. */
 export type SeparatedMerge = KnownMerge & { readonly separation: Separation };
 
-/** Whether this side is clean, and only the user can tell that of the other. */
-export function isUpToUser({ isMixed, near, far }: Separation): boolean {
-  return !isMixed && isClean(near) && !far.isRead;
+/** Whether this side has forgotten the other, and only the user can tell that of the lists that weren't read. */
+export function isUpToUser(separation: Separation): boolean {
+  const { near, far } = separation;
+  return mayBeClean(separation) && near.isRead && ![near, far].every(isClean);
 }
 
 /** Whether both are about the same agents. A server is `srv-1` in its LAN pool, and `srv-1.dc1` in the WAN pool. */

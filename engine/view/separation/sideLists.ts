@@ -15,7 +15,14 @@ import {
   type Reporter,
 } from "../pool/poolView.ts";
 import { sortedNames } from "../text/nameOrder.ts";
-import { rowsOfSides, type KnownMerge, type SideLists, type SideState } from "./knownMerge.ts";
+import {
+  rowsOfSides,
+  type Forgetting,
+  type KnownMerge,
+  type SideLists,
+  type SideState,
+} from "./knownMerge.ts";
+import { forgettingInWan } from "./wanSides.ts";
 
 type SideIndex = 0 | 1;
 
@@ -30,12 +37,13 @@ interface List {
 
 /**
  * `views` show the merged pool as read from different addresses or APIs, the main one first. Those in `stale` are out
- * of date, so their member lists are ignored.
+ * of date, so their member lists are ignored. `wanViews` are the current ones of the WAN pool.
  */
 export function readSides(
   merge: KnownMerge,
   views: readonly PoolView[],
   stale: readonly PoolView[],
+  wanViews: readonly PoolView[],
 ): SideLists {
   const current = views.filter((view) => !stale.includes(view));
   const lists = current.flatMap((view) => listsIn(view, merge));
@@ -45,8 +53,10 @@ export function readSides(
     lists
       .filter((list) => list.side === side && newestMs - list.reporter.answeredAtMs < OLD_AFTER_MS)
       .sort((a, b) => b.reporter.answeredAtMs - a.reporter.answeredAtMs);
+  const wan = forgettingInWan(merge, views, wanViews);
   const stateOfSide = (side: SideIndex): SideState => ({
     ...merge.sides[side],
+    wan: wan?.[side],
     ...remembering(lists.filter((list) => list.side === side)),
     ...atHome(listsOf(side)),
     ...across(listsOf(side === 0 ? 1 : 0)),
@@ -64,7 +74,11 @@ export function readSides(
   // Gossip tells the view of a failure before any list does. But the other side may still reach ours through a hole.
   const reachesOther = (side: SideIndex): boolean | undefined => {
     const [newest] = listsOf(side);
-    return newest?.other.some((id) => isActive(stateIn(newest, id)));
+    if (newest?.other.some((id) => isActive(stateIn(newest, id)))) return true;
+
+    // A list from before the other side came shows no separation.
+    const cameAtMs = current.map((view) => arrivalMs(view, rowsOfSides(merge, view)[side === 0 ? 1 : 0]));
+    return newest && newest.reporter.answeredAtMs >= Math.max(...cameAtMs) ? false : undefined;
   };
   const doBothRun = running.some((sides) => sides.every(Boolean));
   return {
@@ -72,6 +86,14 @@ export function readSides(
     near: stateOfSide(near),
     far: stateOfSide(far),
   };
+}
+
+/** When the last running member of these rows came. Gossip tells that before any list does. */
+function arrivalMs({ columns }: PoolView, rows: readonly MemberId[]): number {
+  return rows.reduce(
+    (ms, id) => (stateOf(columns.state[id]) === "alive" ? Math.max(ms, columns.stateSinceMs[id] ?? 0) : ms),
+    0,
+  );
 }
 
 function listsIn(view: PoolView, merge: KnownMerge): List[] {
@@ -93,7 +115,7 @@ function listsIn(view: PoolView, merge: KnownMerge): List[] {
 }
 
 /** Even an old list shows whether its agent has forgotten the other side. */
-function remembering(lists: readonly List[]): Pick<SideState, "isRead" | "stillLists"> {
+function remembering(lists: readonly List[]): Forgetting {
   return {
     isRead: lists.some(isWhole),
     stillLists: namesIn(lists, ({ view, reporter, other }) =>

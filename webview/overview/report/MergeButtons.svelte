@@ -7,16 +7,15 @@
    * leads to its current step. Otherwise the user can start one, or tell Lanekeeper to forget the merge.
    */
   import type { Problem } from "../../../engine/view/report/report.ts";
+  import { mayBeClean } from "../../../engine/view/separation/knownMerge.ts";
   import Button from "../../controls/Button.svelte";
   import { t } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
 
   let { merge }: { merge: NonNullable<Problem["merge"]> } = $props();
 
-  // `isMixed`: the sides still gossip with each other. `near` is the side that we read, and `far` is the other one.
-  const { isMixed, near, far } = $derived(merge.separation);
-  /** Whether the user may declare the sides separate: no member list that we read still has members of the other side. */
-  const mayBeClean = $derived(!isMixed && near.stillLists.length + far.stillLists.length === 0);
+  const isMixed = $derived(merge.separation.isMixed);
+  const isClean = $derived(mayBeClean(merge.separation));
 
   function goOn(runbook: string): void {
     dashboard.remedy.choose(runbook);
@@ -24,7 +23,7 @@
   }
 
   function forget(): void {
-    dashboard.send("endMerge", { sinceMs: merge.sinceMs, isClean: mayBeClean });
+    dashboard.send("endMerge", { sinceMs: merge.sinceMs, isClean });
   }
 </script>
 
@@ -41,7 +40,7 @@
       onclick={() => dashboard.send("startRunbook", {})}
     />
     <Button
-      label={mayBeClean ? t`I Checked: Both Sides Are Clean` : t`They Are Meant to Be One Pool`}
+      label={isClean ? t`I Checked: Both Sides Are Clean` : t`They Are Meant to Be One Pool`}
       needsPool
       needsEditor
       onclick={forget}

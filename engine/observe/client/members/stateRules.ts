@@ -7,6 +7,7 @@ import { stateOf, type MemberId, type MemberState } from "../../../view/pool/poo
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { ListedStates } from "./answer.ts";
 import type { MemberReport } from "./belief.ts";
+import { OtherSide } from "./otherSide.ts";
 import type { Reporters } from "./reporters.ts";
 
 /**
@@ -16,13 +17,15 @@ import type { Reporters } from "./reporters.ts";
  */
 export class PartitionSide {
   /**
-   * `ip:port` of the member whose side is shown. If it stops answering, the next one that answers takes over.
+   * `ip:port` of the member whose side is shown. If it stops answering, the next one that answers takes over, unless
+   * a merge has brought that one.
    */
   private home = "";
   /** The member that answered first, which is the one that the user has chosen. */
   private chosen: string | undefined;
   /** A member on the other side has answered. */
   private isPartitioned = false;
+  private readonly otherSide = new OtherSide();
   /** Called with the followed member's `ip:port` while only its list can settle what others have reported. */
   onListWanted: (address: string) => void = () => undefined;
 
@@ -38,7 +41,8 @@ export class PartitionSide {
     isRing = false,
   ): boolean {
     this.chosen ??= reporter;
-    if (!this.reporters.isAnswering(this.home) || this.isStandInAlone()) this.home = reporter;
+    const isVacant = !this.reporters.isAnswering(this.home) || this.isStandInAlone();
+    if (isVacant && !this.otherSide.has(reporter)) this.home = reporter;
     if (reporter === this.home) return false;
     const own = this.reporters.memberAt(this.home);
     const other = this.reporters.memberAt(reporter);
@@ -47,6 +51,15 @@ export class PartitionSide {
     const isAcross = isGone(held) || isGone(holds) || (isRing && isDown(held) && isDown(holds));
     this.isPartitioned ||= isAcross;
     return isAcross;
+  }
+
+  noteMerge(nowMs: number, viewBuilder: ViewBuilder): void {
+    this.otherSide.renew(nowMs, viewBuilder, this.reporters.memberAt(this.chosen ?? ""));
+  }
+
+  /** Whether a merge has brought `reporter`, and our own side is silent. Its word would make that side look down. */
+  isIgnored(reporter: string): boolean {
+    return this.followed === undefined && this.otherSide.has(reporter);
   }
 
   /** `ip:port` of the member whose side is shown, while it answers. */

@@ -131,6 +131,27 @@ describe("a merge that was seen", () => {
     expect(watch.problems).toEqual(["pastMerge: queue-1 queue-2"]);
   });
 
+  it("never follows the other side when the asked agent misses a turn", () => {
+    const watch = merged("queue-1");
+    watch.block().timeOut("cache-1").asked = ["queue-1"];
+    const events = watch.watch(10);
+    watch.asked = ["queue-1", "cache-1"];
+    events.push(...watch.watch(120));
+
+    expect(events.filter((event) => /^(opened|worsened|ended)/.test(event))).toEqual([]);
+    expect(watch.problems).toEqual(["pastMerge: queue-1 queue-2"]);
+  });
+
+  it("says that nobody answers if only the other side does", () => {
+    const watch = merged("queue-1");
+    watch.block().watch(60);
+    watch.set("cache", "left", QUEUE).set("queue", "left", CACHE).watch(600);
+    watch.timeOut("cache-1").asked = ["queue-1"];
+    watch.watch(60);
+
+    expect(watch.problems).toEqual(["silent: "]);
+  });
+
   it("isn't ended by cleaning one side, and says what is left", () => {
     const watch = merged("queue-1");
     watch.block().watch(60);

@@ -90,6 +90,14 @@ export class MergedWatch {
     return this.set("cache", "failed", QUEUE).set("queue", "failed", CACHE);
   }
 
+  /** This agent gives no list. */
+  timeOut(agent: string): this {
+    const address = `${ipOf(agent)}:7946`;
+    const problem = { kind: "timeout", address, message: "no answer", advice: "" } as const;
+    this.observer.reporterFailed(this.nowMs, address, problem);
+    return this;
+  }
+
   /** As when VS Code is reloaded: a new guest, and the story as it was stored. */
   reload(): this {
     this.observer = newObserver();

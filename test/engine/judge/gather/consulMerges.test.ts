@@ -1,0 +1,121 @@
+import { describe, expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { continueStory, startStory } from "../../../../engine/incidents/story.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { statementsFor } from "../../../../engine/observe/monitor/answer.ts";
+import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
+import { knownMergesIn, type Report } from "../../../../engine/view/report/report.ts";
+import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
+import { wholeOf } from "../../view/judged.ts";
+
+/** Two clusters that both call themselves fra, and each side's list after its force-leaves. ams belongs to prod. */
+const PROD = askedAt(poolOf("lan", { fra: "prod-s1 stg-s1:left stg-c1:left" }), "prod-s1");
+const STG = askedAt(poolOf("lan", { fra: "prod-s1:left stg-s1 stg-c1" }), "stg-s1");
+const PROD_WAN = askedAt(poolOf("wan", { fra: "prod-s1 stg-s1:left", ams: "ams-s1" }), "prod-s1.fra");
+
+function stgWan(prod: string, ams: string): PoolView {
+  return askedAt(poolOf("wan", { fra: `prod-s1:${prod} stg-s1`, ams: `ams-s1:${ams}` }), "stg-s1.fra");
+}
+
+/** The first view, with the lists of all. */
+function listed(view: PoolView, ...others: PoolView[]): PoolView {
+  return { ...view, reporters: [view, ...others].flatMap(({ reporters }) => reporters) };
+}
+
+function reportOn([lan = PROD, ...others]: PoolView[], stg = ["stg-s1", "stg-c1"]): Report {
+  const sides = [
+    { name: "prod", members: ["prod-s1"] },
+    { name: "stg", members: stg },
+  ] as const;
+  const finding = withFinding(PROD, "pools", /stg/).findings[0];
+  const merges = [
+    { plane: "lan", datacenters: ["fra"], sides, sinceMs: 1, untilMs: Infinity, finding },
+  ] as const;
+  return makeReport({ cluster: wholeOf(lan, ...others), background: { accepted: [], inWaves: [], merges } });
+}
+
+function outcome(report: Report) {
+  return {
+    stage: knownMergesIn(report)[0]?.separation.stage,
+    sentence: textOf(report.problems[0]?.sentence ?? ""),
+    step: report.step.map(({ text }) => textOf(text)).join(" "),
+    mayAccept: statementsFor(report).some((each) => each.kind === "merge" && each.isClean),
+  };
+}
+
+describe("a merge whose LAN pools are clean", () => {
+  const lan = listed(PROD, STG);
+
+  it.each([
+    ["the other side's", [PROD_WAN], "stg"],
+    ["any", [], "prod and stg"],
+  ])("isn't clean without %s WAN list", (_, wan, unread) => {
+    const { stage, sentence, step, mayAccept } = outcome(reportOn([lan, ...wan]));
+
+    expect([stage, mayAccept]).toEqual(["apart", true]);
+    expect(sentence).toContain(`no WAN list of ${unread} was read`);
+    expect(step).toContain("`consul members -wan`");
+    expect(step).toContain("both-clean");
+  });
+
+  it.each([
+    ["failed", "failed", "ams-s1.ams and prod-s1.fra"],
+    ["left", "failed", "ams-s1.ams"],
+  ])("isn't clean while the WAN list has prod as %s and ams as %s", (prod, ams, names) => {
+    const { stage, sentence, mayAccept } = outcome(reportOn([lan, listed(PROD_WAN, stgWan(prod, ams))]));
+
+    expect([stage, mayAccept]).toEqual(["apart", false]);
+    expect(sentence).toContain(`In the WAN pool, servers of stg still list ${names},`);
+  });
+
+  it("isn't clean while another datacenter lists the other side", () => {
+    const ams = askedAt(poolOf("wan", { fra: "prod-s1 stg-s1:failed", ams: "ams-s1" }), "ams-s1.ams");
+    const { sentence } = outcome(reportOn([lan, listed(PROD_WAN, stgWan("left", "left"), ams)]));
+
+    expect(sentence).toContain("servers of prod still list stg-s1.fra");
+  });
+
+  it("is clean once the WAN lists are", () => {
+    expect(outcome(reportOn([lan, listed(PROD_WAN, stgWan("left", "left"))])).stage).toBe("clean");
+  });
+
+  it("needs no WAN list if only clients came", () => {
+    const client = askedAt(STG, "stg-c1");
+    expect(outcome(reportOn([listed(PROD, client)], ["stg-c1"])).stage).toBe("clean");
+  });
+
+  it("stays one incident, whichever side the pool is shown from", () => {
+    let story = startStory("watch");
+    const kinds = [PROD, PROD, STG, STG].flatMap((view, at) => {
+      const next = continueStory(story, reportOn([view]), view.atMs + at * 60_000);
+      story = next.story;
+      return next.events.filter(({ incident }) => incident.topic === "merge").map(({ kind }) => kind);
+    });
+
+    expect(kinds).toEqual(["opened", "changed"]);
+  });
+});
+
+it("a list from before the other side came shows no separation", () => {
+  const before = askedAt(poolOf("lan", { fra: "prod-s1" }), "prod-s1");
+  const now = poolOf("lan", { fra: "prod-s1 stg-s1 stg-c1" }, before.atMs + 2_000);
+  now.columns.stateSinceMs.fill(now.atMs, 1);
+
+  expect(outcome(reportOn([{ ...now, reporters: before.reporters }])).stage).toBe("onePool");
+});
+
+it.each([
+  ["10.1.0.0:8300", false],
+  ["", true],
+])("gossip's lost quorum gives way to a server whose URL names the leader %j", (leader, isLost) => {
+  const gossip = withFinding(
+    askedAt(poolOf("lan", { fra: "prod-s1:failed stg-s1" }), "stg-s1"),
+    "quorumLost",
+    /prod/,
+  );
+  const api = askedAt(poolOf("lan", { fra: "prod-s1 stg-s1:failed" }), "prod-s1", "api");
+  const raftAnswers = [{ from: "url", member: "prod-s1", leader, peers: [] }];
+
+  const { problems } = makeReport({ cluster: wholeOf(gossip, { ...api, raftAnswers }) });
+  expect(problems.some(({ kind }) => kind === "quorumLost")).toBe(isLost);
+});
