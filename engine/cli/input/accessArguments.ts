@@ -6,6 +6,7 @@ import { withoutLogin } from "../../protocol/products/apiUrl.ts";
 import { sideArguments } from "../../diagnose/census/sidePairs.ts";
 import { likelySides } from "../../remediate/firewall/sideChoices.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
+import { hasLeft } from "../../view/members/memberStates.ts";
 import { apiOf, type ApiFlags } from "../../io/network/access/apiAccess.ts";
 import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -87,7 +88,9 @@ export class PoolWords {
     const { place, access } = this;
     const { members } = rosterOfView(view);
     const running = members.find(({ state, ip }) => state === "alive" && ip !== "");
-    const missing = rangesToType([...members.map(({ ip }) => ip), ...moreIps], access.cidr);
+    // A member that has left is never asked, so its range would add nothing.
+    const ips = members.flatMap(({ state, ip }) => (hasLeft(state) ? [] : ip));
+    const missing = rangesToType([...ips, ...moreIps], access.cidr);
     if (this.name !== undefined && this.hasGossipEntry)
       return joined(this.name, missing.length > 0 ? `--cidr ${missing.join(",")}` : "");
 
@@ -270,7 +273,7 @@ function bestInformedAddress({ reporters }: PoolView, place: string): string {
 function serverIpsIn({ pools }: WholeCluster): string[] {
   return pools
     .flatMap(({ view }) => [
-      ...serversOf(view).map(({ ip }) => ip),
+      ...serversOf(view).flatMap(({ state, ip }) => (hasLeft(state) ? [] : ip)),
       ...(view.raftAnswers ?? []).flatMap(({ peers }) => peers.map(({ address }) => ipOf(address))),
     ])
     .filter(looksLikeIp);

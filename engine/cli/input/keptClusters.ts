@@ -104,8 +104,8 @@ export function keptForEntry(
 }
 
 /** The names of the clusters that are kept, and the first address of each that has no name. */
-export function keptNames(root: string): string[] {
-  const kept = allIn(root).filter(({ index }) => !isExpired(index));
+export function keptNames(root: string, isWanted = (_folder: string) => true): string[] {
+  const kept = allIn(root).filter(({ folder, index }) => !isExpired(index) && isWanted(folder));
   return kept.flatMap(({ index }) => index.name ?? index.ways[0]?.[0]?.place ?? []);
 }
 

@@ -10,6 +10,7 @@ import type { ActionCommands } from "../../../remediate/runbook/state/step.ts";
 import { stepText } from "../../../remediate/runbook/screens/stepText.ts";
 import { terminalOf, warn, streams } from "../../terminal.ts";
 import { nextCommandText } from "./nextCommand.ts";
+import { toTellWatchers } from "./watchers.ts";
 import { verbatim } from "../../secretGuard.ts";
 
 export interface Screen extends RunbookState, RunbookContent {
@@ -51,6 +52,6 @@ export function printScreen(
   const { status, commands } = screen;
   const terminal = terminalOf(streams().stdout);
   const pathOf = (name: string): string => quoteIfNeeded(path.join(folder, name));
-  const next = nextCommandText(folder, screen, { live, why, terminal });
+  const next = nextCommandText(folder, screen, { live, why, terminal }) + toTellWatchers(screen, terminal);
   streams().stdout.write(verbatim(stepText(screen, status, { commands, pathOf, why, terminal }) + next));
 }

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { PoolWords } from "../../../../engine/cli/input/accessArguments.ts";
 import type { LocalSession } from "../../../../engine/cli/input/localSession.ts";
 import type { PoolView, Reporter } from "../../../../engine/view/pool/poolView.ts";
+import { numbered, poolOf } from "../../../webview/overview/scenes.ts";
 
 const listing = (address: string, names: number, isDown = false): Reporter => ({
   address,
@@ -57,4 +58,9 @@ it("recovers through an API and a gossip address that answer, and through a spar
   expect(words.answering([...gossip, session(at("a", 8501), true)])).toBe(
     "b:8301 --key-file 'my key.txt' --cidr 10.1.0.0/24",
   );
+});
+
+it("suggests no range for members that have left, since a check doesn't ask them", () => {
+  const view = poolOf("lan", { fra: `${numbered("prod-c", 256)} stg-s1:left` });
+  expect(new PoolWords("a:8301", access).checking(view)).toMatch(/ --cidr 10\.1\.0\.0\/24$/);
 });

@@ -11,12 +11,20 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, assert, beforeEach, describe, expect, it, vi } from "vitest";
 import { unmixPlan, type PlanOptions } from "../../../../../engine/cli/commands/unmix/plan.ts";
 import type { Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { unmixNext, unmixSay, unmixStatus } from "../../../../../engine/cli/commands/unmix/runbook.ts";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
 import { toStoredJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
+import {
+  clustersFolder,
+  keptCluster,
+  type ClusterIndex,
+} from "../../../../../engine/cli/input/keptClusters.ts";
+import { startStory } from "../../../../../engine/incidents/story.ts";
+import { FolderStore } from "../../../../../engine/io/files/stateFolder.ts";
+import type { StoredParts } from "../../../../../engine/observe/monitor/store.ts";
 import { PRIVATE_MODE } from "../../../../support/system.ts";
 import { quoteIfNeeded } from "../../../../../engine/base/shell.ts";
 
@@ -43,6 +51,7 @@ beforeEach(() => {
 afterEach(() => {
   vi.restoreAllMocks();
   vi.useRealTimers();
+  vi.unstubAllEnvs();
   rmSync(root, { recursive: true });
 });
 
@@ -176,6 +185,25 @@ function withLeft(): string {
   return file;
 }
 
+/** Leaves the folder of a watcher that has seen srv-1 merge with `stranger`. */
+function watcherRemembers(name: string, stranger: string): void {
+  vi.stubEnv("XDG_STATE_HOME", root);
+  const { folder: kept } = keptCluster(clustersFolder(undefined), name, []);
+  const store = new FolderStore<StoredParts & { index: ClusterIndex }>(kept, {
+    mayWrite: () => true,
+    warn: (text) => assert.fail(text),
+  });
+  const sides = [
+    { name: "ours", members: ["srv-1"] },
+    { name: "theirs", members: [stranger] },
+  ] as const;
+  const merges = [{ plane: "lan", datacenters: ["dc1"], sides, sinceMs: Date.now(), untilMs: 0 }] as const;
+  const story = startStory(name);
+  store.write("index", { name, ways: [], readAtMs: Date.now() });
+  store.write("stories", { [name]: { ...story, tracking: { ...story.tracking, merges } } });
+  store.flush();
+}
+
 describe("unmix next", () => {
   it.each([
     ["with members that left", withLeft],
@@ -183,7 +211,10 @@ describe("unmix next", () => {
     ["with both families", () => doubled((ip) => `[fd00::${ip.split(".").slice(1).join(":")}]`)],
     ["of agents that moved", () => doubled((ip) => ip.replace(".0.", ".7."))],
   ])("takes kind P through to its end, each step by what was read: a list %s", async (_, list) => {
+    watcherRemembers("prod", "srv-9");
+    watcherRemembers("other", "srv-5");
     const leaving = await untilForceLeave(list());
+    expect(leaving).not.toContain("both-clean");
     expect(leaving).toContain("Force-leave");
     expect(leaving).toContain("sh force-leave-a.sh");
     expect(leaving).toContain("sh force-leave-b.sh");
@@ -200,9 +231,9 @@ describe("unmix next", () => {
     expect(await next(lists("left"))).toContain("sh undo.sh");
     await sayDone();
     pass(121_000);
-    expect(await next(lists("left"))).toMatch(
-      /Done: the LAN pools are separate.*federation of the two datacenters stays/s,
-    );
+    const done = await next(lists("left"));
+    expect(done).toMatch(/Done: the LAN pools are separate.*federation of the two datacenters stays/s);
+    expect(done.match(/lanekeeper accept.*/g)).toEqual(["lanekeeper accept prod both-clean"]);
   });
 
   it("never shows a force-leave again by a file that was read before", async () => {
