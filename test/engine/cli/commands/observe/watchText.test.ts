@@ -41,7 +41,7 @@ it("prints an incident as the report's headline and step, and marks only a recov
   );
 
   expect(begins).toMatch(
-    /^\n18:28:53 {2}\[FAIL\] Server srv-3 .*is down.*\n {10}Start .*\n {10}.*don't restart/,
+    /^\n18:28:53 {2}\[FAIL\] Server srv-3 .*is down.*\n {10}Start .*\n {10}Don't restart/,
   );
   expect(ends).toMatch(/^18:28:53 {2}\[ OK \] Over/);
   expect(vanishes).toMatch(/^18:28:53 {2}\[ \?\? \] No longer listed/);
