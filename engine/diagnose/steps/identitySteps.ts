@@ -17,8 +17,10 @@ const NODES_MAX = 5;
 /** curl with the variables that `consul` itself reads. It has no command that deregisters a node. */
 const CURL = [
   'curl -X PUT -H "X-Consul-Token: ${CONSUL_HTTP_TOKEN:-$(cat "${CONSUL_HTTP_TOKEN_FILE:-/dev/null}")}"',
-  '${CONSUL_CACERT:+--cacert "$CONSUL_CACERT"}',
-  '${CONSUL_CLIENT_CERT:+--cert "$CONSUL_CLIENT_CERT" --key "$CONSUL_CLIENT_KEY"}',
+  // One word in each expansion, since zsh doesn't split them.
+  '${CONSUL_CACERT:+--cacert} ${CONSUL_CACERT:+"$CONSUL_CACERT"}',
+  '${CONSUL_CLIENT_CERT:+--cert} ${CONSUL_CLIENT_CERT:+"$CONSUL_CLIENT_CERT"}',
+  '${CONSUL_CLIENT_KEY:+--key} ${CONSUL_CLIENT_KEY:+"$CONSUL_CLIENT_KEY"}',
 ].join(" ");
 
 /**
