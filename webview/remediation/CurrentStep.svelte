@@ -1,12 +1,11 @@
 <script lang="ts">
   /** The current step: one instruction, its commands, one button, and its progress. The reasons are folded. */
   import { onMount, untrack } from "svelte";
-  import { listed } from "../../engine/base/message.ts";
   import { knownMergesIn } from "../../engine/view/report/report.ts";
   import type { NowView, RunbookView, StepView } from "../../engine/view/separation/runbookPage.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
-  import { t } from "../l10n.ts";
+  import { listed, t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Commands from "./Commands.svelte";
   import JoinLines from "./JoinLines.svelte";
