@@ -52,10 +52,20 @@ export class Terminals {
 
   /** Three real servers, from `srv-1` at 127.77.1.1 on. */
   async startConsul(host: string): Promise<void> {
-    // srv-1 starts last and waits longest, so it never leads. An answer about the leader has another sentence.
+    // An answer about the leader has another sentence, so srv-1 must follow. It starts last, and waits longest.
     const patient = { extra: { performance: { raft_multiplier: 10 } } };
+    const agents: RunningAgent[] = [];
     for (const server of serversAt("127.77.1", 3).reverse())
-      await this.startOnLoopback(host, { ...server, ...(server.name === "srv-1" && patient) });
+      agents.push(await this.startOnLoopback(host, { ...server, ...(server.name === "srv-1" && patient) }));
+
+    const leader = () => this.type(host, "curl -s 127.77.1.2:8500/v1/status/leader");
+    await eventually("a leader", async () => (await leader()).includes(":8300"));
+    if (!(await leader()).includes("127.77.1.1:")) return;
+
+    // It has bootstrapped before the others could.
+    agents.at(-1)?.signal("SIGSTOP");
+    await eventually("another leader", async () => /127\.77\.1\.[23]:/.test(await leader()));
+    agents.at(-1)?.signal("SIGCONT");
   }
 
   /** A Consul agent that shares its host with others. */
