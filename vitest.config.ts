@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { defineConfig } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { goOffline } from "./test/buildScripts/offline.mjs";
 
 // Other tools read this file too, and a debugger has to reach the tests.
@@ -65,8 +66,19 @@ const projects = [
   { name: "package", include: [PACKAGE_TEST] },
 ];
 
+/** It computes for longer than any other file of its project. Vitest would start it last, because it is short. */
+const SLOWEST = "test/histories/histories.test.ts";
+
+class SlowestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => (moduleId.endsWith(SLOWEST) ? 0 : 1);
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+  }
+}
+
 export default defineConfig({
   test: {
+    sequence: { sequencer: SlowestFirst },
     maxWorkers: 2,
     projects: projects.map(({ exclude = [], env = {}, setupFiles = [], ...project }, index) => ({
       test: {
