@@ -36,6 +36,16 @@ describe("opens whole", () => {
     expect(code).toBe(0);
   });
 
+  it("a recording of two datacenters", async () => {
+    const wanted = ["finally dc:fra state:alive = 4", "finally dc:ams = 1", "events memberFailed = 1"];
+    const { code, out, err } = await user.run(
+      `lanekeeper replay "$file" ${wanted.map((each) => `--assert "${each}"`).join(" ")}`,
+      { file: path.join(STORED, "../v2/cluster.lkrec") },
+    );
+    expect([code, err.match(/holds: /g)?.length], err).toEqual([0, 3]);
+    expect(out).toContain("fra can't reach ams, although its server is listed as alive");
+  });
+
   it("named clusters, with every key", async () => {
     const file = await readClustersFile(path.join(STORED, "clusters.yaml"));
     assert(file.ok);

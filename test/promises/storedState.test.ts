@@ -1,0 +1,80 @@
+/** The state folder that a watcher of release 0.6.0 has left opens whole in this build. */
+import { readdirSync } from "node:fs";
+import path from "node:path";
+import { afterEach, assert, beforeEach, expect, it, vi } from "vitest";
+import { ok } from "../../engine/base/result.ts";
+import type { Alarm } from "../../engine/cli/commands/observe/alarmFormats.ts";
+import { Pager, type KeptPages } from "../../engine/cli/commands/observe/pager.ts";
+import { keptCluster } from "../../engine/cli/input/keptClusters.ts";
+import { FolderStore } from "../../engine/io/files/stateFolder.ts";
+import { Memory } from "../../engine/observe/monitor/memory.ts";
+import type { StoredParts } from "../../engine/observe/monitor/store.ts";
+import { reportOn } from "../engine/view/judged.ts";
+import { runInProcess } from "../support/inProcess.ts";
+import { poolOf } from "../webview/overview/scenes.ts";
+import { STORED } from "./user.ts";
+
+const STATE = path.join(STORED, "state");
+const POOL = "http://127.93.1.1:8500";
+const { folder } = keptCluster(path.join(STATE, "clusters"), "prod", []);
+const store = new FolderStore<StoredParts & Record<string, unknown>>(folder, {
+  mayWrite: () => false,
+  warn: assert.fail,
+});
+
+beforeEach(() => void vi.setSystemTime("2027-01-08T21:00:00Z"));
+afterEach(() => void vi.useRealTimers());
+
+it("has the history, by the cluster's name and by its address", async () => {
+  for (const cluster of ["prod", POOL]) {
+    const words = ["--since", "1h", "--verbose", "--format", "json", "--state-dir", STATE];
+    const { stdout, stderr } = await runInProcess("history", cluster, ...words);
+    const { entries, events } = JSON.parse(stdout) as { entries: { text: string }[]; events: unknown[] };
+
+    expect(entries.map(({ text }) => text)).toEqual([
+      "Not watched for 26 min",
+      "fra-s2 became the leader of fra",
+      "Server down: fra-s3 (recovered after 50 s)",
+      expect.stringContaining("ams unreachable from fra"),
+      "Not watched for 32 min",
+    ]);
+    expect([events.length, stderr]).toEqual([9, ""]);
+  }
+});
+
+it("has the user's answer", async () => {
+  const { stdout } = await runInProcess("accept", "prod", "--state-dir", STATE);
+  expect(stdout).toBe("web-2, by root at 2027-01-08 20:27:11Z: disk swap\n");
+});
+
+it("has the open incident, the cluster's ID, its servers, and the time of a failure", () => {
+  const { stories, clusters, pools, names } = new Memory(store);
+
+  expect(stories.trackingOf([POOL]).open).toMatchObject([{ symptoms: [{ kind: "forwardingFails" }] }]);
+  expect(clusters.knownAt([POOL])?.id).toEqual(["334e0739-240d-1be3-1e62-751b3f764ef1"]);
+  expect(pools.get(POOL)).toMatchObject({
+    peerIps: ["127.93.1.1", "127.93.1.2", "127.93.1.3"],
+    failedAtMs: [["web-2", expect.closeTo(Date.parse("2027-01-08T20:26:46.134Z"), -1)]],
+  });
+  expect(names.running()).toContain("web-1");
+});
+
+it("doesn't send the open page again, and sends its end", async () => {
+  const part = readdirSync(folder).find((name) => name.startsWith("pages-")) ?? "";
+  const kept = store.read(path.parse(part).name) as KeptPages;
+  const sent: string[] = [];
+  const send = ({ text }: Alarm) => Promise.resolve(ok(void sent.push(text)));
+  const pager = new Pager({ name: "the webhook", ends: "marked", send }, assert.fail, Date.now, "prod", {
+    kept,
+  });
+
+  const [incident] = pager.restore(() => true);
+  assert(incident !== undefined);
+  const origin = { owner: { label: "prod", marks: [] }, pool: POOL, atMs: Date.now() };
+  const healthy = reportOn(poolOf("lan", { fra: "fra-s1" }));
+  await pager.flush();
+  pager.handle({ kind: "ended", incident, endedAtMs: Date.now() }, healthy, origin);
+  await pager.flush();
+
+  expect(sent).toEqual(["prod: Over: ams unreachable from fra"]);
+});
