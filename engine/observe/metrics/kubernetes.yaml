@@ -48,7 +48,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: lanekeeper
-          image: registry.example.com/lanekeeper:0.5.0
+          image: registry.example.com/lanekeeper:0.6.0
           args:
             - dashboard
             - --all
