@@ -17,9 +17,10 @@ import { STORED } from "./user.ts";
 const STATE = path.join(STORED, "state");
 const POOL = "http://127.93.1.1:8500";
 const { folder } = keptCluster(path.join(STATE, "clusters"), "prod", []);
+const warn = (text: string): never => assert.fail(text);
 const store = new FolderStore<StoredParts & Record<string, unknown>>(folder, {
   mayWrite: () => false,
-  warn: assert.fail,
+  warn,
 });
 
 beforeEach(() => void vi.setSystemTime("2027-01-08T21:00:00Z"));
@@ -64,7 +65,7 @@ it("doesn't send the open page again, and sends its end", async () => {
   const kept = store.read(path.parse(part).name) as KeptPages;
   const sent: string[] = [];
   const send = ({ text }: Alarm) => Promise.resolve(ok(void sent.push(text)));
-  const pager = new Pager({ name: "the webhook", ends: "marked", send }, assert.fail, Date.now, "prod", {
+  const pager = new Pager({ name: "the webhook", ends: "marked", send }, warn, Date.now, "prod", {
     kept,
   });
 
