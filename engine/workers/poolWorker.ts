@@ -1,7 +1,7 @@
 /** The worker thread of one pool: it gets commands and sends snapshots and deltas, a limited number each second. */
 import { unreachable } from "../base/assert.ts";
 import { t } from "../base/message.ts";
-import type { Result } from "../base/result.ts";
+import { ok, type Result } from "../base/result.ts";
 import {
   attachMember,
   attachPool,
@@ -10,8 +10,9 @@ import {
   type MemberPlan,
 } from "../io/network/attach.ts";
 import { checkPool } from "../io/network/checkPool.ts";
-import { attachAtAnyServer } from "../io/network/rememberedServers.ts";
+import { attachAtAnyServer, attachElsewhere, isAgentGone } from "../io/network/rememberedServers.ts";
 import { pingResult } from "../observe/check/reportText.ts";
+import { memoryOf, memoryOfApi } from "../observe/client/connection/poolMemory.ts";
 import { isTransient } from "../observe/client/connection/problems.ts";
 import { contactable } from "../observe/client/connection/ranges.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
@@ -20,11 +21,13 @@ import {
   UPDATE_EVERY_MS,
   type AttachRequest,
   type PoolQuestions,
+  type Way,
   type WorkerCommand,
   type WorkerReply,
 } from "../view/requests/poolProtocol.ts";
+import { applyDelta } from "../view/pool/delta.ts";
 import { isFromRpcPort } from "../view/pool/raft.ts";
-import type { PoolProblem } from "../view/pool/poolView.ts";
+import type { PoolProblem, PoolView } from "../view/pool/poolView.ts";
 import { listen, openParentPort } from "./parentPort.ts";
 
 const port = openParentPort();
@@ -36,6 +39,9 @@ const RETRY_MS = 10_000;
 let retryTimer: NodeJS.Timeout | undefined;
 let pool: PoolSource | undefined;
 let flushTimer: NodeJS.Timeout | undefined;
+/** For a named cluster, which may move on to a spare: how it is read now, and what was last sent of it. */
+let movable: { request: AttachRequest; view?: PoolView } | undefined;
+let moveTimer: NodeJS.Timeout | undefined;
 /** The plan for joining that was shown to the user; kept until the user agrees. */
 let planned: { readonly request: AttachRequest; readonly plan: MemberPlan } | undefined;
 
@@ -64,7 +70,11 @@ reply({ kind: "ready" });
 /** A snapshot is sent at once. Other commands are queued: an attach that outlived a detach would leak. */
 function onCommand(command: WorkerCommand): void {
   if (command.kind === "snapshot") void handleCommand(command).catch(reportFailure);
-  else queue = queue.then(() => handleCommand(command)).catch(reportFailure);
+  else enqueue(() => handleCommand(command));
+}
+
+function enqueue(work: () => Promise<void>): void {
+  queue = queue.then(work).catch(reportFailure);
 }
 
 function reportFailure(error: unknown): void {
@@ -90,7 +100,7 @@ async function handleCommand(command: WorkerCommand): Promise<void> {
     case "raft":
       return pool?.setRaft?.(command.raft);
     case "snapshot":
-      if (pool !== undefined) reply({ kind: "snapshot", view: pool.snapshot() });
+      if (pool !== undefined) sendSnapshot(pool);
       return;
     case "detach":
       return detach();
@@ -136,7 +146,9 @@ async function check({
 async function attach(request: AttachRequest): Promise<void> {
   await pool?.detach();
   const trace = request.isTraced === true ? (line: string) => reply({ kind: "traced", line }) : undefined;
-  const attached = await (request.spares ? attachAtAnyServer(request) : attachPool(request, trace));
+  movable = request.spares && { request };
+  const attached = await (movable ? attachAtAnyServer(request, noteMove) : attachPool(request, trace));
+  if (attached.ok && movable) checkAgentLater();
 
   // A pool that is down may come back. A wrong key won't fix itself, and each try leaves an error in a log.
   if (attached.ok || !isTransient(attached.error)) return watch(attached);
@@ -145,6 +157,33 @@ async function attach(request: AttachRequest): Promise<void> {
   const isFirstFailure = retryTimer === undefined;
   if (isFirstFailure) reply({ kind: "problem", problem: { ...attached.error, advice } });
   retryTimer = setTimeout(() => onCommand({ kind: "attach", request }), RETRY_MS);
+}
+
+function noteMove(way: Way): void {
+  movable &&= { request: { ...movable.request, ...way } };
+}
+
+function checkAgentLater(): void {
+  clearTimeout(moveTimer);
+  moveTimer = setTimeout(() => enqueue(moveIfGone), RETRY_MS).unref();
+}
+
+async function moveIfGone(): Promise<void> {
+  if (pool === undefined || movable?.view === undefined) return;
+  checkAgentLater();
+  const { request, view } = movable;
+  if (!isAgentGone(view, Date.now())) return;
+
+  const { api, seed, confirmedCidrs, memory: before } = request;
+  const now = api ? memoryOfApi(view, seed.host, before) : memoryOf(view, seed.host, confirmedCidrs);
+  const moved = await attachElsewhere({ ...request, memory: now ? { ...before, ...now } : before });
+  if (moved === undefined) return;
+
+  await pool.detach();
+  noteMove(moved.way);
+  // Its first list is no news.
+  moved.reader.takeEvents();
+  watch(ok(moved.reader));
 }
 
 async function planJoin(request: AttachRequest, name: string): Promise<void> {
@@ -168,7 +207,7 @@ async function join(): Promise<void> {
 function watch(attached: Result<PoolSource, PoolProblem>): void {
   if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
   pool = attached.value;
-  reply({ kind: "snapshot", view: pool.snapshot() });
+  sendSnapshot(pool);
   sendChanges(pool);
   pool.onChange(() => {
     flushTimer ??= setTimeout(() => {
@@ -178,8 +217,15 @@ function watch(attached: Result<PoolSource, PoolProblem>): void {
   });
 }
 
+function sendSnapshot(source: PoolSource): void {
+  const view = source.snapshot();
+  if (movable) movable.view = view;
+  reply({ kind: "snapshot", view });
+}
+
 function sendChanges(source: PoolSource): void {
   const delta = source.takeDelta();
+  if (delta && movable?.view) movable.view = applyDelta(movable.view, delta);
   if (delta !== undefined) reply({ kind: "delta", delta });
   const events = source.takeEvents();
   if (events.length > 0) reply({ kind: "events", events });

@@ -9,11 +9,12 @@ import { StandInCluster } from "../support/standInCluster.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
 it.skipIf(skip("vscode", canBoot(), "chromium is not installed"))(
-  "lists the named clusters, observes one on a click through a spare, and asks before it starts ssh",
+  "lists the named clusters, observes one on a click through a spare, moves on to the next, and asks before it starts ssh",
   async () => {
     const fra = new StandInCluster("fra", `${LOOPBACK}.1`);
     const first = await fra.serve("fra-3");
     const spare = await fra.serve("fra-2");
+    const last = await fra.serve("fra-1");
     fra.kill("fra-3");
 
     const home = mkdtempSync(path.join(tmpdir(), "lk-names-"));
@@ -21,7 +22,7 @@ it.skipIf(skip("vscode", canBoot(), "chromium is not installed"))(
     for (const each of [folder, config]) mkdirSync(each);
     const file = path.join(config, "clusters.yaml");
     writeFileSync(path.join(config, "token.txt"), fra.token);
-    writeFileSync(file, `prod:\n  addresses: [${first}, ${spare}]\n  token-file: token.txt\n`);
+    writeFileSync(file, `prod:\n  addresses: [${first}, ${spare}, ${last}]\n  token-file: token.txt\n`);
     appendFileSync(file, `far:\n  addresses: [${spare}, 127.0.0.1:1]\n  via: ssh://127.0.0.1:1\n`);
 
     const env = { XDG_CONFIG_HOME: home, CONSUL_HTTP_ADDR: first, CONSUL_HTTP_TOKEN: "of-a-variable" };
@@ -36,6 +37,10 @@ it.skipIf(skip("vscode", canBoot(), "chromium is not installed"))(
 
     await workbench.row("prodnot observed").click();
     await workbench.row(/^prod.*fra-3/).waitFor();
+
+    // Only the last address can tell of this.
+    fra.kill("fra-2");
+    await workbench.row(/^prod.*fra-2/).waitFor();
     expect([...fra.tokens]).toEqual([fra.token]);
 
     appendFileSync(file, "broken:\n  token: x\n");

@@ -1,18 +1,14 @@
 /** Keeps a watch going when the agent that it reads is gone: through another address of the command, a spare, or another server. */
 import { listed, t } from "../../base/message.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { attachAtAnyServer, attachElsewhere } from "../../io/network/rememberedServers.ts";
+import { attachAtAnyServer, attachElsewhere, isAgentGone } from "../../io/network/rememberedServers.ts";
 import { addressOfWay } from "../../io/network/spareAddresses.ts";
-import { isTransient } from "../../observe/client/connection/problems.ts";
 import { isNamed, namedId, type SessionGroup } from "../../observe/cluster/session.ts";
 import { showSamePool } from "../../view/cluster/sameCluster.ts";
-import { isAnswering, lastAnswerMs } from "../../view/members/poolFacts.ts";
 import type { AttachRequest, PoolMemory, Way } from "../../view/requests/poolProtocol.ts";
 import { warn } from "../terminal.ts";
 import type { Attacher, LocalSession } from "./localSession.ts";
 
-/** Longer than a quick restart, and shorter than the silence that pages. */
-const MOVE_AFTER_MS = 15_000;
 const TRY_AGAIN_MS = 10_000;
 
 /** Two gossip addresses in one pool can also mean a merge, so a command says how it has taken them. */
@@ -57,7 +53,7 @@ export class ServerMover {
   renew(sessions: readonly LocalSession[], nowMs: number): void {
     for (const session of sessions) {
       const { pool, view } = session;
-      const isLost = view !== undefined && !isAnswering(view) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
+      const isLost = view !== undefined && isAgentGone(view, nowMs);
       const canMove = isNamed(pool) && (pool.api ?? session.request.spares) !== undefined;
       if (!isLost || !canMove || nowMs < (this.dueAtMs.get(session) ?? 0)) continue;
 
@@ -69,10 +65,8 @@ export class ServerMover {
     }
   }
 
-  /** `along` read further pools at the same URL. An agent that refuses us isn't gone, and is reported instead. */
+  /** `along` read further pools at the same URL. */
   private async move(session: LocalSession, along: readonly LocalSession[]): Promise<void> {
-    const problem = session.view?.reporters[0]?.problem;
-    if (problem === undefined || !isTransient(problem)) return;
     const moved = await attachElsewhere({
       ...session.request,
       ...session.movedTo,

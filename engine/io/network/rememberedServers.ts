@@ -11,12 +11,23 @@ import { askableServers } from "../../observe/client/connection/listedServers.ts
 import { isSameApi } from "../../observe/client/connection/secretOwners.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isSameId } from "../../view/pool/clusterIds.ts";
-import type { PoolProblem } from "../../view/pool/poolView.ts";
+import { isAnswering, lastAnswerMs } from "../../view/members/poolFacts.ts";
+import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest, Way } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { attachPool } from "./attach.ts";
 import { addressOfWay, provedSpares } from "./spareAddresses.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
+
+/** Longer than a quick restart, and shorter than the silence that pages. */
+const MOVE_AFTER_MS = 15_000;
+
+/** Whether a watch should move on. An agent that refuses us isn't gone, and is reported instead. */
+export function isAgentGone(view: PoolView, nowMs: number): boolean {
+  const problem = view.reporters[0]?.problem;
+  if (problem === undefined || !isTransient(problem)) return false;
+  return !isAnswering(view) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
+}
 
 export async function attachAtAnyServer(
   request: AttachRequest,
