@@ -35,6 +35,10 @@ export function isExcused(merge: Reason, effect: Reason): boolean {
     near.members.includes(name) && !near.failedAtHome.includes(name);
   if (effect.kind === "cutOff" && stage !== "onePool" && names.some(runsAtHome)) return true;
 
+  // In the WAN pool, the cut also runs between one side and the other's further datacenters, which are in neither list.
+  const isWanSuspicion = effect.kind === "offWan" && effect.effect?.status === "warning";
+  if (isWanSuspicion && near.wan !== undefined && stage !== "onePool" && isSettling) return true;
+
   return names.length === 0 ? isSettling : names.some(isAmong(excused, merge, effect));
 }
 

@@ -96,6 +96,20 @@ describe("a merge whose LAN pools are clean", () => {
   });
 });
 
+it.each([
+  ["suspect", ["pastMerge"]],
+  ["failed", ["pastMerge", "offWan"]],
+])("while the sides part, another datacenter's server that is %s over the WAN gives %j", (state, kinds) => {
+  const wan = askedAt(
+    poolOf("wan", { fra: "prod-s1 stg-s1:suspect", ams: `ams-s1:${state}` }),
+    "prod-s1.fra",
+  );
+  const ams = askedAt(poolOf("lan", { ams: "ams-s1" }), "ams-s1");
+
+  const { problems } = reportOn([listed(PROD, STG), wan, ams]);
+  expect(problems.map(({ kind }) => kind)).toEqual(kinds);
+});
+
 it("a list from before the other side came shows no separation", () => {
   const before = askedAt(poolOf("lan", { fra: "prod-s1" }), "prod-s1");
   const now = poolOf("lan", { fra: "prod-s1 stg-s1 stg-c1" }, before.atMs + 2_000);
