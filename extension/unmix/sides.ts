@@ -119,12 +119,10 @@ export function evidentSides(
 
   const [merge, another] = knownMergesOf(statuses.clusterOf(view.info.id)?.report, view);
   const shown = onlyMerge(view);
-  if (
-    merge === undefined ||
-    another !== undefined ||
-    (shown !== undefined && merge.separation.stage === "onePool")
-  )
-    return shown;
+  if (merge === undefined || another !== undefined) return shown;
+  // The sides of a merge that is only possible are a guess, until a cut runs along them.
+  const isGuess = merge.finding?.certainty === "possible";
+  if (merge.separation.stage === "onePool" && (shown !== undefined || isGuess)) return shown;
 
   const [a, b] = rowsOfSides(merge, view);
   if (a.length === 0 || b.length === 0) return undefined;
