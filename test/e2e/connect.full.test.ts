@@ -84,7 +84,7 @@ describe.skipIf(isSkipped)("connecting to a secured Consul", () => {
     await detach();
   });
 
-  it("asks for the key that a browser's reload has lost, although the typed server is down", async () => {
+  it("asks for the key that a browser has lost, although the typed server is down", async () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, NAMED);
     await enterSecret("is encrypted", security.gossipKey);
@@ -95,6 +95,7 @@ describe.skipIf(isSkipped)("connecting to a secured Consul", () => {
       .row(/srv-1 failed/)
       .first()
       .waitFor();
+    await workbench.page.evaluate(() => localStorage.removeItem("secrets.provider"));
     await workbench.reload();
     const page = await workbench.webview(".notice:has-text('is encrypted')");
     await workbench.screenshot("connect-reloaded");

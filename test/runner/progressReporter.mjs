@@ -4,14 +4,8 @@ export default class ProgressReporter {
   ended = 0;
   failed = 0;
 
-  onInit({ config }) {
-    this.shard = config.shard ?? { index: 1, count: 1 };
-  }
-
-  /** These are the files of all shards. The first shards get the remainder. */
   onTestRunStart(files) {
-    const { index, count } = this.shard;
-    this.total = Math.ceil((files.length - index + 1) / count);
+    this.total = files.length;
   }
 
   /** Vitest prints the errors only when the project ends, which can be half an hour later. */
