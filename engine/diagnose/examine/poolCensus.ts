@@ -83,9 +83,12 @@ export function censusOf(
   lanes: readonly Lane[] = [],
   secondSet = secondSetOf(pool, evidence, lanes),
 ): CensusView {
-  if (secondSet !== undefined && isInDoubt(pool, secondSet)) return askAboutArrival(pool, secondSet);
-
   const census = summarizeCensus(pool, evidence.raft, lanes);
+  if (secondSet !== undefined && isInDoubt(pool, secondSet)) {
+    const arrival = askAboutArrival(pool, secondSet);
+    // Kubernetes knows whose each member is, which says more than when it came.
+    return census.by.includes("release") ? { ...arrival, by: census.by, groups: census.groups } : arrival;
+  }
   if (census.question !== undefined) return census;
 
   const ofClients = lanes.length === 0 && isPasted(evidence) ? askAboutLoneClients(pool) : undefined;

@@ -103,6 +103,18 @@ const SECOND = servers("3 3 3", 4, 60_000);
 const FIVE = [...FIRST, ...SECOND.slice(1)];
 const REPLACED = [...servers("3l 3l 3l"), ...SECOND];
 
+it("calls two sets by their Kubernetes releases, and still asks about the one that came", () => {
+  const members = [
+    ...FIRST.map((member) => ({ ...member, release: "prod/consul" })),
+    ...SECOND.map((member) => ({ ...member, release: "dev/consul" })),
+  ];
+  const { all } = examined(members, { isFromApi: true, atMs: 60_000 });
+  const [census] = all.pools.map((pool) => censusOf(pool, all.evidence));
+
+  expect(census?.groups.map(({ label }) => label)).toEqual(["prod/consul", "dev/consul"]);
+  expect(census?.question?.arrived).toEqual(["node-4", "node-5", "node-6"]);
+});
+
 it.each([
   ["one is pruned", [FIVE]],
   ["only three run", [[...servers("3 3f 3f"), ...servers("3 3 3f", 4, 60_000)]]],
