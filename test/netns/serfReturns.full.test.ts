@@ -109,9 +109,17 @@ describe.skipIf(isSkipped)("an agent that was stopped while the pools were mixed
     drive.say("done");
     await drive.look();
     expect(drive.board.current?.id).toBe("evidence");
-    expect(worded(drive.board.check.missing).join()).toMatch(
-      /This step still needs a new list from a2\. .*merge the pools again later\. .*delete serf\/local\.snapshot .*record that it stays stopped/,
-    );
+    const missing = async (): Promise<string> => {
+      await drive.look();
+      return worded(drive.board.check.missing).join();
+    };
+    // At first, its turn may just not have come.
+    expect(await missing()).toBe("This step still needs a new list from a2.");
+    await expect
+      .poll(missing, { timeout: 120_000, interval: 3_000 })
+      .toMatch(
+        /This step still needs a new list from a2\. .*merge the pools again later\. .*delete serf\/local\.snapshot .*record that it stays stopped/,
+      );
   });
 
   it("is left out when somebody says that it stays down, and the rest comes apart (P7)", async () => {
