@@ -47,6 +47,8 @@ export interface PodList {
   readonly isWhole: boolean;
   /** Only where the cluster itself was asked. */
   readonly kube?: KubePlace;
+  /** See `PoolView`. */
+  readonly arePodsListed?: boolean;
   readonly rings?: readonly SeenRing[];
   readonly services?: readonly JoinService[];
 }

@@ -17,6 +17,7 @@ import {
 } from "../../observe/client/kubernetes/kubeProblems.ts";
 import {
   alwaysMembers,
+  arePodsListed,
   findPools,
   unlistedPods,
   type KubePool,
@@ -123,7 +124,10 @@ export class KubeAgent implements ApiAgent {
     const kube = { context: this.kubectl.context, namespace };
     return ok({
       ...reading,
-      pods: { from: name, pods: [...ownPods.value, ...pods], isWhole, kube, rings, services },
+      pods: {
+        ...{ from: name, pods: [...ownPods.value, ...pods], isWhole, kube, rings, services },
+        arePodsListed: arePodsListed(this.pool, ownPods.value, members),
+      },
       problems: [
         ...reading.problems,
         ...problems,

@@ -75,6 +75,7 @@ export const surveyPool = memoize((view: PoolView): Survey => {
     rings: isRing ? ringsIn(view) : "none",
     unreadRings: view.unreadRings,
     hasLoneIngester: view.hasLoneIngester,
+    arePeersRead: view.arePodsListed === true,
     leftOfTwoSets: view.census?.leftOfTwoSets,
     mayBeTwoSets: view.census?.mayBeTwoSets,
     isAnonymous:

@@ -40,6 +40,7 @@ export const WHOLE_PARTS = [
   "lastElected",
   "links",
   "passingLinks",
+  "arePodsListed",
   "federated",
   "raftAnswers",
   "named",
@@ -207,6 +208,7 @@ function peerPoolFields({ name, names, address, id, role }: Texts) {
         peers: v.optional(v.array(peer)),
       }),
     ),
+    arePodsListed: v.nullish(v.boolean()),
     deadInstances: v.nullish(
       v.array(v.object({ id: name, ip: name, ring: role, url: address, isUnasked: flag })),
     ),

@@ -41,6 +41,7 @@ const NOT_RECORDED = {
   peers: undefined,
   replaced: undefined,
   kube: undefined,
+  arePodsListed: undefined,
   links: undefined,
   federated: undefined,
   passingLinks: undefined,

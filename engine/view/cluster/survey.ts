@@ -65,7 +65,7 @@ export interface Survey {
   readonly isAnonymous: boolean;
   /** In a live pool without Raft: how many running members are at addresses that the user gave, and how many aren't. */
   readonly peers?: { readonly named: number; readonly unnamed: number } | undefined;
-  /** Every listed peer was asked, and their answers show one whole cluster. */
+  /** The answers of all listed peers, or their pods, show one whole cluster. */
   readonly arePeersRead?: boolean;
   /** The product may be Mimir or Tempo, which can keep data in Kafka partitions. None were read. */
   readonly mayHavePartitions?: boolean;

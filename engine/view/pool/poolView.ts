@@ -410,6 +410,8 @@ export interface PoolView {
   readonly hasLoneIngester?: boolean | undefined;
   /** The pairs of datacenters between whose servers the last ping was answered. */
   readonly passingLinks?: readonly (readonly [string, string])[];
+  /** The members are exactly the installation's pods, so none can have been forgotten. */
+  readonly arePodsListed?: boolean | undefined;
   /** Only for a pool that is read through `kubectl`. Absent in recordings. */
   readonly kube?: KubePlace;
 }

@@ -148,6 +148,7 @@ export class LiveFindings {
     if (pods === undefined) return;
     this.pods = [pods];
     if (pods.kube !== undefined) this.show("kube", pods.kube);
+    this.show("arePodsListed", pods.arePodsListed);
     this.touch();
   }
 
@@ -337,6 +338,7 @@ export class LiveFindings {
       | "edges"
       | "census"
       | "kube"
+      | "arePodsListed"
       | "deadInstances"
       | "ringCopy"
       | "unreadRings"

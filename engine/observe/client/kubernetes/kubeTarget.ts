@@ -88,6 +88,18 @@ export function unlistedPods(pods: readonly Pod[], members: readonly ListedMembe
   return pods.filter(({ name, ips }) => ![name, ...ips].some((each) => listed.has(each)));
 }
 
+/** Whether the members are exactly the pods of an installation of Alertmanager. A pod that waits for a node counts too. */
+export function arePodsListed(
+  { product, pods: [first] }: KubePool,
+  inNamespace: readonly Pod[],
+  members: readonly ListedMember[],
+): boolean {
+  if (product !== ALERTMANAGER || first === undefined) return false;
+  const own = inNamespace.filter((pod) => !pod.isFinished && installationOf(pod) === installationOf(first));
+  const peers = own.filter(({ agent }) => agent?.product === product);
+  return peers.length === members.length && unlistedPods(peers, members).length === 0;
+}
+
 /** The ready pods whose lists are compared. A sample begins with those that `members` doesn't show as alive. */
 export function podsToCompare({ pods }: KubePool, members: readonly ListedMember[]): Pod[] {
   const ready = pods.filter(({ isReady }) => isReady);

@@ -123,3 +123,20 @@ describe("a ring that is watched through kubectl", () => {
     expect(requests.filter((path) => path.endsWith("/memberlist"))).toEqual(["loki-write-1/memberlist"]);
   });
 });
+
+describe("Alertmanagers that are read through kubectl", () => {
+  const running = [0, 1].map((n) => pod("alertmanager", `prod/alertmanager-${n}`, `10.1.0.1${n}`));
+  const third = (ip: string, phase: string) =>
+    pod("alertmanager", "prod/alertmanager-2", ip, { phase, isReady: false });
+  const peers = [0, 1].map((n) => ({ name: `01HZX3K9${"A".repeat(17)}${n}`, address: `10.1.0.1${n}:9094` }));
+  const pages = { "/api/v2/status": JSON.stringify({ cluster: { status: "ready", peers } }) };
+
+  it.each([
+    ["well", "each pod is listed", []],
+    ["unknown", "a pod crashes", [third("10.1.0.12", "Running")]],
+    ["unknown", "a pod waits for a node", [third("", "Pending")]],
+  ])("are %s if %s", async (outcome, _, more) => {
+    const { round } = watchRing([], { pods: [...running, ...more], pages }, "prod/alertmanager");
+    expect(outcomeOf(reportOn((await round()).view))).toBe(outcome);
+  });
+});
