@@ -16,7 +16,7 @@ import {
 import { Operator } from "./operator.ts";
 
 export const STEPS_MAX = 8;
-export const WORDS_MAX = 1_200;
+export const WORDS_MAX = 1_250;
 /** What gossip has lost comes with a later push/pull, of which there is one every 30 s. */
 export const PATIENCE = { timeout: 120_000, interval: 500 };
 
