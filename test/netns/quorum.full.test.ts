@@ -17,6 +17,8 @@ const CLI = path.resolve("dist/lanekeeper.cjs");
 /** Autopilot gives a new server its vote after 10 s. */
 const PROMOTION_MS = 25_000;
 
+const RAFT = "/v1/operator/raft/configuration";
+
 let labs = 0;
 
 async function start(
@@ -155,16 +157,21 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
       );
     await cluster.start(cluster.agents);
     await awaitGossip(cluster);
-    const byApi = (servers: readonly Agent[], ...options: string[]) =>
+    const byApi = (servers: readonly Agent[]) =>
       cluster.lab.exec(OPERATOR, process.execPath, [
         CLI,
         "peers-json",
-        ...options,
         ...servers.map((server) => cluster.url(server)),
       ]);
     expect((await run(cluster, "peers-json")).stderr).toContain("node IDs weren't checked");
     const two = cluster.agents.slice(1);
-    expect((await byApi(two, "--no-ask-servers")).stderr).toContain("an answer is missing among own-1");
+    await cluster.lab.block(
+      cluster.witness.host,
+      "reject",
+      `ip saddr ${cluster.lab.ip(OPERATOR)} ip protocol tcp`,
+    );
+    expect((await byApi(two)).stderr).toContain("an answer is missing among own-1");
+    await cluster.lab.unblock(cluster.witness.host);
     await recoverAsPrinted(cluster, byApi(two));
     await expectKept(cluster, routes);
     expect((await byApi(cluster.agents)).stderr).toContain("nothing to recover");
@@ -181,6 +188,11 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
       await cluster.start([server]);
       await settle(cluster);
       await pause(15_000);
+      // Autopilot may have removed it. Stopping the next one before it votes again would be a real outage.
+      await eventually(`${server.name} to vote`, async () => {
+        const raft = await cluster.json<{ Servers: { Voter: boolean }[] }>(server, RAFT);
+        return raft?.Servers.filter(({ Voter }) => Voter).length === 3;
+      });
     }
     await pause(PROMOTION_MS);
     expect(printed().match(/ leads |OK \] Leader /g)?.length, printed()).toBeGreaterThan(1);
