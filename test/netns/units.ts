@@ -14,6 +14,8 @@ export interface Unit {
 
 /** systemd's RestartSec. */
 const RESTART_MS = 100;
+/** Its TimeoutStopSec. Consul can hang in its shutdown. */
+const STOP_MS = 60_000;
 
 const SYSTEMCTL = (socket: string, host: string): string => `#!/bin/sh
 verb=$1; signal=SIGTERM
@@ -69,15 +71,21 @@ export class Units {
       case "start":
         return this.start(host);
       case "restart":
-        await this.lab.stop(host, "SIGTERM");
+        await this.stop(host);
         return this.start(host);
       case "stop":
-        return this.lab.stop(host, "SIGTERM");
+        return this.stop(host);
       case "kill":
         return this.lab.stop(host, signal === "SIGKILL" ? "SIGKILL" : "SIGTERM");
       default:
         throw new Error(`no such word: ${verb}`);
     }
+  }
+
+  private async stop(host: string): Promise<void> {
+    const timer = setTimeout(() => this.lab.signal(host, "SIGKILL"), STOP_MS);
+    await this.lab.stop(host, "SIGTERM");
+    clearTimeout(timer);
   }
 
   private async start(host: string): Promise<void> {
