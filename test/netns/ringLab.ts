@@ -135,7 +135,12 @@ export class RingLab {
   }
 
   lanekeeper(...words: readonly string[]): Promise<Outcome> {
-    return this.lab.exec("rt", process.execPath, [LANEKEEPER, ...words]);
+    return this.lab.exec("rt", "env", this.commandLine(words));
+  }
+
+  /** Scenes run side by side at the same addresses, so each has its own memory. */
+  private commandLine(words: readonly string[]): string[] {
+    return [`XDG_STATE_HOME=${this.lab.folder}/state`, process.execPath, LANEKEEPER, ...words];
   }
 
   wordsFor(source: Source): string[] {
@@ -157,8 +162,8 @@ export class RingLab {
 
     for (const source of SOURCES) {
       const webhook = ["--webhook", `http://127.0.0.1:9000/${source}`, "--webhook-format", "slack"];
-      const words = [LANEKEEPER, "observe", ...this.wordsFor(source), ...webhook, "--alarm-on", "trouble"];
-      await this.lab.start("rt", source, process.execPath, words).untilPrinted(/ alive/);
+      const words = ["observe", ...this.wordsFor(source), ...webhook, "--alarm-on", "trouble"];
+      await this.lab.start("rt", source, "env", this.commandLine(words)).untilPrinted(/ alive/);
     }
   }
 
