@@ -6,7 +6,7 @@
 import type { DownMember, Survey } from "../../view/cluster/survey.ts";
 import { seenForMs } from "../../view/members/poolFacts.ts";
 import { SETTLED_MS, timingsOf } from "../../view/members/timings.ts";
-import { idsByName, type PoolView } from "../../view/pool/poolView.ts";
+import { idsByName, stateOf, type PoolView } from "../../view/pool/poolView.ts";
 import {
   isClean,
   isLongApart,
@@ -60,10 +60,11 @@ export function partingOf(merge: KnownMerge, lists: SideLists, view: PoolView, n
   const reached = stage === "partlyApart" ? stillReached(merge, { isMixed, near, far }, nowMs) : undefined;
   const isSettling = quietMs < AFTERMATH_MS;
   const nearExcused = near.isCurrent ? running(near, notFailed(near, isSettling)) : [];
+  const heard = withGossip(far, view);
   const farExcused =
     stage === "onePool" && !far.isCurrent
-      ? justFailed(far, view, nowMs)
-      : notFailed(far, isSettling || !isMixed);
+      ? justFailed(heard, view, nowMs)
+      : notFailed(heard, isSettling || !isMixed);
   return {
     partingAtMs,
     reached,
@@ -103,6 +104,13 @@ export function withoutExcused(survey: Survey, { separation, datacenters }: Sepa
 /** Through a hole, the other side's accusations arrive, and make a side give up its own members, although they answer. */
 function withoutLeaks(side: SideState): SideState {
   return { ...side, failedAtHome: without(side.failedAtHome, side.answering) };
+}
+
+/** Gossip tells that our side has given up a member before any of its lists does. */
+function withGossip(far: SideState, view: PoolView): SideState {
+  const ids = idsByName(view);
+  const failed = far.members.filter((name) => stateOf(view.columns.state[ids.get(name) ?? -1]) === "failed");
+  return { ...far, failedAcross: [...new Set([...far.failedAcross, ...failed])] };
 }
 
 function lastParting(

@@ -110,6 +110,14 @@ it.each([
   expect(problems.map(({ kind }) => kind)).toEqual(kinds);
 });
 
+it("gossip about the other side's member is no failure while that side's own list has it alive", () => {
+  const before = poolOf("lan", { fra: "prod-s1 stg-s1 stg-c1" });
+  const { reporters } = listed(askedAt(before, "prod-s1"), askedAt(before, "stg-s1"));
+  const now = poolOf("lan", { fra: "prod-s1 stg-s1 stg-c1:failed" });
+
+  expect(reportOn([{ ...now, reporters }]).problems.map(({ kind }) => kind)).not.toContain("failed");
+});
+
 it("a list from before the other side came shows no separation", () => {
   const before = askedAt(poolOf("lan", { fra: "prod-s1" }), "prod-s1");
   const now = poolOf("lan", { fra: "prod-s1 stg-s1 stg-c1" }, before.atMs + 2_000);
