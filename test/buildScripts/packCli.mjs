@@ -22,7 +22,7 @@ import picomatch from "picomatch";
 
 const EDITOR_ONLY = [
   "dist/{extension.cjs,tools.mjs,{pool,cluster,lint,recording}Worker.mjs}",
-  "extension/{types.d.ts,media/{icon,demo,federation}.png,media/*.svg}",
+  "extension/{types.d.ts,media/{icon,demo,federation,team}.png,media/*.svg}",
   "extension/l10n/*",
   "syntaxes/*",
   "package.nls*.json",
