@@ -125,9 +125,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("is printed by `observe`, and with `--federation`, its WAN pool too", async () => {
     const elected = await leader();
     expect((await observeOnce()).text).toMatch(/WAN +north +1 server\s+west +1 server/);
-    const unconfirmed = await observeOnce("--federation");
-    expect(unconfirmed.text).toMatch(new RegExp(`Add --cidr \\S*${WEST}\\.`));
-    const { code, text } = await observeOnce("--federation", "--cidr", `${EAST}.0/24`);
+    const { code, text } = await observeOnce("--federation");
     expect(text).toMatch(new RegExp(`east-c1.*west-s1\\.west.*3 of 3 servers.*leader.* ${elected}`, "s"));
     expect(code).toBe(0);
   });
