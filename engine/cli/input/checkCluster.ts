@@ -101,12 +101,10 @@ export async function checkCluster(
     if (pings === undefined || (reading === undefined && options.named))
       return fail(await failureWithHint(cluster));
 
-    const known = { missingServers: missingIn(reading?.whole), readRaft: () => raftIn(cluster) };
-    const observers = reading?.whole?.own.observers?.map(({ name }) => name);
     const { onListed, onProgress } = pingProgress(background);
     const { checkPool } = await loadPings();
     const run = await checkPool(
-      { ...pings, ...known, seeds: gossipSeeds(cluster), observers, onProgress },
+      { ...pings, ...knownFrom(cluster, reading?.whole), onProgress },
       stopped,
       onListed,
     );
@@ -139,6 +137,17 @@ async function pingsOf(
   const pings = gossip[0] && { ...gossip[0], isOnePool: onePool, seeds: gossip.map(({ seed }) => seed) };
   const refusal = pings && (await loadPings()).refusalToCheck(pings);
   return refusal === undefined ? ok(pings) : fail(problemText(refusal));
+}
+
+/** What the pings take over from the reading before them. */
+function knownFrom(cluster: WatchedCluster, whole: WholeCluster | undefined) {
+  return {
+    seeds: gossipSeeds(cluster),
+    missingServers: missingIn(whole),
+    observers: whole?.own.observers?.map(({ name }) => name),
+    refusingClusters: cluster.named.flatMap(({ reader }) => reader?.refusingClusters?.() ?? []),
+    readRaft: () => raftIn(cluster),
+  };
 }
 
 function gossipSeeds({ named }: WatchedCluster): AttachRequest["seed"][] {

@@ -45,6 +45,7 @@ export interface CheckRequest extends Pick<
   readonly isOnePool?: boolean | undefined;
   readonly onlyLinks?: CheckOptions["onlyLinks"];
   readonly readRaft?: CheckOptions["readRaft"];
+  readonly refusingClusters?: CheckOptions["refusingClusters"];
   readonly missingServers?: CheckOptions["missingServers"];
   readonly observers?: CheckOptions["observers"];
   readonly onProgress?: CheckOptions["onProgress"];
@@ -110,6 +111,7 @@ export async function checkPool(
       onProgress: request.onProgress,
       readRaft: request.readRaft,
       asksServers: request.asksServers,
+      refusingClusters: request.refusingClusters,
       isRing: request.kind === "ring",
     },
     systemRandom,

@@ -25,6 +25,8 @@ export interface CheckOptions extends CheckTarget {
   readonly confirmed: readonly Cidr[];
   readonly isRing: boolean;
   readonly asksServers?: boolean | undefined;
+  /** The clusters whose servers have just refused to be asked. Each try leaves a warning in a log. */
+  readonly refusingClusters?: readonly string[] | undefined;
   /** What the cluster's APIs say about Raft. Called for the first look, and at the end. */
   readonly readRaft?: (() => readonly RaftAnswer[] | undefined) | undefined;
   /** Called with the number of requests, whenever it has grown. */
@@ -130,6 +132,7 @@ export class PoolCheck implements Machine<"stop", PingRun> {
       this.transport,
       () => this.results().reachableMembers,
       (reports, at) => this.handleRaft(reports, at),
+      this.options.refusingClusters,
     );
   }
 

@@ -39,6 +39,8 @@ export interface PoolSource {
   keyring?(): Promise<KeyringAnswer>;
   /** The messages sent and received since the last request; absent if the source sees no packets. */
   wireMessages?(request: WireRequest): WireAnswer;
+  /** The clusters whose servers have refused a call to their RPC port; absent if none were asked. */
+  refusingClusters?: () => readonly string[];
   /** Takes what APIs of the same cluster report of Raft. */
   setRaft?(raft: SharedRaft): void;
   /** Stops and frees everything; a member leaves gracefully first. */

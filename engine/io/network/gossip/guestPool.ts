@@ -82,6 +82,7 @@ const TUNNEL_PING_MS = 5_000;
 
 export class GuestPool extends FedPool implements PoolSource {
   private readonly driver: Driver<GuestCommand, GuestEvent>;
+  refusingClusters = (): readonly string[] => [];
   private serverPoll: Driver<HeardSuspicion, never> | undefined;
   private readonly transport: GuestTransport;
   private readonly budget: GuestBudget;
@@ -177,6 +178,7 @@ export class GuestPool extends FedPool implements PoolSource {
         this.notify();
         resolve();
       });
+      this.refusingClusters = () => poll.refused;
       this.serverPoll = new Driver(poll, () => undefined, options.tunnel);
       this.serverPoll.startDialing(options.bindIp);
     });

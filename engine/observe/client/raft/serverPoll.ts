@@ -64,13 +64,20 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
   private startedAt: Instant = -Infinity;
   private isRoundOpen = false;
 
-  /** `onRound` gets the answers of each round, even if there are none. */
+  /** `onRound` gets the answers of each round, even if there are none. `refused` is that of an earlier poll. */
   constructor(
     private readonly transport: GuestTransport,
     private readonly listMembers: () => readonly Member[],
     private readonly onRound: (reports: readonly RaftReport[], now: Instant) => void,
+    refused: readonly string[] = [],
   ) {
     this.names = new NameCheck(transport);
+    for (const cluster of refused) this.trials.set(cluster, "refused");
+  }
+
+  /** The clusters whose servers take no plain text. */
+  get refused(): string[] {
+    return [...this.trials].flatMap(([cluster, trial]) => (trial === "refused" ? cluster : []));
   }
 
   get deadline(): Instant {
