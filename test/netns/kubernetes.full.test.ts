@@ -178,7 +178,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
 
   it("of Alertmanager get the warning even for a peer that is no longer listed, and then merge", async () => {
     kube.watch("alertmanager", "lanekeeper observe --kube prod/alertmanager");
-    await printed("alertmanager", /\] (No problem found|\S+ is healthy)/);
+    await printed("alertmanager", /OK \] All 3 peers/);
     await kube.losePod("prod/alertmanager-2", "a6");
     await printed("alertmanager", /memberReaped/);
     kube.addPod("alertmanager", "dev/alertmanager-1", "a6");

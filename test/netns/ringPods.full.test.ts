@@ -112,7 +112,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
     kube.lab.start("rt", "receiver", process.execPath, ["-e", RECEIVER]);
     const observe = "lanekeeper observe --kube prod/alertmanager --alarm-on trouble";
     kube.watch("watcher", `${observe} --metrics 9461 --webhook http://127.0.0.1:9000/`);
-    await logged("watcher", /\] (No problem found|\S+ is healthy)/);
+    await logged("watcher", /OK \] All 3 peers/);
     await kube.losePod("prod/alertmanager-2", "a3");
     kube.addPod("alertmanager", "dev/alertmanager-1", "a3");
     await logged("receiver", /reusedAddress[^]*dev\/alertmanager-1|dev\/alertmanager-1[^]*reusedAddress/);
