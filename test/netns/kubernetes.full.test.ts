@@ -99,7 +99,10 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
       "prod/loki",
       "prod/prod-consul",
     ]);
-    expect(stdout.match(/\] (No problem found|All 3 peers|(?:This pool|dc1) is healthy)/g), stdout).toHaveLength(3);
+    expect(
+      stdout.match(/\] (No problem found|All 3 peers|(?:This pool|dc1) is healthy)/g),
+      stdout,
+    ).toHaveLength(3);
     expect(stdout).toMatch(/node-1 +10\.77\.1\.13:8301 +alive/);
     expect(code).toBe(0);
   });
