@@ -51,7 +51,12 @@ import { isRefusal, tokenWithheld, withChangedId } from "../../observe/client/co
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/connection/problems.ts";
 import { isRemembered } from "../../observe/client/connection/poolMemory.ts";
-import { coveringRanges, missingRanges, validCidrs } from "../../observe/client/connection/ranges.ts";
+import {
+  contactable,
+  coveringRanges,
+  missingRanges,
+  validCidrs,
+} from "../../observe/client/connection/ranges.ts";
 import { needsUdp, notThatMember } from "../../observe/client/connection/tunnels.ts";
 import type {
   ApiAccess,
@@ -144,10 +149,14 @@ async function attachAtAnyMember(
   const atSeed = await attachGuest(request, trace);
   if (atSeed.ok || memory === undefined || !isTransient(atSeed.error)) return atSeed;
 
-  // Outside the confirmed ranges, only servers that were asked by default are remembered.
   const listedIp = request.asksServers !== false && memory.listedIp === seed.host ? seed.host : undefined;
+  // The ranges may have been narrowed since the members were remembered.
+  const mayAskServer = askableServers(seed.host, confirmedCidrs, listedIp);
+  const mayContact = contactable(seed.host, confirmedCidrs);
+  const members = memory.members.filter((each) => (each.isServer ? mayAskServer : mayContact)(each));
+
   let keyProblem: PoolProblem | undefined;
-  for (const { ip, port } of memory.members.filter(askableServers(seed.host, confirmedCidrs, listedIp))) {
+  for (const { ip, port } of members) {
     if (ip === seed.host && port === seed.port) continue;
     const attached = await attachGuest({ ...request, seed: { host: ip, port }, isSeedFound: true }, trace);
     if (!attached.ok && isAboutKey(attached.error)) keyProblem ??= attached.error;

@@ -172,7 +172,11 @@ export interface KubeAccess {
 export interface PoolMemory {
   /** The IP address that the user gave, if the pool listed a member there. Its servers may then be asked. */
   readonly listedIp?: string | undefined;
-  readonly members: readonly (Address & { readonly name: string; readonly nodeId: string })[];
+  readonly members: readonly (Address & {
+    readonly name: string;
+    readonly nodeId: string;
+    readonly isServer?: true;
+  })[];
   /** Of an API: Raft's peers, which are asked who leads if its agent is down. */
   readonly peerIps?: readonly string[];
   /** Of an API: the cluster that a peer must show itself to be, before it is read in place of an agent that is down. */

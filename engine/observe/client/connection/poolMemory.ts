@@ -42,7 +42,10 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
     if (before.length === EACH_MAX || isForeign(view, id)) continue;
     const { name, ip, port, tags } = memberRow(view, id);
     if ((isServer ? mayAskServer : mayContact)({ ip, port }))
-      kept.set(group, [...before, { name, ip, port, nodeId: tags["id"] ?? "" }]);
+      kept.set(group, [
+        ...before,
+        { name, ip, port, nodeId: tags["id"] ?? "", ...(isServer && { isServer }) },
+      ]);
   }
   const members = [...kept.values()].slice(0, EACH_MAX).flat();
 
