@@ -23,7 +23,7 @@ import { stateAt, type PoolFinding, type WholeCluster } from "../../view/cluster
 import { forbidsCut, hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { hasNature } from "../../view/kinds/problemKinds.ts";
 import type { Step } from "../../view/kinds/reportParts.ts";
-import { ownDatacenter } from "../../view/members/datacenters.ts";
+import { ownDatacenter, shownDatacenter } from "../../view/members/datacenters.ts";
 import { datacentersIn, distinctDatacenters } from "../../view/kinds/subject.ts";
 import { LISTED_MS } from "../../view/members/timings.ts";
 import { idsByName, type FindingWords, type PoolView, type RaftPeer } from "../../view/pool/poolView.ts";
@@ -80,7 +80,7 @@ export function withKnownMerges(
   const merges = known.filter((merge) => merge.cure !== undefined || isStillOpen(merge, cluster, nowMs));
   for (const [reason, merge] of found)
     if (isAlarm(reason) && merges.length < MERGES_MAX && !merges.some((each) => areOneMerge(each, merge)))
-      merges.push(merge);
+      merges.push(reason.pool === cluster.own ? merge : withHomeFirst(merge, cluster.own));
 
   // Give each merge one reason, which replaces the reason that the diagnosis gives for it now (`live`), if any.
   const replaced = new Set<Reason | undefined>();
@@ -93,6 +93,15 @@ export function withKnownMerges(
   });
   const unseen = kept.flatMap((reason) => failedBeyond(reason, cluster));
   return [...kept, ...unseen, ...reasons.filter((reason) => !replaced.has(reason))];
+}
+
+/** The other side's pool may be observed too, and see the merge a moment sooner. The words must not depend on that. */
+function withHomeFirst(merge: KnownMerge, own: PoolView): KnownMerge {
+  const [isFirstHome, isSecondHome] = rowsOfSides(merge, own).map((ids) =>
+    ids.some((id) => shownDatacenter(own, id) === ownDatacenter(own)),
+  );
+  const [first, second] = merge.sides;
+  return isSecondHome === true && isFirstHome !== true ? { ...merge, sides: [second, first] } : merge;
 }
 
 /** The failures within the other side that the pool's list doesn't show, because our side has force-left those members. */

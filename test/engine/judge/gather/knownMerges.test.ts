@@ -377,3 +377,11 @@ it.each([false, true])("each reading of the pool has its remembered merge (silen
   const report = makeReport({ cluster, background: { accepted: [], inWaves: [], merges } });
   expect([gossip, api, west].map((view) => mergesIn(shareOf(report, view)).length)).toEqual([1, 1, 0]);
 });
+
+it("the cluster's own side comes first, also if the other side's pool has seen the merge first", () => {
+  const east = poolOf("lan", { east: "east-s1 east-c1" });
+  const merged = poolOf("lan", { cache: "cache-1 cache-2", east: "east-s1 east-c1" });
+
+  const [merge] = knownMergesIn(reportOn(east, withMerge(merged, "cache", "east", /east/)));
+  expect(merge?.sides.map(({ name }) => name)).toEqual(["east", "cache"]);
+});
