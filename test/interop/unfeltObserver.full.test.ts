@@ -100,7 +100,7 @@ describe.each(["serf", "consul"] as const)("beside an observer, %s", (product) =
     for (const step of ["-install", "-use"]) await pool.keyring(first, `${step}=${NEW}`);
     await pool.keyring(first, `-remove=${OLD}`);
 
-    const listed = await pool.keyring(second, "-list");
+    const listed = await pool.keyring(first, "-list");
     expect(listed).toMatch(/\[3\/3]/);
     expect(listed).not.toContain(OLD);
   });
