@@ -20,7 +20,7 @@ observerRows();
 transportRows();
 if (canBoot()) {
   await taskRows();
-  await firstOverviewRow();
+  for (const members of [10, 10_000]) await firstOverviewRow(members);
   await inVsCode();
 }
 

@@ -11,6 +11,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 const PROGRAMS = [
   "waits",
   "check",
+  "commands",
   "codec",
   "lint",
   "ansible",

@@ -83,7 +83,7 @@ export async function taskRows(): Promise<void> {
 }
 
 /** With BENCH_BEFORE, the `dist` folder in the checkout of an earlier release. The sample pool is a merged one. */
-export async function firstOverviewRow(): Promise<void> {
+export async function firstOverviewRow(members: number): Promise<void> {
   const earlier = process.env["BENCH_BEFORE"];
   if (earlier === undefined) return;
 
@@ -98,7 +98,7 @@ export async function firstOverviewRow(): Promise<void> {
   try {
     for (let round = 0; round < ROUNDS; round += 1)
       for (const { dist, host, times } of round % 2 === 0 ? builds : [...builds].reverse()) {
-        const { page, first } = await load(browser, host, 10_000, dist);
+        const { page, first } = await load(browser, host, members, dist);
         times.push(first.reduce((all, ms) => all + ms, 0));
         await page.close();
       }
@@ -108,7 +108,7 @@ export async function firstOverviewRow(): Promise<void> {
 
   const [now = NaN, before = NaN] = builds.map(({ times }) => median(times));
   report({
-    what: "first overview of a merged pool of 10,000",
+    what: `first overview of a merged pool of ${members.toLocaleString("en")}`,
     measured: `${now.toFixed(0)} ms`,
     beside: `${(now / before).toFixed(2)} × the release before, ${before.toFixed(0)} ms`,
   });
@@ -168,7 +168,7 @@ async function load(browser: Browser, host: string, members: number, dist: strin
   };
   const first = await traced(async () => {
     await page.addScriptTag({ url: SCRIPT });
-    await shown(page, ".crowd svg");
+    await shown(page, members > 100 ? ".crowd svg" : ".dot");
   });
   return { page, first, traced };
 }
