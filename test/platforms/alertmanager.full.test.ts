@@ -42,21 +42,23 @@ describe.skipIf(skip("platforms", isThere, "Alertmanager or Serf is missing"))("
     ]);
   });
 
-  it("gets an alarm for two pools that were one from the start", async () => {
+  it("gets an alarm for two watched pools that become one", async () => {
     const first = await startAgent("serf", { name: "web-1", ip: `${LOOPBACK}.3.1` });
-    const second = await startAgent("serf", {
-      name: "web-2",
-      ip: `${LOOPBACK}.3.2`,
-      join: `${first.ip}:7946`,
-    });
+    const second = await startAgent("serf", { name: "web-2", ip: `${LOOPBACK}.3.2` });
     running.push(first, second);
-    user.start(
+    const observer = user.start(
       `lanekeeper observe ${first.ip}:7946 ${second.ip}:7946 --webhook ${URL} --webhook-format alertmanager`,
     );
-    const alerts = [{ annotations: { summary: expect.stringContaining("are one pool") as string } }];
+    await printed(observer, /web-1[^]*web-2/);
+    await second.command("join", `${first.ip}:7946`);
+
     await expect
-      .poll(() => firing(`pool="${second.ip}:7946"`), { timeout: 45_000, interval: 500 })
-      .toMatchObject(alerts);
+      .poll(() => firing(`pool=~"${LOOPBACK}.3.*"`), { timeout: 45_000, interval: 500 })
+      .toContainEqual(
+        expect.objectContaining({
+          labels: expect.objectContaining({ alertname: "GossipPoolsMixed" }) as object,
+        }),
+      );
   });
 
   it("gets the test message, which fails in another format", async () => {
