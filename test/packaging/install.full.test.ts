@@ -35,6 +35,11 @@ function run(line: string, cwd = fleet, variables: Readonly<Record<string, strin
   return { code: status, out: stdout + stderr };
 }
 
+/** For a line that downloads packages. */
+function runOnline(line: string, cwd = fleet, variables: Readonly<Record<string, string>> = {}): Ended {
+  return run(`${online("bash").join(" ")} -c "$LINE"`, cwd, { ...variables, LINE: line });
+}
+
 /** The installed command lints, observes a test cluster that it started, and runs the README's commands. */
 async function expectToWork(prefix: string): Promise<void> {
   const command = `${prefix}/bin/lanekeeper`;
@@ -69,24 +74,27 @@ it("the tarball is enough for npm install --global", async () => {
 describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
   it("npm install --global, also over an older installation", async () => {
     const prefix = path.join(folder, "global");
-    const install = `${online("npm").join(" ")} install --global --allow-git=root --prefix ${prefix} ${url}`;
-    expect(run(`${install} && ${install}`)).toMatchObject({ code: 0 });
+    const install = `npm install --global --allow-git=root --prefix ${prefix} ${url}`;
+    expect(runOnline(`${install} && ${install}`)).toMatchObject({ code: 0 });
     await expectToWork(prefix);
   }, 1_200_000);
 
   it("npx", () => {
-    expect(run(`npx --yes --allow-git=root ${url} lint .`)).toEqual({ code: 1, out: found });
+    expect(runOnline(`npx --yes --allow-git=root ${url} lint .`)).toEqual({ code: 1, out: found });
   });
 
   it.skipIf(run("python3 -m venv --help", folder).code !== 0)("pre-commit", () => {
     const tools = path.join(folder, "tools");
-    const installed = run(`python3 -m venv ${tools} && ${tools}/bin/pip install --quiet pre-commit`);
+    const installed = runOnline(`python3 -m venv ${tools} && ${tools}/bin/pip install --quiet pre-commit`);
     expect(installed).toMatchObject({ code: 0 });
     const commit = run("git rev-parse HEAD", repository).out.trim();
     const hook = { repo: repository, rev: commit, hooks: [{ id: "lanekeeper" }] };
     writeFileSync(path.join(fleet, ".pre-commit-config.yaml"), JSON.stringify({ repos: [hook] }));
     const home = { PRE_COMMIT_HOME: path.join(folder, "hooks") };
-    expect(run(`${tools}/bin/pre-commit run --all-files`, fleet, home)).toEqual({ code: 1, out: found });
+    expect(runOnline(`${tools}/bin/pre-commit run --all-files`, fleet, home)).toEqual({
+      code: 1,
+      out: found,
+    });
   });
 
   it("a GitHub Action", () => {
@@ -99,7 +107,7 @@ describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
       const variables = Object.entries(step.env).map(([name, value]) => [name, given(value)] as const);
       const cwd = step["working-directory"] === undefined ? fleet : action;
       const env: Readonly<Record<string, string>> = Object.fromEntries(variables);
-      return run(step.run, cwd, { ...env, GITHUB_ACTION_PATH: action });
+      return runOnline(step.run, cwd, { ...env, GITHUB_ACTION_PATH: action });
     });
     expect(steps).toMatchObject([{ code: 0 }, { code: 1, out: found }]);
   });
