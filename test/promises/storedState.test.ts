@@ -14,7 +14,7 @@ import { runInProcess } from "../support/inProcess.ts";
 import { poolOf } from "../webview/overview/scenes.ts";
 import { STORED } from "./user.ts";
 
-const STATE = path.join(STORED, "state");
+const STATE = path.join(STORED, "watched");
 const POOL = "http://127.93.1.1:8500";
 const { folder } = keptCluster(path.join(STATE, "clusters"), "prod", []);
 const warn = (text: string): never => assert.fail(text);
