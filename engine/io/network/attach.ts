@@ -34,6 +34,7 @@ import { NomadAgent } from "./api/consulNomad/nomadAgent.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 import { OtherServers } from "./api/consulNomad/otherServers.ts";
 import { ServerPermit } from "./api/consulNomad/serverPermit.ts";
+import { readTlsAgain, withCurrentToken } from "./rotatedSecrets.ts";
 import { isResolvedHere, namedRoute } from "./namedRoute.ts";
 import type { NameAccess } from "./nameWatch.ts";
 import { isRingView } from "../../view/members/ringRoles.ts";
@@ -208,8 +209,9 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
   const tunnel = opened.value;
   switch (api.kind) {
     case "consulHttp": {
-      const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
-      return wrong === undefined ? attachHttp(request, api, tunnel) : fail(wrong);
+      const tls = await readTlsAgain(api.tls, api.tlsFiles);
+      const wrong = api.url.startsWith("https:") ? tlsProblem(tls, Date.now()) : undefined;
+      return wrong === undefined ? attachHttp(request, { ...api, tls }, tunnel) : fail(wrong);
     }
     case "ringPage": {
       const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
@@ -260,7 +262,10 @@ async function attachHttp(
   const ips = async (): Promise<readonly string[]> => (await namedRoute(request)).ips;
   const choice = await chooseSecret(api, { seed: request.seed, ips, tunnel });
   const agent = choice.ok
-    ? withReasonOf(choice.value, await attachAgent(request, api, choice.value.login, tunnel))
+    ? withReasonOf(
+        choice.value,
+        await attachAgent(request, api, await withCurrentToken(choice.value.login), tunnel),
+      )
     : choice;
   if (agent.ok || agent.error.kind !== "notAgent") return agent;
 

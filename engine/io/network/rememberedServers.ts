@@ -16,6 +16,7 @@ import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest, Way } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { attachPool } from "./attach.ts";
+import { readTlsAgain } from "./rotatedSecrets.ts";
 import { addressOfWay, provedSpares } from "./spareAddresses.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 
@@ -95,10 +96,11 @@ export async function provedServers(request: AttachRequest): Promise<Way[]> {
 
   const mayAsk = askableServers(seed.host, confirmedCidrs, seed.host);
   const ips = peerIps.filter((ip) => ip !== seed.host && mayAsk({ ip, port: seed.port }));
+  const tls = await readTlsAgain(api.tls, api.tlsFiles);
   const proved = await Promise.all(
     ips.map(async (ip) => {
       const url = `${new URL(api.url).protocol}//${formatAddress({ ip, port: seed.port })}`;
-      const http = new ConsulHttp(new URL(url), undefined, api.tls, { tunnel: tunnel.value });
+      const http = new ConsulHttp(new URL(url), undefined, tls, { tunnel: tunnel.value });
       const isProved = await isOurs(http);
       http.end();
       return isProved ? [{ seed: { ...seed, host: ip }, api: { ...access, url } }] : [];

@@ -7,6 +7,7 @@ import { ipOf, withPort } from "../../base/hostPort.ts";
 import { isSameId } from "../../view/pool/clusterIds.ts";
 import type { AttachRequest, Spares, Way } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
+import { readTlsAgain } from "./rotatedSecrets.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 import type { Tunnel } from "./transport/tunnel.ts";
 
@@ -43,7 +44,8 @@ async function isProved(
   if (api.token !== undefined && addressOfWay(first).startsWith("https:") && !api.url.startsWith("https:"))
     return false;
 
-  const http = new ConsulHttp(new URL(api.url), undefined, api.tls, { tunnel });
+  const tls = await readTlsAgain(api.tls, api.tlsFiles);
+  const http = new ConsulHttp(new URL(api.url), undefined, tls, { tunnel });
   try {
     const product = await http.product();
     if (!product.ok) return false;

@@ -64,15 +64,8 @@ import type { ClusterId, IdReading } from "../../../../view/pool/clusterIds.ts";
 import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
 import { KEYRING_IN_CLEAR, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { Plane, PoolProblem } from "../../../../view/pool/poolView.ts";
-import { wallMs } from "../../../clock.ts";
-import { readAgain, secretFiles } from "../../../files/secretFiles.ts";
-import {
-  HTTP_LIMITS,
-  HttpClient,
-  tlsProblem,
-  type AgentClient,
-  type HttpAnswer,
-} from "../../http/agentClient.ts";
+import { readTlsAgain, readTokenAgain } from "../../rotatedSecrets.ts";
+import { HTTP_LIMITS, HttpClient, type AgentClient, type HttpAnswer } from "../../http/agentClient.ts";
 import type { Tunnel } from "../../transport/tunnel.ts";
 import type { HttpLogin, TlsFiles, TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
 
@@ -590,23 +583,16 @@ export class ConsulHttp {
   }
 
   private async renewToken(): Promise<boolean> {
-    const token = (await readAgain(this.more.tokenFile))?.trim() ?? "";
-    if (!/^[\x21-\x7e]+$/.test(token) || token === (this.token && headerText(this.token))) return false;
+    const token = await readTokenAgain(this.more.tokenFile);
+    if (token === undefined || token === (this.token && headerText(this.token))) return false;
 
-    secretFiles.emit("read", token);
     this.token = new Secret(new TextEncoder().encode(token));
     return true;
   }
 
   private async renewCertificates(): Promise<boolean> {
-    let { tls } = this;
-    for (const [part, file] of Object.entries(this.more.tlsFiles ?? {})) {
-      const pem = await readAgain(file);
-      if (pem !== undefined && pem !== tls[part as keyof TlsFiles]) tls = { ...tls, [part]: pem };
-    }
-    // A certificate and its key aren't replaced at the same moment, so keep the old pair until the new files fit
-    // together.
-    if (tls === this.tls || tlsProblem(tls, wallMs()) !== undefined) return false;
+    const tls = await readTlsAgain(this.tls, this.more.tlsFiles);
+    if (tls === this.tls) return false;
 
     this.tls = tls;
     if (this.client instanceof HttpClient) this.client.tls = tls;
