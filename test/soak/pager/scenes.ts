@@ -283,29 +283,23 @@ const LAST: Scenes = {
       }
     }),
 
-  async urlGone({ referee, consul, lab }) {
+  async urlGone({ referee, consul }) {
     if ((await consul.leader()) === NAMED) await consul.transferTo(await consul.follower());
     const substitute = await consul.newHost();
+    await referee.operation("named server retired", () => consul.replace(NAMED, substitute));
 
-    await referee.trouble("named server retired", {
-      cause: () => consul.replace(NAMED, substitute),
-      async meanwhile() {
-        const follower = await consul.follower();
-        await referee.trouble("follower's RPC blocked, without the URL", {
-          cause: () => consul.blockRpc([follower]),
-          ...only(follower),
-        });
-
-        await consul.command(["force-leave", "-prune", NAMED]);
-        await referee.trouble("all RPC blocked, without the URL", {
-          cause: () => consul.blockRpc(consul.servers),
-          ...IN_FRA,
-        });
-      },
-      repair: () => consul.replace(substitute, NAMED),
-      place: new RegExp(`${lab.ip(NAMED)}:8501`),
-      labels: { finding: "silent" },
+    const follower = await consul.follower();
+    await referee.trouble("follower's RPC blocked, through another server", {
+      cause: () => consul.blockRpc([follower]),
+      ...only(follower),
     });
+
+    await consul.command(["force-leave", "-prune", NAMED]);
+    await referee.trouble("all RPC blocked, through another server", {
+      cause: () => consul.blockRpc(consul.servers),
+      ...IN_FRA,
+    });
+    await referee.operation("named server back", () => consul.replace(substitute, NAMED));
   },
 
   async strayServer({ referee, consul, lab, watcher }) {
