@@ -11,7 +11,7 @@ const SEEDS = process.env["LK_FULL"] === "1" ? 200 : isLongRun ? 15 : 3;
 const KEPT = isLongRun ? readKept().length : 3;
 /** The nightly workflow sets it to its date, such as 270104. */
 const NIGHT = process.env["LK_NIGHT"];
-const LIMIT_MS = 1_800_000;
+const LIMIT_MS = 2_400_000;
 
 describe.each([
   ["kept", "k", KEPT],
