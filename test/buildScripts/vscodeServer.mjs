@@ -200,7 +200,7 @@ export async function bootServer(server, options) {
   const token =
     host === "127.0.0.1" ? ["--without-connection-token"] : ["--connection-token", crypto.randomUUID()];
   const words = [
-    path.join(import.meta.dirname, "serveWithKey.mjs"),
+    path.resolve("test/buildScripts/serveWithKey.mjs"),
     main,
     ...places,
     "--host",
