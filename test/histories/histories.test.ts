@@ -7,22 +7,25 @@ import { readKept } from "./kept.ts";
 
 const KNOWN = kindsByName(readFileSync("test/histories/known.txt", "utf8"));
 
-const SEEDS = process.env["LK_FULL"] === "1" ? 200 : isLongRun ? 15 : 3;
-const KEPT = isLongRun ? readKept().length : 3;
+const isFull = process.env["LK_FULL"] === "1";
+const SEEDS = isFull ? 200 : isLongRun ? 8 : 3;
+const ALL_KEPT = readKept().length;
+/** The shorter runs play the latest. */
+const KEPT = isFull ? ALL_KEPT : isLongRun ? 40 : 3;
 /** The nightly workflow sets it to its date, such as 270104. */
 const NIGHT = process.env["LK_NIGHT"];
 const LIMIT_MS = 2_400_000;
 
 describe.each([
-  ["kept", "k", KEPT],
-  ["drawn", "", SEEDS],
-])("the %s history", (_, prefix, count) => {
+  ["kept", "k", ALL_KEPT - KEPT + 1, ALL_KEPT],
+  ["drawn", "", 1, SEEDS],
+])("the %s history", (_, prefix, first, last) => {
   let found: Map<string, string[]>;
   beforeAll(async () => {
-    found = kindsByName(await histories(`${prefix}1-${count}`));
+    found = kindsByName(await histories(`${prefix}${first}-${last}`));
   }, LIMIT_MS);
 
-  for (const name of Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`)) {
+  for (const name of Array.from({ length: last - first + 1 }, (_, index) => `${prefix}${first + index}`)) {
     const known = KNOWN.get(name) ?? [];
     const title = known.length === 0 ? `${name} breaks no rule` : `known: ${name} has ${known.join(", ")}`;
 
