@@ -66,7 +66,7 @@ async function isRefused(name: string, text: string): Promise<boolean> {
   const said = await new Promise<string>((resolve) => {
     execFile(consul ?? "", ["validate", file], (error, out, err) => resolve(error === null ? "" : out + err));
   });
-  if (/invalid config key|source data must be|error\(s\) decoding/.test(said)) return false;
+  if (/invalid config key|source data must be|error\(s\) decoding|decoding failed/.test(said)) return false;
   return /panic: unquote|failed to parse/.test(said) && !said.includes("map must have string keys");
 }
 

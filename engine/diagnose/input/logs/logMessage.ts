@@ -273,6 +273,8 @@ const NO_LINES: readonly string[] = [];
 const CONTINUED = /^(?:\t| {2}[\w-]+=$| {2}\|| *"$)/;
 /** Like `CONTINUED`, for a line whose indentation was lost along with a prefix such as syslog's. */
 const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$)/;
+/** The end of a line that has a list of errors below it. */
+const ERROR_LIST = /\b(?:errors?(?:\(s\))? (?:occurred|decoding)|following error\(s\)):$/;
 
 /** A line of systemd, or a shell's prompt. */
 const NOT_OF_AGENT = /\bsystemd\[\d+\]: |^\S*[$#] /;
@@ -295,7 +297,8 @@ export function readContinuation(lines: readonly Line[], at: number): readonly s
     const text = line.text.slice(0, 2 * HEAD_CHARS);
     const plain = openContinuation(text, above);
     // Before Consul 1.7 the parts of an error were not indented, and those about a config still aren't.
-    const isItem = /^\s*\* /.test(plain) && /\berrors?(?:\(s\))? (?:occurred|decoding):$/.test(above);
+    // Consul 2 begins each refused setting with its quoted name, and no star.
+    const isItem = /^\s*(?:\* |'[^']*' )/.test(plain) && ERROR_LIST.test(above);
     // A startup error about YAML, and some of Nomad's, end with a colon and have their details below. A paste may
     // have lost their indentation, so the first line counts without it.
     const isDetail =

@@ -33,6 +33,12 @@ function inJournal(tag: string, lines: readonly string[]): string[] {
 }
 
 const REFUSED = "==> bind_addr cannot be empty";
+const WRONG_TYPES = [
+  "==> failed to parse a.hcl: decoding failed due to the following error(s):",
+  "",
+  "'ports.http' expected type 'int', got unconvertible type 'string'",
+  "'node_meta[a b]' expected type 'string', got unconvertible type 'bool'",
+];
 const UNIT_FAILED = inJournal("systemd", ["consul.service: Failed with result 'exit-code'."]);
 const PORT_TAKEN = "listen tcp 10.8.0.1:4647: bind: address already in use";
 
@@ -44,6 +50,7 @@ describe.each([
     "'server' expected type 'bool'",
     "lanekeeper lint /etc/consul.d/a.hcl",
   ],
+  ["Consul 2's list of errors", WRONG_TYPES, "'ports.http' expected type 'int'", "lanekeeper lint a.hcl"],
   [
     "a flag, and the help below it",
     ["flag provided but not defined: -sever", "==> Usage: nomad agent [options]"],
@@ -131,6 +138,12 @@ describe.each([
   });
 });
 
+it("a journal's list of errors is quoted whole, until that host's agent runs", () => {
+  const lines = inJournal("consul", WRONG_TYPES);
+  expect(failedStarts(lines)).toEqual([expect.stringMatching(/'ports\.http' .* 'node_meta\[a b\]' /)]);
+  expect(failedStarts([...lines, ...inJournal("consul", ["==> Consul agent running!"])])).toEqual([]);
+});
+
 it("a log gets its all-clear back when the agent has started", () => {
   expect(diagnosed([REFUSED, REFUSED, ...healthy(20)]).verdict).toBe("apart");
 });
@@ -216,6 +229,10 @@ it.each([
   ["==> Unexpected extra arguments: [SECRET]", "7c1f2b9e-55aa-4e0d-9b31-c0ffee12ab34"],
   [
     "==> failed to parse a.hcl: 1 error(s) decoding:\n\n* 'encrypt' expected type 'string', value: '[SECRET x]'",
+    "horsebattery",
+  ],
+  [
+    "==> failed to parse a.hcl: decoding failed due to the following error(s):\n\n'encrypt' expected type 'string', value: '[SECRET x]'",
     "horsebattery",
   ],
   ["==> Error starting agent: can't reach https://ops:SECRET@vault.example", "horsebattery"],
