@@ -12,6 +12,7 @@ import { commit } from "../support/vscode/git.ts";
 import { observeSerf } from "../support/vscode/observing.ts";
 import { closeDrawer, openChecks, openStep } from "../support/vscode/overview.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
 const isSkipped = skip(
   "vscode",
@@ -71,7 +72,7 @@ const THEMES = {
 
 /** In high contrast, and in a full run in the other themes first. */
 async function look(page: Frame, name: string): Promise<void> {
-  for (const [kind, theme] of Object.entries(THEMES).slice(process.env["LK_FULL"] === "1" ? 0 : -1)) {
+  for (const [kind, theme] of Object.entries(THEMES).slice(isFullRun ? 0 : -1)) {
     workbench.setForMachine({ "workbench.colorTheme": theme });
     await page.locator(`body.vscode-${kind}`).waitFor();
     await workbench.screenshot(`${name}-${kind}`);

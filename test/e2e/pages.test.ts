@@ -24,6 +24,7 @@ import { troublesIn } from "../webview/overview/troubles.ts";
 import { samplePush } from "../webview/sampleDay.ts";
 import { samplePool } from "../webview/samplePool.ts";
 import { reportOn, statusAt, wholeOf } from "../engine/view/judged.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const SCREENSHOTS = ".vscode-test/screenshots";
@@ -111,7 +112,7 @@ async function post(page: Page, push: Push): Promise<void> {
 }
 
 async function takePicture(page: Page, name: string): Promise<void> {
-  if (process.env["LK_FULL"] === "1") await page.screenshot({ path: `${SCREENSHOTS}/page-${name}.png` });
+  if (isFullRun) await page.screenshot({ path: `${SCREENSHOTS}/page-${name}.png` });
 }
 
 async function look(page: Page, name: string): Promise<void> {

@@ -4,20 +4,19 @@ import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { isLongRun, itInLongRun } from "../support/longRun.ts";
 import { readKept } from "./kept.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
 const KNOWN = kindsByName(readFileSync("test/histories/known.txt", "utf8"));
 
-const isFull = process.env["LK_FULL"] === "1";
-const SEEDS = isFull ? 200 : isLongRun ? 8 : 3;
-const ALL_KEPT = readKept().length;
-/** The shorter runs play the latest. */
-const KEPT = isFull ? ALL_KEPT : isLongRun ? 40 : 3;
+const LAST_KEPT = readKept().length;
+/** How many kept histories this run plays, counted back from the last, and how many seeds. */
+const [KEPT, SEEDS] = isFullRun ? [LAST_KEPT, 200] : isLongRun ? [40, 8] : [3, 3];
 /** The nightly workflow sets it to its date, such as 270104. */
 const NIGHT = process.env["LK_NIGHT"];
 const LIMIT_MS = 2_400_000;
 
 describe.each([
-  ["kept", "k", ALL_KEPT - KEPT + 1, ALL_KEPT],
+  ["kept", "k", LAST_KEPT - KEPT + 1, LAST_KEPT],
   ["drawn", "", 1, SEEDS],
 ])("the %s history", (_, prefix, first, last) => {
   let found: Map<string, string[]>;

@@ -16,11 +16,11 @@ import {
   shown,
   shownAsListed,
 } from "./watching.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
-const isFull = process.env["LK_FULL"] === "1";
 const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 /** Ten in the full run; each Consul agent takes half a second of processor time to start. */
-const KILLS = isFull ? 10 : 2;
+const KILLS = isFullRun ? 10 : 2;
 
 runAheadOfOtherWork();
 
@@ -77,7 +77,7 @@ describe("a WAN pool with one server per datacenter", () => {
   const pools: GuestPool[] = [];
   const net = `${LOOPBACK}.11`;
   const key = randomBytes(16);
-  const kills = isFull ? 10 : 1;
+  const kills = isFullRun ? 10 : 1;
 
   beforeAll(async () => {
     if (isSkipped) return;

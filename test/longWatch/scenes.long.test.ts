@@ -2,8 +2,9 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { resultOf } from "./script.ts";
 import type { PostedByScene } from "./scenes.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
-describe.each(process.env["LK_FULL"] === "1" ? [50, 500, 5_000] : [500])("in a pool of %i", (size) => {
+describe.each(isFullRun ? [50, 500, 5_000] : [500])("in a pool of %i", (size) => {
   let posted: PostedByScene;
   beforeAll(async () => {
     posted = await resultOf<PostedByScene>("scenes", size);

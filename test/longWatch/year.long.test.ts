@@ -2,8 +2,9 @@
 import { beforeAll, expect, it } from "vitest";
 import { resultOf } from "./script.ts";
 import type { Year } from "./year.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
-const [DAYS, SETTLED_DAY] = process.env["LK_FULL"] === "1" ? [365, 28] : [29, 14];
+const [DAYS, SETTLED_DAY] = isFullRun ? [365, 28] : [29, 14];
 
 let year: Year;
 beforeAll(async () => {

@@ -12,6 +12,7 @@ import { mergedRoster, policyOf } from "../engine/remediate/firewall/rosters.ts"
 import { eventually, skip } from "../support/agents/agents.ts";
 import { FIREWALLD_ENV, firewalldObstacle, startFirewalld } from "./firewalld.ts";
 import { Lab, labObstacle } from "./lab.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
 const NOTHING_SEEN = { atMs: 0, lists: [], raft: [], unknownMembers: [], returns: [] };
 
@@ -24,7 +25,7 @@ const REBOOTS: Readonly<Record<string, string>> = {
 };
 
 /** These take minutes. */
-const LEFT_OUT = process.env["LK_FULL"] === "1" ? [] : ["ufw", "firewalld"];
+const LEFT_OUT = isFullRun ? [] : ["ufw", "firewalld"];
 
 for (const format of FIREWALL_FORMATS.filter(({ id, isScript }) => isScript && !LEFT_OUT.includes(id))) {
   const tool = format.id.replace("-router", "");

@@ -15,12 +15,13 @@ import type { Readings } from "./case.ts";
 import { FAULTS, type Fault } from "./faults.ts";
 import { settledReadings, type PlacedFault } from "./simulated.ts";
 import { readFederation } from "./watch.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
 const HOME = "fra";
 const DATACENTERS = [HOME, "ams", "nyc", "sfo"];
 const SINGLE = FAULTS.filter(({ name }) => name !== "no fault" && !name.includes(" and "));
 /** Each pair of faults is tried in this many pairs of datacenters. */
-const DRAWS = process.env["LK_FULL"] === "1" ? 4 : 1;
+const DRAWS = isFullRun ? 4 : 1;
 
 const random = new SeededRandom(1);
 const PAIRS = SINGLE.flatMap((one, at) =>

@@ -10,9 +10,10 @@ import { memberAddress, SwimPool } from "../../engine/simulate/world/swimPool.ts
 import { lan } from "../../engine/protocol/swim/config.ts";
 import { isComplete } from "./checkers/checker.ts";
 import { seedsOf } from "../support/longRun.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
 const N = 16;
-const SEEDS = seedsOf(process.env["LK_FULL"] === "1" ? 40 : 5);
+const SEEDS = seedsOf(isFullRun ? 40 : 5);
 const names = (pool: SwimPool): string[] => pool.members.map(({ node }) => node.name);
 
 const near: NetworkLink = { ...PERFECT_LINK, latency: { kind: "uniform", minMs: 0.2, maxMs: 3 } };

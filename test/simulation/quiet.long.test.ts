@@ -10,11 +10,12 @@ import { Observer } from "../../engine/observe/client/observer.ts";
 import type { PoolInfo } from "../../engine/view/pool/poolView.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
 import { seedsOf } from "../support/longRun.ts";
+import { isFullRun } from "../support/fullRun.ts";
 
 const HOUR_MS = 3_600_000;
 /** Other clients leave. With more crashes, a third of them could fail in ten minutes, which is an outage. */
 const CRASH_INTERVAL_MS = 90_000;
-const SEEDS = process.env["LK_FULL"] === "1" ? [1, 2, 3] : [1];
+const SEEDS = isFullRun ? [1, 2, 3] : [1];
 const INFO: PoolInfo = {
   id: "p",
   name: "dc1 LAN",

@@ -3,8 +3,9 @@
  * this module again, with everything.
  */
 import { it } from "vitest";
+import { isFullRun } from "./fullRun.ts";
 
-export const isLongRun = process.env["LK_LONG"] === "1" || process.env["LK_FULL"] === "1";
+export const isLongRun = process.env["LK_LONG"] === "1" || isFullRun;
 
 /** Like `it`, for a test that takes many seconds. */
 export const itInLongRun: ReturnType<typeof it.runIf> = it.runIf(isLongRun);

@@ -9,8 +9,9 @@ import { FolderStore } from "../../../../engine/io/files/stateFolder.ts";
 import { killed, printed, User } from "../../../promises/user.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { StandInCluster } from "../../../support/standInCluster.ts";
+import { isFullRun } from "../../../support/fullRun.ts";
 
-const KILLS = process.env["LK_FULL"] === "1" ? 100 : 4;
+const KILLS = isFullRun ? 100 : 4;
 
 it.for(["with room", "full"])("its folder opens after each kill, on a disk %s", async (disk, { skip }) => {
   const user = new User();

@@ -6,6 +6,7 @@ import { openJournal } from "../../../../../engine/remediate/runbook/state/journ
 import { STORED } from "../../../../promises/user.ts";
 import { Hosts, type Command, type Ran } from "./hosts.ts";
 import { AGENTS, B, caseOf, nomadCase, NOW, SERVERS } from "./outputs.ts";
+import { isFullRun } from "../../../../support/fullRun.ts";
 
 /** A slip that needs no refusal. */
 const PASSES = /^exit 0/;
@@ -171,7 +172,7 @@ describe.skipIf(process.platform !== "linux").each([
   });
 
   // Most lines of a task are the same for both products, so only the full run tries it on both.
-  const tried = rows.filter(({ only = "consul" }) => only === product || process.env["LK_FULL"] === "1");
+  const tried = rows.filter(({ only = "consul" }) => only === product || isFullRun);
 
   describe.each(tried)("$task", ({ task, twice, skipped, wrongHost, wrongSide }) => {
     it("twice", () => {

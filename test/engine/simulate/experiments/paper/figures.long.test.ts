@@ -17,12 +17,12 @@ import {
 } from "../../../../../engine/simulate/experiments/paper/lifeguard.ts";
 import type { Protocol } from "../../../../../engine/simulate/experiments/paper/protocols.ts";
 import { csv, tableText } from "../../../../../engine/simulate/experiments/paper/table.ts";
+import { isFullRun } from "../../../../support/fullRun.ts";
 
-const isFull = process.env["LK_FULL"] === "1";
-const SEEDS = Array.from({ length: isFull ? 40 : 10 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: isFullRun ? 40 : 10 }, (_, index) => index + 1);
 const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / values.length;
 
-it.each(isFull ? [8, 16, 28, 55, 128, 1_000] : [8, 28, 128])(
+it.each(isFullRun ? [8, 16, 28, 55, 128, 1_000] : [8, 28, 128])(
   "probes a member of %i as soon as the exact formula says, within 1 %",
   (n) => {
     const measured = meanFirstProbe(n, 1, n <= 128 ? Math.ceil(20_000 / n) : 60);
@@ -34,7 +34,7 @@ it.each(isFull ? [8, 16, 28, 55, 128, 1_000] : [8, 28, 128])(
   },
 );
 
-it.each(isFull ? [50, 500, 2_000, 10_000] : [50, 500])(
+it.each(isFullRun ? [50, 500, 2_000, 10_000] : [50, 500])(
   "sends two packets a member and period, with %i members",
   (n) => {
     const { packets, busiest } = measureLoad("swim+lifeguard", n, 1);
@@ -73,15 +73,15 @@ it("loses far fewer of 17 living members with suspicion than without, as in SWIM
 });
 
 it("spreads a death in a time that grows with the logarithm of the group", () => {
-  const points = (isFull ? [32, 64, 128, 256, 512, 1_024] : [32, 128, 256]).map((n) => ({
+  const points = (isFullRun ? [32, 64, 128, 256, 512, 1_024] : [32, 128, 256]).map((n) => ({
     n,
-    y: mean(SEEDS.slice(0, isFull ? 20 : 6).map((seed) => measureDissemination(n, seed))),
+    y: mean(SEEDS.slice(0, isFullRun ? 20 : 6).map((seed) => measureDissemination(n, seed))),
   }));
   const { slope, r2 } = logFit(points);
   expect(slope).toBeGreaterThan(0.1);
   expect(slope).toBeLessThan(0.4);
   // A few seeds of three sizes only limit the growth; the full run also checks that it is logarithmic.
-  if (isFull) expect(r2).toBeGreaterThan(0.9);
+  if (isFullRun) expect(r2).toBeGreaterThan(0.9);
   else expect(points.at(-1)?.y).toBeLessThan(3 * (points[0]?.y ?? 0));
 });
 
