@@ -118,7 +118,7 @@ const shared = {
 const node = {
   ...shared,
   platform: "node",
-  target: "node20",
+  target: "node22",
   // Prefer `module`: jsonc-parser's main file is UMD, and esbuild cannot follow the `require` calls in it.
   mainFields: ["module", "main"],
   // yaml's build for browsers is the same code as ES modules, so that unused parts are left out.

@@ -78,7 +78,7 @@ it("shows a cluster with two ways in as one row, and removes both with their sec
   await editor.run("lanekeeper.pool.remove");
   expect(await editor.rows("lanekeeper.pools")).toEqual([]);
   // Only the original is left, for workspaces that haven't been opened yet.
-  expect(editor.secrets.keys()).toEqual([token]);
+  expect(await editor.secrets.keys()).toEqual([token]);
 });
 
 it("calls a federation by its name of before", async () => {
@@ -220,7 +220,7 @@ it("keeps the tokens of a runbook's sides until it is removed", async () => {
 
   await expect.poll(() => editor.children("lanekeeper.pools"), { timeout: 10_000 }).toHaveLength(1);
   await editor.run("lanekeeper.unmix.remove", (await editor.children("lanekeeper.pools"))[0]);
-  expect(editor.secrets.keys()).toEqual([]);
+  expect(await editor.secrets.keys()).toEqual([]);
 });
 
 it("leaves secrets of a newer release alone, and says why the pool cannot be read", async () => {

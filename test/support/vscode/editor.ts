@@ -254,7 +254,7 @@ export class Secrets {
     this.values = new Map(Object.entries(values));
   }
 
-  readonly keys = (): string[] => [...this.values.keys()];
+  readonly keys = (): Promise<string[]> => Promise.resolve([...this.values.keys()]);
   readonly get = (key: string): Promise<string | undefined> => Promise.resolve(this.values.get(key));
   readonly store = (key: string, value: string): Promise<void> =>
     Promise.resolve(void this.values.set(key, value));
