@@ -95,12 +95,12 @@
 <svelte:window onkeydown={onWindowKey} />
 
 <p class="unseen" aria-live="polite">{announcer.sentence}</p>
-<div class="frame" class:is-stale={isStale} class:is-recording={pool.playback !== undefined}>
+<div class={["frame", { "is-stale": isStale, "is-recording": pool.playback !== undefined }]}>
   <Head {status}><Tabs {page} onhelp={() => (isHelpShown = true)} /></Head>
   {#if pool.playback !== undefined}<TimeBar {arePlainKeysOn} playback={pool.playback} />{/if}
   {#if pool.playback === undefined && moment.atMs !== undefined}
-    {@const { atMs } = moment}
-    <div class="past" role="group" aria-label={t`Time shown`} use:passFocus>
+    {const { atMs } = $derived(moment)}
+    <div class="past" role="group" aria-label={t`Time shown`} {@attach passFocus}>
       <span role="status">
         {t`Showing`} <strong>{clockText(atMs)}</strong><span class="quiet" aria-hidden="true">
           , {t`${durationText(nowMs - atMs)} ago`}

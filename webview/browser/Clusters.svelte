@@ -18,13 +18,13 @@
   });
 </script>
 
-<main class="pools-page" class:is-offline={isOffline}>
+<main class={["pools-page", { "is-offline": isOffline }]}>
   <header><h1>{headline}</h1></header>
   <Offline />
   <ol class="clusters">
     {#each rows as row (row.name)}
-      {@const kind = isOffline ? "question" : TONE_KINDS[row.tone]}
-      {@const text = escapeControlChars(row.headline)}
+      {const kind = $derived(isOffline ? "question" : TONE_KINDS[row.tone])}
+      {const text = $derived(escapeControlChars(row.headline))}
       <li>
         <a class="kind-{kind}" href={clusterLink(row.name)}>
           <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[kind]}</span>

@@ -42,7 +42,7 @@
   </p>
 {/if}
 {#if troubled[0] !== undefined && !isOffline}
-  {@const [{ name, headline }, ...others] = troubled}
+  {const [{ name, headline }, ...others] = $derived(troubled)}
   <p class="message other-cluster">
     ⚠ <a href={clusterLink(name)}>{name}</a>
     <span>{escapeControlChars(headline)}</span>

@@ -8,7 +8,7 @@
   let { title, children }: { title: string; children: Snippet } = $props();
 </script>
 
-<aside class="details" aria-label={t`Details of ${title}`} use:passFocus>
+<aside class="details" aria-label={t`Details of ${title}`} {@attach passFocus}>
   <header>
     <h2>{title}</h2>
     <button

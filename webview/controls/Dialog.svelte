@@ -25,7 +25,13 @@
   }
 </script>
 
-<dialog class="sheet" class:is-wide={isWide} aria-labelledby={id} bind:this={dialog} {onclose} {onkeydown}>
+<dialog
+  class={["sheet", { "is-wide": isWide }]}
+  aria-labelledby={id}
+  bind:this={dialog}
+  {onclose}
+  {onkeydown}
+>
   <h2 {id}>{title}</h2>
   {@render children()}
   <footer><Button label={t`Close`} onclick={() => dialog.close()} /></footer>

@@ -28,7 +28,7 @@
   class="drawer"
   aria-label={label}
   tabindex="-1"
-  use:passFocus
+  {@attach passFocus}
   {@attach (panel: HTMLElement) => panel.focus({ preventScroll: true })}
 >
   {@render children()}

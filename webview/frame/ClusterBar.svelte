@@ -34,8 +34,8 @@
   }
 </script>
 
-<div class="cluster-bar" role="group" aria-label={t`Test cluster`} use:passFocus>
-  <span role="status" class:is-one-line={scenario === undefined}>
+<div class="cluster-bar" role="group" aria-label={t`Test cluster`} {@attach passFocus}>
+  <span role="status" class={{ "is-one-line": scenario === undefined }}>
     {#if isPaused}<strong>{t`Simulated time is paused.`}</strong>{/if}
     {#if scenario?.verdict !== undefined}
       <strong>{scenario.verdict.isPassed ? t`✔ Ended as expected:` : t`✕ Didn't end as expected:`}</strong>
@@ -64,7 +64,7 @@
           class="tool"
           title={t`Stop a majority of the servers of ${home}`}
           onclick={steer("loseQuorum")}
-          use:passFocus
+          {@attach passFocus}
         >
           {t`Lose the Quorum`}
         </button>
@@ -79,7 +79,7 @@
       />
       <Button label={t`Make a Member Unhealthy`} look="tool" onclick={steer("sicken")} />
     {:else if scenario.verdict === undefined}
-      <button type="button" class="tool is-primary" onclick={steer("nextStep")} use:passFocus>
+      <button type="button" class="tool is-primary" onclick={steer("nextStep")} {@attach passFocus}>
         {t`Next Step`}
       </button>
     {/if}

@@ -57,6 +57,7 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions (keys of the field and its suggestions) -->
 <div class="filter-box" role="search" bind:this={box} {onkeydown} {onfocusout}>
+  <!-- svelte-ignore a11y_role_supports_aria_props (the input inside takes the label) -->
   <vscode-text-field
     class="filter"
     role="presentation"

@@ -14,7 +14,7 @@
   const title = $derived(result.of === "health" ? t`Health check at ${time}` : t`Isolation check at ${time}`);
 </script>
 
-<section class="card result" aria-label={title} use:passFocus>
+<section class="card result" aria-label={title} {@attach passFocus}>
   <header>
     <h2 class="quiet">{title}</h2>
     <Button label={t`Close`} look="link" onclick={() => dashboard.closeResult()} />

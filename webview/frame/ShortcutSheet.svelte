@@ -18,8 +18,8 @@
     {#each
       SHORTCUTS.filter(({ needsEditor }) => !(needsEditor && IS_BROWSER)) as { keys, what, isPlain } (keys)
     }
-      <dt class:is-off={isPlain && !arePlainOn}><kbd>{keys}</kbd></dt>
-      <dd class:is-off={isPlain && !arePlainOn}>{what}</dd>
+      <dt class={{ "is-off": isPlain && !arePlainOn }}><kbd>{keys}</kbd></dt>
+      <dd class={{ "is-off": isPlain && !arePlainOn }}>{what}</dd>
     {/each}
   </dl>
   <label>

@@ -63,7 +63,7 @@
   <HowToRead>
     {chart.meaning}
     {#if chart.threshold !== undefined}
-      {@const { text, origin } = chart.threshold} {t`The horizontal line marks ${text} (${origin}).`}
+      {const { text, origin } = $derived(chart.threshold)} {t`The horizontal line marks ${text} (${origin}).`}
     {/if}
     {#if chart.source !== ""}{t`Source: ${chart.source}.`}{/if}
     {#if chart.metrics !== undefined}{t`In an agent's metrics: ${chart.metrics}.`}{/if}

@@ -47,7 +47,7 @@
       <p>{t`Unknown: ${read.answer.reason}`}</p>
     {:else if read !== undefined}
       {#each read.answer.keyrings as keyring, index (index)}
-        {@const { pool, keys, members } = keyring}
+        {const { pool, keys, members } = $derived(keyring)}
         <h3>{pool}: {ROTATIONS[rotationOf(keyring)]}</h3>
         {#each keys as { fingerprint, installed, primary }, at (at)}
           <div class="measure">

@@ -71,7 +71,7 @@
         <dt>{t`As seen by`}</dt>
         <dd>
           {#each beliefs as [state, agreeing] (state)}
-            {@const names = textOf(listed(agreeing.map(({ by }) => by)))}
+            {const names = $derived(textOf(listed(agreeing.map(({ by }) => by))))}
             <p>
               {beliefs.size === 1 && agreeing.length > 1 ? t`all ${agreeing.length} asked` : names}:
               {state === "unknown" ? t`not listed` : STATE_WORDS[state]}

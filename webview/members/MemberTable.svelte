@@ -122,13 +122,14 @@
     style:min-width={`${grid.minPx}px`}
   >
     {#each rows.rows as { index, start } (ids[index] ?? -1 - index)}
-      {@const id = ids[index]}
+      {const id = $derived(ids[index])}
       {#if id !== undefined}
         <!-- svelte-ignore a11y_click_events_have_key_events (the grid has the keys) -->
         <div
-          class="table-row"
-          class:is-selected={selection.ids.has(id)}
-          class:is-focused={selection.focus === id}
+          class={[
+            "table-row",
+            { "is-selected": selection.ids.has(id), "is-focused": selection.focus === id },
+          ]}
           id={`member-${id}`}
           role="row"
           tabindex="-1"
@@ -142,8 +143,8 @@
         >
           {#each columns as { key, isNumber } (key)}
             {#if key === "state"}
-              {@const state = stateOf((dashboard.marks?.states ?? view.columns.state)[id])}
-              {@const mark = dashboard.marks?.members.get(id)}
+              {const state = $derived(stateOf((dashboard.marks?.states ?? view.columns.state)[id]))}
+              {const mark = $derived(dashboard.marks?.members.get(id))}
               <div role="gridcell">
                 <StateBadge
                   {state}
@@ -167,10 +168,12 @@
             {:else if key === "accusers"}
               <div role="gridcell" class="number">{accusers.get(id) ?? "–"}</div>
             {:else}
-              {@const place = dashboard.whole?.placeOf(id) ?? { view, id }}
-              {@const text = (key === "role" && raftText(place.view, place.id)) || cellText(view, id, key)}
-              {@const isWrapped = key === "name" && nameLines > 1}
-              <div role="gridcell" class:number={isNumber} class:is-wrapped={isWrapped} title={text}>
+              {const place = $derived(dashboard.whole?.placeOf(id) ?? { view, id })}
+              {const text = $derived(
+                (key === "role" && raftText(place.view, place.id)) || cellText(view, id, key),
+              )}
+              {const isWrapped = $derived(key === "name" && nameLines > 1)}
+              <div role="gridcell" class={{ number: isNumber, "is-wrapped": isWrapped }} title={text}>
                 {text}
               </div>
             {/if}

@@ -41,9 +41,9 @@
   {onkeydown}
 >
   {#each columns as { key, label, isNumber } (key)}
-    {@const sorted = direction(key)}
-    {@const place = sorts.findIndex((sort) => sort.key === key) + 1}
-    <div role="columnheader" aria-sort={sorted} class:number={isNumber}>
+    {const sorted = $derived(direction(key))}
+    {const place = $derived(sorts.findIndex((sort) => sort.key === key) + 1)}
+    <div role="columnheader" aria-sort={sorted} class={{ number: isNumber }}>
       <button
         type="button"
         tabindex={key === tabStop ? 0 : -1}

@@ -104,7 +104,7 @@
     style:min-width={`${grid.minPx}px`}
   >
     {#each COLUMNS as column (column.label)}
-      <div role="columnheader" class:number={"isNumber" in column}>{column.label}</div>
+      <div role="columnheader" class={{ number: "isNumber" in column }}>{column.label}</div>
     {/each}
   </div>
   <div
@@ -114,14 +114,12 @@
     style:min-width={`${grid.minPx}px`}
   >
     {#each rows.rows as { index, start } (lines[index]?.id ?? -1 - index)}
-      {@const line = lines[index]}
+      {const line = $derived(lines[index])}
       {#if line !== undefined}
-        {@const { message } = line}
+        {const { message } = $derived(line)}
         <!-- svelte-ignore a11y_click_events_have_key_events (the grid has the keys) -->
         <div
-          class="table-row"
-          class:is-selected={chosen?.id === line.id}
-          class:is-focused={focus === line.id}
+          class={["table-row", { "is-selected": chosen?.id === line.id, "is-focused": focus === line.id }]}
           id={`message-${line.id}`}
           role="row"
           tabindex="-1"

@@ -86,6 +86,7 @@
   {:else}
     <div class="message-tools">
       <Choices label={t`Kinds of messages`} choices={GROUPS} bind:chosen={group} />
+      <!-- svelte-ignore a11y_role_supports_aria_props (the input inside takes the label) -->
       <vscode-text-field
         role="presentation"
         placeholder={t`Text, such as suspect`}

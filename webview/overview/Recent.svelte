@@ -38,7 +38,7 @@
 </script>
 
 {#snippet row(time: string, kind: SignKind, words: Snippet, bars: readonly Bar[])}
-  <li use:passFocus>
+  <li {@attach passFocus}>
     <span class="quiet">{time}</span>
     <span class="recent-sign kind-{kind}" aria-hidden="true">{KIND_SIGNS[kind]}</span>
     <span class="recent-words">{@render words()}</span>

@@ -40,8 +40,8 @@
       </thead>
       <tbody>
         {#each pools as pool (pool.id)}
-          {@const [worst] = pool.problems}
-          {@const next = nextStepOf(pool)}
+          {const [worst] = $derived(pool.problems)}
+          {const next = $derived(nextStepOf(pool))}
           <tr class="pool-{pool.tone}">
             <th scope="row">
               {pool.name}

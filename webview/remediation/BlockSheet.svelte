@@ -78,7 +78,7 @@
     </p>
   {/if}
   {#if rules !== undefined}
-    {@const { sides, caution, warnings, refusal, format, formats, scope, group, steps } = rules}
+    {const { sides, caution, warnings, refusal, format, formats, scope, group, steps } = $derived(rules)}
     {#if caution !== ""}
       <p class="alarm" role="note">⚠ <Sentence text={caution} /></p>
     {/if}

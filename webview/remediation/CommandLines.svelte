@@ -16,7 +16,7 @@
 
 <Sheet sheet={{ groups }}>
   {#snippet buttons(group)}
-    {@const line = group.lines.join("; ")}
+    {const line = $derived(group.lines.join("; "))}
     <Button
       label={t`Put into Terminal`}
       look="tool"

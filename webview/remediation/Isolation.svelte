@@ -62,7 +62,7 @@
     <!-- It scrolls, so the keyboard must reach it. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="scroll-x" tabindex="0" role="group" aria-label={t`Isolation from ${from} to ${to}`}>
-      <table class="matrix" class:is-void={isolation.voidReason !== ""}>
+      <table class={["matrix", { "is-void": isolation.voidReason !== "" }]}>
         <caption class="quiet">
           {t`From ${from} (rows) to ${to} (columns)`}
         </caption>

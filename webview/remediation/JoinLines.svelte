@@ -23,7 +23,7 @@
   }
 </script>
 
-<div class="join-lines" class:has-lines={count > 0}>
+<div class={["join-lines", { "has-lines": count > 0 }]}>
   <p role="status">
     {#if count === 0 && unseenSides.length > 0}
       {t`Not checked: no config of ${unseenSides.join(", ")} was recognized in this workspace.`}
@@ -36,8 +36,8 @@
     {/if}
   </p>
   {#each lines as line, index (index)}
-    {@const place = `${line.path}:${line.line}`}
-    {@const key = `${place} ${line.address}`}
+    {const place = $derived(`${line.path}:${line.line}`)}
+    {const key = $derived(`${place} ${line.address}`)}
     <p>
       <Button label={place} look="link" aria-label={t`Open ${place}`} onclick={() => open(line, false)} />
       {line.sentence}

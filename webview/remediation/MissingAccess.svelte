@@ -23,7 +23,7 @@
     />
   </div>
 {:else if now.missingAccess !== undefined && !needsOnlyConfirmation}
-  {@const { kind, text } = now.missingAccess}
+  {const { kind, text } = $derived(now.missingAccess)}
   <div class="access">
     <p role="status"><Sentence {text} /></p>
     <p class="offers-row">

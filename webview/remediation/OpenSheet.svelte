@@ -22,12 +22,12 @@
 
 {#key sheet}
   {#if sheet?.kind === "cleanUp"}
-    {@const subject = withoutKind(sheet)}
+    {const subject = $derived(withoutKind(sheet))}
     <ForceLeaveSheet {subject} {onclose} />
   {:else if sheet?.kind === "allow"}
     <OpenPortsSheet path={sheet.only} {onclose} />
   {:else if sheet?.kind === "block" && view !== undefined}
-    {@const subject = withoutKind(sheet)}
+    {const subject = $derived(withoutKind(sheet))}
     <BlockSheet {view} {subject} {onclose} />
   {/if}
 {/key}

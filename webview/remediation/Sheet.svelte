@@ -44,8 +44,8 @@
 </script>
 
 {#snippet copyButton(label: string, where: string, lines: readonly string[])}
-  {@const text = lines.join("\n")}
-  {@const shown = copied === text ? t`Copied` : label}
+  {const text = $derived(lines.join("\n"))}
+  {const shown = $derived(copied === text ? t`Copied` : label)}
   <Button
     label={shown}
     look="tool"
@@ -56,8 +56,8 @@
 {/snippet}
 
 {#snippet commands(group: CommandGroup)}
-  {@const { where, lines, plain, undo, forceLeave } = group}
-  <div class="command-box" class:has-script={plain !== undefined}>
+  {const { where, lines, plain, undo, forceLeave } = $derived(group)}
+  <div class={["command-box", { "has-script": plain !== undefined }]}>
     <div class="plain">
       {#each plain ?? [{ place: "", lines }] as each, at (at)}
         <div>

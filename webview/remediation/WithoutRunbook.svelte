@@ -43,7 +43,7 @@
 <section class="card remedy" aria-labelledby="remedies-title">
   <h2 id="remedies-title">{t`Separate any two sides`}</h2>
   {#if !hasMerge}
-    {@const open = problems.find(({ merge }) => merge !== undefined) ?? view.census?.question}
+    {const open = $derived(problems.find(({ merge }) => merge !== undefined) ?? view.census?.question)}
     <p><Sentence text={open?.sentence ?? t`No merge found in ${name}.`} /></p>
   {/if}
   <p class="quiet">

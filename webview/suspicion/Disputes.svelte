@@ -27,11 +27,13 @@
       keep contradicting each other, the network between them is partitioned.`}
     </p>
     {#each disputed.slice(0, SHOWN_MAX) as id (id)}
-      {@const beliefs = beliefsOf(view, id)}
+      {const beliefs = $derived(beliefsOf(view, id))}
       <p class="key">
         <Button label={shownName(view, id)} look="link" onclick={() => dashboard.openMember(id)} />
         {#each new Set(beliefs.map(({ state }) => state)) as state (state)}
-          {@const who = listed(beliefs.filter((belief) => belief.state === state).map(({ by }) => by))}
+          {const who = $derived(
+            listed(beliefs.filter((belief) => belief.state === state).map(({ by }) => by)),
+          )}
           <span>
             {#if state === "unknown"}
               {t`not listed by ${who}`}

@@ -38,7 +38,7 @@
   heads={[t`Time`, t`Member`, t`Event`, t`Reported By`]}
 >
   {#each rows as event, index (events.length - index)}
-    <tr class:is-current={event.atMs === atMs}>
+    <tr class={{ "is-current": event.atMs === atMs }}>
       <td>
         {#if onmoment}
           <button type="button" class="link" onclick={() => onmoment(event.atMs)}>

@@ -44,7 +44,7 @@
     {/if}
     <ol>
       {#each shown as entry, at (at)}
-        <li class:is-open={isOpen(entry)} class:quiet={entry.kind === "unwatched"}>
+        <li class={{ "is-open": isOpen(entry), quiet: entry.kind === "unwatched" }}>
           <time class="quiet">{momentText(entry.fromMs, nowMs)}</time>
           <span title={entry.kind === "incident" ? escapeControlChars(textOf(entry.sentence)) : undefined}>
             {escapeControlChars(textOf(historyText(entry)))}

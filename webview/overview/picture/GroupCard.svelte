@@ -70,7 +70,7 @@
 <svelte:window onkeydown={({ key }) => key === "Escape" && hideTip()} />
 
 {#snippet member(dot: Dot)}
-  {@const { view, id, name, look, isServer, wan, leader, halo } = dot}
+  {const { view, id, name, look, isServer, wan, leader, halo } = $derived(dot)}
   <button
     type="button"
     class={[

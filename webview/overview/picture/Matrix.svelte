@@ -62,11 +62,11 @@
   {#each widthPx > 0 ? cards : [] as card (card.key)}
     <GroupCard {card} {grid} {nowMs} />
     {#each cards as other (other.key)}
-      {@const link = pairs.get(pairKey(card, other))?.[0]}
+      {const link = $derived(pairs.get(pairKey(card, other))?.[0])}
       {#if link === undefined}
         <span class="cell"></span>
       {:else}
-        {@const text = linkText(link)}
+        {const text = $derived(linkText(link))}
         <button
           type="button"
           class="cell kind-{link.kind}"

@@ -106,8 +106,8 @@
     {#snippet rules()}<RulesButton {link} {onrules} />{/snippet}
     <Details title={endsText(link)}>{@render part(linkDetails(link), link.to, rules)}</Details>
   {:else if row !== undefined && row < whole.view.count}
-    {@const place = whole.placeOf(row)}
-    {@const problems = report.problems.filter((each) => rowsNamedBy(each, whole).includes(row))}
+    {const place = $derived(whole.placeOf(row))}
+    {const problems = $derived(report.problems.filter((each) => rowsNamedBy(each, whole).includes(row)))}
     <MemberDetails {...place}>
       {#if
         !place.view.info.isForwarded &&

@@ -21,7 +21,7 @@
 </script>
 
 {#each meant as { pool, finding, sides } (finding)}
-  <p use:passFocus>
+  <p {@attach passFocus}>
     <span class="quiet">
       {sides.length === 0
         ? t`You said that these servers are meant to be one pool.`

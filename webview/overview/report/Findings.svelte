@@ -64,16 +64,17 @@
 
 <ul class="findings">
   {#each isAllShown ? findings : findings.slice(0, FINDINGS_MAX) as problem (keyOf(problem))}
-    {@const source = problem.live}
-    {@const finding = source.shown}
-    {@const { certainty, members, evidence } = finding}
-    {@const isOwn = source.view === own}
-    {@const contact =
+    {const source = $derived(problem.live)}
+    {const finding = $derived(source.shown)}
+    {const { certainty, members, evidence } = $derived(finding)}
+    {const isOwn = $derived(source.view === own)}
+    {const contact = $derived(
       isMerge(finding) && isOwn && !isCompared(source)
         ? firstContact(own, finding, pool.log.fromMs)
-        : undefined}
-    {@const runbookStep = runbookStepFor(finding, whole, remedy.runbook)}
-    {@const revives = finding.brief?.step[0]?.revives}
+        : undefined,
+    )}
+    {const runbookStep = $derived(runbookStepFor(finding, whole, remedy.runbook))}
+    {const revives = $derived(finding.brief?.step[0]?.revives)}
     <li class="finding is-{problem.tone}">
       <p class="finding-sentence">
         <span class="certainty certainty-{certainty}">{CERTAINTY_LABELS[certainty]}</span>
@@ -81,9 +82,9 @@
       </p>
       <p class="finding-facts quiet">
         {#each namedMembers(source.view, source.finding) as id (id)}
-          {@const row = whole.rowOf({ view: source.view, id })}
-          {@const state = source.view.columns.state[id]}
-          {@const isDisputed = isOwn && state !== view.columns.state[id]}
+          {const row = $derived(whole.rowOf({ view: source.view, id }))}
+          {const state = $derived(source.view.columns.state[id])}
+          {const isDisputed = $derived(isOwn && state !== view.columns.state[id])}
           <span>
             <Button
               label={shownName(source.view, id)}

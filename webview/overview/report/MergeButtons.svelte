@@ -29,7 +29,7 @@
 
 <div class="offers-row">
   {#if merge.cure !== undefined}
-    {@const { runbook } = merge.cure}
+    {const { runbook } = $derived(merge.cure)}
     <Button label={t`Show the Step`} look="primary" onclick={() => goOn(runbook)} />
   {:else}
     <Button

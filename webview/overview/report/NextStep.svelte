@@ -80,7 +80,7 @@
           <Button label={t`Show Recovery with peers.json`} look="tool" needsPool onclick={openRecovery} />
         </p>
       {:else}
-        <p class:is-urgent={caution === "urgent"}><Sentence {text} /></p>
+        <p class={{ "is-urgent": caution === "urgent" }}><Sentence {text} /></p>
         {#each commands.map((command) => textOf(command)) as line, index (index)}
           <CommandToCopy {line} />
         {/each}

@@ -19,7 +19,7 @@
 <div class="with-drawer">
   <div class="numbers" role="group" aria-label={t`Numbers`}>
     {#each numbers as { title, value, detail, tone }, at (at)}
-      {@const kind = tone && TONE_KINDS[tone]}
+      {const kind = $derived(tone && TONE_KINDS[tone])}
       <button
         type="button"
         class={["tile", kind && `kind-${kind}`]}

@@ -38,8 +38,8 @@
 </script>
 
 {#if asked?.census?.question !== undefined}
-  {@const { question, groups } = asked.census}
-  {@const pool = asked.info.id}
+  {const { question, groups } = $derived(asked.census)}
+  {const pool = $derived(asked.info.id)}
   {#if shows !== "answers"}
     <section class="question" aria-label={t`Groups of members`}>
       <p><strong>{textOf(question.sentence)}</strong></p>
@@ -52,7 +52,7 @@
     </section>
   {/if}
   {#if shows !== "text" && dashboard.pool.isLive && !IS_BROWSER}
-    <div class="offers-row remedy" use:passFocus>
+    <div class="offers-row remedy" {@attach passFocus}>
       <Button
         label={t`They Are Meant to Be One Pool`}
         onclick={() => dashboard.send("sayOnePool", { pool, finding: question.id, isMeant: true })}

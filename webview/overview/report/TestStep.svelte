@@ -19,7 +19,7 @@
 </script>
 
 {#if stopped.length > 0}
-  <span use:passFocus>
+  <span {@attach passFocus}>
     <Button
       label={t`${stopped.length}{Start the Agent|Start # Agents}`}
       title={stopped.join(", ")}
@@ -29,7 +29,7 @@
     />
   </span>
 {:else if faults.length > 0}
-  <span use:passFocus>
+  <span {@attach passFocus}>
     <Button
       label={t`${faults.length}{Undo the Fault|Undo All # Faults}`}
       look="tool"
