@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { online } from "./offline.mjs";
 
-export const VSCODE_VERSION = process.env.CODE_SERVER ?? "4.100.3";
+export const VSCODE_VERSION = process.env.CODE_SERVER ?? "4.151.0";
 /** Increase this when the steps below change, so that older installations are not used. */
 const RECIPE = 2;
 
