@@ -10,7 +10,7 @@ const OPTIONAL_PARTS = {
 };
 
 /** These put the parts together, as `extension/` and `webview/` do. */
-const ENTRY_POINTS = "cli/|workers/|(index|tools)\\.ts$";
+const ENTRY_POINTS = "cli/|service/|workers/|(index|tools)\\.ts$";
 
 /** The rest of the engine is the core. */
 const OUTSIDE_CORE = [...Object.values(OPTIONAL_PARTS), ENTRY_POINTS].map((paths) => `^engine/(${paths})`);
@@ -28,6 +28,7 @@ const LAYERS = [
   "lint",
   "io",
   "simulate",
+  "service",
   "workers",
   "cli",
 ];
@@ -59,7 +60,7 @@ const INNER_LAYERS = {
 };
 
 /** Only these folders touch sockets, files, the clock or the process. */
-const IMPURE = "^engine/(io|simulate/testCluster|workers|cli)/";
+const IMPURE = "^engine/(io|simulate/testCluster|service|workers|cli)/";
 
 /** The pure code that may use packages: parsers, schemas of foreign files, globs, addresses and RE2. */
 const USES_PACKAGES = [
@@ -86,7 +87,7 @@ const JUDGES = {
   pathNot: MAKE_REPORT,
 };
 /** What only shows a report, and the entry points through which the extension gets at the engine. */
-const OUTPUTS = "^(extension/|webview/|engine/(cli/|observe/metrics/|(index|tools)\\.ts$))";
+const OUTPUTS = "^(extension/|webview/|engine/(cli/|service/|observe/metrics/|(index|tools)\\.ts$))";
 
 const forbid = (name, from, to) => ({ name, severity: "error", from, to });
 
@@ -151,8 +152,8 @@ export default {
       },
     ),
     forbid(
-      "only-the-cli-hosts-the-dashboard",
-      { path: "^engine/", pathNot: "^engine/cli/" },
+      "only-the-service-hosts-the-dashboard",
+      { path: "^engine/", pathNot: "^engine/service/" },
       { path: CONTRACT },
     ),
     forbid(

@@ -83,7 +83,7 @@ export { canPractice } from "./remediate/runbook/commands/practiceCommands.ts";
 export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/testCluster/testCluster.ts";
 export { expectedOf, faultText } from "./view/testCluster/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/cluster/sameCluster.ts";
-export { statementsFor, topicOf, type Answer, type Statement } from "./observe/monitor/answer.ts";
+export { statementsFor, topicOf, type Answer, type Statement } from "./observe/monitor/decision.ts";
 export { Memory } from "./observe/monitor/memory.ts";
 export {
   Monitor,

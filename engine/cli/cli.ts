@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { firstScreen, HELP } from "./help.ts";
 import { exitWith, setCommandWords, warn } from "./terminal.ts";
-import { noteTypedCommand } from "./typedCommand.ts";
+import { noteTypedCommand } from "../service/advice/typedCommand.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
 import { startProgress } from "./progress.ts";
 import { refuseLostValues } from "./options.ts";

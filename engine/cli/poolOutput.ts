@@ -34,7 +34,7 @@ import {
 } from "../view/pool/poolView.ts";
 import { isGone } from "../view/members/memberStates.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
-import type { PoolWords } from "./input/accessArguments.ts";
+import type { PoolWords } from "../service/advice/accessArguments.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);

@@ -7,7 +7,7 @@ import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { adviceWithFlags, editorWords } from "../view/text/commandWords.ts";
 import type { PoolProblem } from "../view/pool/poolView.ts";
-import { withTypedCommand } from "./typedCommand.ts";
+import { withTypedCommand } from "../service/advice/typedCommand.ts";
 
 export interface StandardStreams {
   readonly stdin: Readable;

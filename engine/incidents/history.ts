@@ -6,7 +6,7 @@ import { msg, type Message } from "../base/message.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
 import { conditionText } from "../view/report/background.ts";
 import { durationText } from "../view/text/formatting.ts";
-import { entryText, hasEndedByAcceptance, isOpen, type Story, type StoryEntry } from "./story.ts";
+import { entryText, hasEndedByAcceptance, isOpen, type Story, type StoryEntry } from "./journal.ts";
 
 export const HISTORY_MS = 7 * 86_400_000;
 

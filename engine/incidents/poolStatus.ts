@@ -10,7 +10,7 @@
 import { textOf } from "../base/message.ts";
 import type { Background } from "../view/report/background.ts";
 import type { Incident } from "./incident.ts";
-import type { StoryEntry } from "./story.ts";
+import type { StoryEntry } from "./journal.ts";
 import { CERTAINTIES } from "../view/kinds/kindRow.ts";
 import type { MeantPool } from "../view/separation/declaredPools.ts";
 import { compareNames } from "../view/text/nameOrder.ts";

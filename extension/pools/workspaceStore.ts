@@ -1,7 +1,7 @@
 /** Keeps the monitor's memory in the workspace's state. No VS Code here. */
 import type { Memento } from "vscode";
 import { withMigratedKinds } from "../../engine/incidents/incident.ts";
-import type { Story } from "../../engine/incidents/story.ts";
+import type { Story } from "../../engine/incidents/journal.ts";
 import type { Answer, MeantPool, Statement, Store, StoredParts } from "../../engine/index.ts";
 import { renameFields } from "../../engine/view/kinds/publicNames.ts";
 import type { KnownMerge } from "../../engine/view/separation/knownMerge.ts";

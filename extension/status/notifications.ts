@@ -16,7 +16,7 @@ import {
   type PoolView,
 } from "../../engine/index.ts";
 import type { Incident } from "../../engine/incidents/incident.ts";
-import { startIn } from "../../engine/incidents/story.ts";
+import { startIn } from "../../engine/incidents/journal.ts";
 import { problemOf } from "../../engine/incidents/track.ts";
 import { isCompared } from "../../engine/view/report/places.ts";
 import { t, textOf } from "../../webview/l10n.ts";

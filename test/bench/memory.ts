@@ -1,7 +1,7 @@
 /** The share of a watcher's processor time that remembering takes: finding what to keep, and writing it. */
 import { watch } from "../longWatch/watch.ts";
 
-import { WatchedCluster } from "../../engine/cli/input/watchedCluster.ts";
+import { WatchedCluster } from "../../engine/service/watch/watchedCluster.ts";
 import { KnownClusters } from "../../engine/observe/cluster/knownClusters.ts";
 import { KnownNames } from "../../engine/observe/monitor/knownNames.ts";
 import { PoolMemories } from "../../engine/observe/monitor/poolMemories.ts";

@@ -4,7 +4,7 @@ import { textOf } from "../../engine/base/message.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { ClusterSpec, FaultRequest } from "../../engine/view/testCluster/testCluster.ts";
 import { shownReport } from "../../engine/incidents/shownReport.ts";
-import { continueStory, incidentsIn, startStory } from "../../engine/incidents/story.ts";
+import { continueStory, incidentsIn, startStory } from "../../engine/incidents/journal.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
 import { startCluster } from "./testCluster.ts";

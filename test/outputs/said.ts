@@ -1,5 +1,5 @@
 /** What the outputs say, as plain data. */
-import type { Alarm } from "../../engine/cli/commands/observe/alarmFormats.ts";
+import type { Alarm } from "../../engine/service/alerts/formats.ts";
 
 export interface Outputs {
   /** Undefined for two addresses, which `check-pool` takes to be of one cluster. */

@@ -45,7 +45,7 @@ function expectFired(
     exp_samples: wanted.map((value) => ({ labels: `{${label}="${value}"}`, value: 1 })),
   };
   const tests = [{ interval: "30s", input_series: input.flat(), promql_expr_test: [query] }];
-  const rules = path.resolve("engine/observe/metrics/alerts.yml");
+  const rules = path.resolve("engine/service/deploy/alerts.yml");
   const file = path.join(folder, "test.json");
   writeFileSync(file, JSON.stringify({ rule_files: [rules], evaluation_interval: "30s", tests }));
 

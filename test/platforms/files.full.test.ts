@@ -105,7 +105,7 @@ it.skipIf(isMissing("promtool"))(
       ],
     };
     const file = path.join(folder, "alerts.json");
-    const rules = path.resolve("engine/observe/metrics/alerts.yml");
+    const rules = path.resolve("engine/service/deploy/alerts.yml");
     writeFileSync(file, JSON.stringify({ rule_files: [rules], evaluation_interval: "1m", tests: [test] }));
     const { code, stdout, stderr } = ask("promtool", ["test", "rules", file]);
     expect({ code, stderr }, stdout).toEqual({ code: 0, stderr: "" });
@@ -124,7 +124,7 @@ it.skipIf(isMissing("actionlint")).each(["ci.yml", "nightly.yml", "release.yml"]
 );
 
 it.skipIf(isMissing("promtool"))("Prometheus reads every query of the dashboard", () => {
-  const { panels } = JSON.parse(readFileSync("engine/observe/metrics/grafana.json", "utf8")) as {
+  const { panels } = JSON.parse(readFileSync("engine/service/deploy/grafana.json", "utf8")) as {
     readonly panels: readonly { readonly targets: readonly { readonly expr: string }[] }[];
   };
   const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));

@@ -25,7 +25,7 @@ describe.skipIf(isMissing("etcd", "kube-apiserver", "kubectl"))("a Kubernetes AP
   it("the watcher's deployment, in a namespace that allows only restricted pods", () => {
     const metadata = { name: "strict", labels: { "pod-security.kubernetes.io/warn": "restricted" } };
     expect(server.apply(JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata }))).toBe("");
-    const manifest = readFileSync("engine/observe/metrics/kubernetes.yaml", "utf8");
+    const manifest = readFileSync("engine/service/deploy/kubernetes.yaml", "utf8");
     expect(server.apply(manifest, "--namespace=strict")).toBe("");
     const lax = manifest.replace("allowPrivilegeEscalation: false", "allowPrivilegeEscalation: true");
     expect(server.apply(lax, "--namespace=strict")).toContain("would violate PodSecurity");

@@ -22,7 +22,7 @@ import { startAgent, type RunningAgent } from "../support/agents/start.ts";
 import { PageClient } from "../support/dashboard.ts";
 import { ask, isMissing } from "./programs.ts";
 
-const FILES = path.resolve("engine/observe/metrics");
+const FILES = path.resolve("engine/service/deploy");
 const [AGENT, OWN] = [`${LOOPBACK}.1.1`, `${LOOPBACK}.9.1`];
 const CONSUL = `${LOOPBACK}.3.1`;
 const isThere = findAgent("serf") !== undefined && findAgent("consul") !== undefined;

@@ -7,7 +7,7 @@ import { createServer } from "node:net";
 import { userInfo } from "node:os";
 import path from "node:path";
 import { afterAll, assert, describe, expect, it } from "vitest";
-import { parseEarlierAlerts } from "../../engine/cli/commands/observe/earlierAlerts.ts";
+import { parseEarlierAlerts } from "../../engine/service/alerts/earlierAlerts.ts";
 import { parseJournal } from "../../engine/io/files/runbookFolder.ts";
 import { readClustersFile } from "../../engine/io/network/access/clustersFile.ts";
 import { listening, STORED, User } from "./user.ts";

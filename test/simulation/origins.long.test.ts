@@ -1,6 +1,6 @@
 /** What a watched pool shows while others join it; `origins.full.test.ts` plays the same with hundreds of seeds. */
 import { expect, it } from "vitest";
-import { likelySideArguments } from "../../engine/cli/input/accessArguments.ts";
+import { likelySideArguments } from "../../engine/service/advice/accessArguments.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { rosterOfView } from "../../engine/remediate/firewall/roster.ts";
 import { splitMembers, type Split } from "../../engine/diagnose/census/sides.ts";

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** Above a cluster's pages in a browser: whether the process is gone, the alarm's incident, and worse news elsewhere. */
   import { tabTitle, type PoolStatus } from "../../engine/incidents/poolStatus.ts";
-  import { entryText } from "../../engine/incidents/story.ts";
+  import { entryText } from "../../engine/incidents/journal.ts";
   import { escapeControlChars, momentText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { listed, t, textOf } from "../l10n.ts";

@@ -1,5 +1,5 @@
 /**
- * Parses the JSON, with its typed arrays, that `engine/cli/commands/dashboard/pageServer.ts` sends to a
+ * Parses the JSON, with its typed arrays, that `engine/service/http/pageServer.ts` sends to a
  * browser.
  */
 

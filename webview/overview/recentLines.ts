@@ -10,7 +10,7 @@
  */
 import { groupBy } from "../../engine/base/collections.ts";
 import type { Lead } from "../../engine/incidents/lead.ts";
-import { entryText, type StoryEntry } from "../../engine/incidents/story.ts";
+import { entryText, type StoryEntry } from "../../engine/incidents/journal.ts";
 import { endingText, RECENT_MS, type RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
 import { fullName } from "../../engine/view/kinds/subject.ts";
 import { shownDatacenter } from "../../engine/view/members/datacenters.ts";

@@ -5,7 +5,7 @@
   import type { PoolEvent } from "../../engine/view/pool/event.ts";
   import { idsByName, shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
-  import { withStory } from "../../engine/incidents/story.ts";
+  import { withStory } from "../../engine/incidents/journal.ts";
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";

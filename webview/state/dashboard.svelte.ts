@@ -5,7 +5,7 @@ import { onMount } from "svelte";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { leadOf } from "../../engine/incidents/lead.ts";
 import { shownReport } from "../../engine/incidents/shownReport.ts";
-import { startOf } from "../../engine/incidents/story.ts";
+import { startOf } from "../../engine/incidents/journal.ts";
 import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
 import { recentSuspicions } from "../../engine/view/cluster/recentSuspicions.ts";
 import { memberMarks } from "../../engine/view/report/memberMarks.ts";

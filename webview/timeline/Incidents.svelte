@@ -7,7 +7,7 @@
     type ClusterHistory,
   } from "../../engine/incidents/history.ts";
   import { escapeControlChars, momentText, wholeText } from "../../engine/view/text/formatting.ts";
-  import { isOpen } from "../../engine/incidents/story.ts";
+  import { isOpen } from "../../engine/incidents/journal.ts";
   import Button from "../controls/Button.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

@@ -5,7 +5,7 @@
 import { stateAfter, type EventLog, type PoolEvent } from "../../engine/view/pool/event.ts";
 import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { clockText, durationText } from "../../engine/view/text/formatting.ts";
-import { entryText, type StoryEntry } from "../../engine/incidents/story.ts";
+import { entryText, type StoryEntry } from "../../engine/incidents/journal.ts";
 import { t, textOf } from "../l10n.ts";
 import { cellOfSheet } from "../members/copies.ts";
 import { STATE_WORDS } from "../words.ts";

@@ -12,13 +12,19 @@ import { utcText } from "../../base/time.ts";
 import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { closestName } from "../../lint/config/ruleNames.ts";
-import { ANSWER_WORDS, topicOf, wordOf, type Answer, type Statement } from "../../observe/monitor/answer.ts";
-import { Answers } from "../../observe/monitor/answers.ts";
+import {
+  ANSWER_WORDS,
+  topicOf,
+  wordOf,
+  type Answer,
+  type Statement,
+} from "../../observe/monitor/decision.ts";
+import { Answers } from "../../observe/monitor/decisions.ts";
 import { withShortNames } from "../../observe/monitor/knownNames.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { parseCondition, type Condition } from "../../view/report/background.ts";
 import { findKept, parseDuration, type KeptOptions } from "../input/keptArguments.ts";
-import type { ClusterIndex } from "../input/keptClusters.ts";
+import type { ClusterIndex } from "../../service/state/folderIndex.ts";
 import { clustersFileOption, stateDirOption } from "../options.ts";
 import { exitWith, streams, warn } from "../terminal.ts";
 

@@ -15,7 +15,7 @@ import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../dia
 import { withoutCredentials } from "../../io/network/access/logins.ts";
 import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { readJoinSide, type JoinAccess } from "../input/joinSide.ts";
-import { oneCluster, withoutSpares } from "../input/namedClusters.ts";
+import { oneCluster, withoutSpares } from "../../service/watch/namedClusters.ts";
 import {
   clustersFileOption,
   keyFileOption,

@@ -1,6 +1,6 @@
 /** `lanekeeper completion SHELL`: prints a script made from the commands that exist. */
 import { Option, type Command } from "commander";
-import { clusterNames } from "../input/namedClusters.ts";
+import { clusterNames } from "../../service/watch/namedClusters.ts";
 import { exitWith } from "../terminal.ts";
 import { verbatim } from "../secretGuard.ts";
 

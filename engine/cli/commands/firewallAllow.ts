@@ -18,7 +18,7 @@ import { parseSources } from "../../remediate/firewall/allow/sources.ts";
 import { commentText, fingerprint } from "../../remediate/firewall/plainText.ts";
 import { parsePath } from "../../view/kinds/closedPath.ts";
 import { ALLOW_FORMATS } from "../../view/separation/commandSheet.ts";
-import { hasOpenRunbook } from "../input/openRunbook.ts";
+import { hasOpenRunbook } from "../../service/advice/openRunbook.ts";
 import { readCluster, type ReadClusterOptions } from "../input/readCluster.ts";
 import { sourcesOf } from "../input/rosterSource.ts";
 import { exitWith, terminalOf, warn, type CommandProblem } from "../terminal.ts";

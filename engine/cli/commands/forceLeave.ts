@@ -32,7 +32,7 @@ import {
   type RosterOptions,
   type RosterSource,
 } from "../input/rosterSource.ts";
-import { clusterNames } from "../input/namedClusters.ts";
+import { clusterNames } from "../../service/watch/namedClusters.ts";
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import {

@@ -7,7 +7,7 @@ import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
 import { leaveOne, leavePasted, type NoLeave } from "../../remediate/forceLeave/leaveOne.ts";
-import { PoolWords } from "../input/accessArguments.ts";
+import { PoolWords } from "../../service/advice/accessArguments.ts";
 import {
   askForDead,
   readRoster,

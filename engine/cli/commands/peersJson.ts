@@ -10,9 +10,9 @@ import {
   withLeadersOf,
 } from "../../remediate/runbook/lostQuorum/lostQuorum.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
-import { withoutSpares } from "../input/namedClusters.ts";
+import { withoutSpares } from "../../service/watch/namedClusters.ts";
 import { readRoster, withNamedSource, withSources, type RosterOptions } from "../input/rosterSource.ts";
-import { WatchedCluster } from "../input/watchedCluster.ts";
+import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 import {
   apiOptions,
   cidrOption,

@@ -2,7 +2,7 @@
 import { ok, type Result } from "../../base/result.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { attachOrSpare } from "./spares.ts";
+import { attachOrSpare } from "../../service/watch/failover.ts";
 
 /** What one address has answered, or why it hasn't. */
 export interface AddressAnswer {

@@ -9,7 +9,7 @@ import {
   type PoolAccess,
 } from "../../io/network/access/clusterAccess.ts";
 import type { CheckRequest } from "../../io/network/checkPool.ts";
-import { addressOfWay } from "../../io/network/spareAddresses.ts";
+import { addressOfWay } from "../../io/network/fallbackAddresses.ts";
 import { makeReport, type Readings } from "../../judge/makeReport.ts";
 import { checkJson } from "../../observe/check/checkJson.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
@@ -27,12 +27,12 @@ import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, warn } from "../terminal.ts";
 import { checkLinks } from "./checkLinks.ts";
-import { ClusterFolder, type StateOptions } from "./clusterFolder.ts";
-import type { LocalSession } from "./localSession.ts";
-import { otherDatacenters } from "./otherDatacenters.ts";
-import { attachOrSpare } from "./spares.ts";
+import { ClusterFolder, type StateOptions } from "../../service/state/clusterFolder.ts";
+import type { LocalSession } from "../../service/watch/localSession.ts";
+import { otherDatacenters } from "../../service/watch/otherDatacenters.ts";
+import { attachOrSpare } from "../../service/watch/failover.ts";
 import { whileReading } from "./waiting.ts";
-import { WatchedCluster } from "./watchedCluster.ts";
+import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 
 export interface CheckPoolOptions extends PoolAccess, StateOptions {
   readonly clustersFile?: string;

@@ -15,7 +15,7 @@ import {
   placeOf,
   placesOf,
   type KeptCluster,
-} from "./keptClusters.ts";
+} from "../../service/state/folderIndex.ts";
 
 /** As Go writes a duration, or with days. In ms. */
 export function parseDuration(text: string): number {

@@ -7,7 +7,7 @@ import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { findMember, memberRow, type PoolView } from "../../view/pool/poolView.ts";
 import { stateAt, type WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { askAddress } from "./askOnce.ts";
-import type { LocalSession } from "./localSession.ts";
+import type { LocalSession } from "../../service/watch/localSession.ts";
 
 /** Asks as many as a check does, clients first. It tries failed members too, which answer if the pool is only split. */
 export async function listsOfMembers(

@@ -11,7 +11,7 @@ import { problemText } from "../terminal.ts";
 import { withDeadInstances } from "./askRing.ts";
 import { listsOfMembers } from "./memberLists.ts";
 import { looksLikeFile, sourcesOf, type RosterOptions } from "./rosterSource.ts";
-import { WatchedCluster } from "./watchedCluster.ts";
+import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 
 export interface ReadClusterOptions extends RosterOptions {
   readonly onePool?: boolean;

@@ -43,7 +43,7 @@ import type { MergeKind } from "../../view/kinds/findingKinds.ts";
 import { capital } from "../../view/text/formatting.ts";
 import type { PoolKind, Plane, PoolView } from "../../view/pool/poolView.ts";
 import { exitWith, problemText, warn, type CommandProblem } from "../terminal.ts";
-import { oneCluster } from "./namedClusters.ts";
+import { oneCluster } from "../../service/watch/namedClusters.ts";
 import { withDefaultPool } from "./poolArguments.ts";
 import { askAddress, type AddressAnswer } from "./askOnce.ts";
 import { withDeadInstances } from "./askRing.ts";

@@ -17,7 +17,7 @@ import type { AttachRequest, Way } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { attachPool } from "./attach.ts";
 import { readTlsAgain } from "./rotatedSecrets.ts";
-import { addressOfWay, provedSpares } from "./spareAddresses.ts";
+import { addressOfWay, provedSpares } from "./fallbackAddresses.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 
 /** Longer than a quick restart, and shorter than the silence that pages. */

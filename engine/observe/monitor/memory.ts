@@ -2,12 +2,12 @@
 import { NEWS_MS } from "../../view/report/background.ts";
 import { KnownClusters } from "../cluster/knownClusters.ts";
 import { namedId } from "../cluster/session.ts";
-import type { Answer } from "./answer.ts";
-import { Answers } from "./answers.ts";
+import type { Answer } from "./decision.ts";
+import { Answers } from "./decisions.ts";
 import { KnownNames } from "./knownNames.ts";
 import { PoolMemories } from "./poolMemories.ts";
 import type { Store } from "./store.ts";
-import { Stories } from "./stories.ts";
+import { Stories } from "./journals.ts";
 
 export class Memory {
   /** The IDs of clusters, with their members. */

@@ -26,7 +26,7 @@ import {
   type SessionGroup,
   type SessionHost,
 } from "../cluster/session.ts";
-import { statementsFor, topicOf, type Answer, type Statement } from "./answer.ts";
+import { statementsFor, topicOf, type Answer, type Statement } from "./decision.ts";
 import type { Memory } from "./memory.ts";
 
 export interface MonitoredSession extends Session {

@@ -1,8 +1,8 @@
 /** Where a monitor keeps its memory: a folder, the state of a workspace, or a map. All of it is plain JSON. */
-import type { Story } from "../../incidents/story.ts";
+import type { Story } from "../../incidents/journal.ts";
 import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { KnownCluster } from "../cluster/knownClusters.ts";
-import type { Answer, Statement } from "./answer.ts";
+import type { Answer, Statement } from "./decision.ts";
 
 export interface StoredNames {
   readonly all: readonly string[];

@@ -5,7 +5,7 @@ import { msg, t, type Message } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import { eventSentence } from "../../view/text/eventWords.ts";
-import { entryText, withStory, type StoryEntry } from "../../incidents/story.ts";
+import { entryText, withStory, type StoryEntry } from "../../incidents/journal.ts";
 import type { Report } from "../../view/report/report.ts";
 import { reportDocument } from "../../view/report/reportDocument.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";

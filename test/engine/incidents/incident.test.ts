@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { parseEarlierAlerts } from "../../../engine/cli/commands/observe/earlierAlerts.ts";
+import { parseEarlierAlerts } from "../../../engine/service/alerts/earlierAlerts.ts";
 import { symptomOf } from "../../../engine/incidents/symptom.ts";
 import type { ProblemKind } from "../../../engine/view/kinds/problemKinds.ts";
-import { Stories } from "../../../engine/observe/monitor/stories.ts";
+import { Stories } from "../../../engine/observe/monitor/journals.ts";
 import { WorkspaceStore } from "../../../extension/pools/workspaceStore.ts";
 
 const sample = (name: string): string => readFileSync(`test/fixtures/stored/v1/${name}`, "utf8");

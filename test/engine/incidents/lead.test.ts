@@ -9,7 +9,7 @@ import {
   incidentsIn,
   startOf,
   startStory,
-} from "../../../engine/incidents/story.ts";
+} from "../../../engine/incidents/journal.ts";
 import { toneOf, type Report } from "../../../engine/view/report/report.ts";
 import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts";
 import { idsOf, poolOf, withFinding } from "../../webview/overview/scenes.ts";

@@ -1,7 +1,7 @@
 /** What release 0.5.0 has stored in VS Code becomes the monitor's memory. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import type { Story } from "../../../engine/incidents/story.ts";
+import type { Story } from "../../../engine/incidents/journal.ts";
 import { Memory } from "../../../engine/observe/monitor/memory.ts";
 import { WorkspaceStore } from "../../../extension/pools/workspaceStore.ts";
 

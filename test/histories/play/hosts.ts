@@ -16,7 +16,7 @@ import { runDashboard } from "../../../engine/cli/commands/dashboard/dashboard.t
 import { addCommand as addDashboard } from "../../../engine/cli/commands/dashboard/index.ts";
 import { addCommand as addObserve } from "../../../engine/cli/commands/observe/index.ts";
 import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
-import { clustersFolder, keptCluster } from "../../../engine/cli/input/keptClusters.ts";
+import { clustersFolder, keptCluster } from "../../../engine/service/state/folderIndex.ts";
 import { redirectedStreams } from "../../../engine/cli/terminal.ts";
 import { FolderStore } from "../../../engine/io/files/stateFolder.ts";
 import type { Store, StoredParts } from "../../../engine/observe/monitor/store.ts";

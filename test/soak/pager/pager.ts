@@ -46,7 +46,7 @@ export class Pager {
 
     const config = {
       global: { scrape_interval: "5s", evaluation_interval: "5s", external_labels: { sender: "prometheus" } },
-      rule_files: [path.resolve("engine/observe/metrics/alerts.yml")],
+      rule_files: [path.resolve("engine/service/deploy/alerts.yml")],
       scrape_configs: [{ job_name: "lanekeeper", static_configs: [{ targets: [METRICS] }] }],
       alerting: { alertmanagers: [{ static_configs: [{ targets: [ALERTMANAGER] }] }] },
     };

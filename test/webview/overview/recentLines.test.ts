@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Lead } from "../../../engine/incidents/lead.ts";
-import type { StoryEntry } from "../../../engine/incidents/story.ts";
+import type { StoryEntry } from "../../../engine/incidents/journal.ts";
 import { recentSuspicions } from "../../../engine/view/cluster/recentSuspicions.ts";
 import { memberName } from "../../../engine/view/pool/poolView.ts";
 import { asInHeadline, mostUrgent, recentLines } from "../../../webview/overview/recentLines.ts";

@@ -24,7 +24,7 @@ import {
   type CheckedCluster,
   type CheckPoolOptions,
 } from "../../input/checkCluster.ts";
-import type { NamedCluster } from "../../input/namedClusters.ts";
+import type { NamedCluster } from "../../../service/watch/namedClusters.ts";
 import { redirectedStreams, streams, terminalOf } from "../../terminal.ts";
 
 interface CheckedName {

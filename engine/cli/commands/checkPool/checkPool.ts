@@ -7,15 +7,15 @@ import { checkReportText, pingHints } from "../../../observe/check/reportText.ts
 import type { Hints } from "../../../view/report/inputs.ts";
 import { CHECK_CODES, toCheckVerdict, worstCheckCode } from "../../../view/report/verdicts.ts";
 import type { Report } from "../../../view/report/report.ts";
-import { PoolWords } from "../../input/accessArguments.ts";
+import { PoolWords } from "../../../service/advice/accessArguments.ts";
 import {
   checkCluster,
   reportJson,
   type CheckedCluster,
   type CheckPoolOptions,
 } from "../../input/checkCluster.ts";
-import { namedClusters } from "../../input/namedClusters.ts";
-import { hasOpenRunbook } from "../../input/openRunbook.ts";
+import { namedClusters } from "../../../service/watch/namedClusters.ts";
+import { hasOpenRunbook } from "../../../service/advice/openRunbook.ts";
 import { usualApis, type UsualApi } from "../../input/poolArguments.ts";
 import { exitWith, streams, terminalOf, warn } from "../../terminal.ts";
 

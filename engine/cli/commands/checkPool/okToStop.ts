@@ -17,14 +17,14 @@ import { makeReport } from "../../../judge/makeReport.ts";
 import { okToStop, withoutAnswer, type StopAnswer } from "../../../observe/check/okToStop.ts";
 import { WanLeaves } from "../../../observe/check/wanLeaves.ts";
 import type { CheckPoolOptions } from "../../input/checkCluster.ts";
-import type { LocalSession } from "../../input/localSession.ts";
+import type { LocalSession } from "../../../service/watch/localSession.ts";
 import type { LiveReadings } from "../../../view/report/inputs.ts";
-import { ClusterFolder } from "../../input/clusterFolder.ts";
-import { PoolWords } from "../../input/accessArguments.ts";
-import { oneCluster, type ClusterArguments } from "../../input/namedClusters.ts";
+import { ClusterFolder } from "../../../service/state/clusterFolder.ts";
+import { PoolWords } from "../../../service/advice/accessArguments.ts";
+import { oneCluster, type ClusterArguments } from "../../../service/watch/namedClusters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
-import { WatchedCluster } from "../../input/watchedCluster.ts";
+import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { exitWith, problemText, streams, warn } from "../../terminal.ts";
 
 export interface StopOptions extends CheckPoolOptions {

@@ -17,16 +17,16 @@ import type { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
 import { isObserver } from "../../../view/members/role.ts";
 import { allIds, countStates, memberRow } from "../../../view/pool/poolView.ts";
 import { suspectedMerge, type Report } from "../../../view/report/report.ts";
-import { PoolWords } from "../../input/accessArguments.ts";
+import { PoolWords } from "../../../service/advice/accessArguments.ts";
 import { failureText, openCluster, readSessions } from "../../input/checkCluster.ts";
-import type { StateOptions } from "../../input/clusterFolder.ts";
-import type { LocalSession } from "../../input/localSession.ts";
-import { oneCluster, type ClusterArguments } from "../../input/namedClusters.ts";
+import type { StateOptions } from "../../../service/state/clusterFolder.ts";
+import type { LocalSession } from "../../../service/watch/localSession.ts";
+import { oneCluster, type ClusterArguments } from "../../../service/watch/namedClusters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { exitWith, streams, warn, type CommandProblem } from "../../terminal.ts";
 import { draftOf, type Draft } from "./draft.ts";
-import { findSpares, type FoundSpares } from "./findSpares.ts";
+import { findSpares, type FoundSpares } from "./findFallbacks.ts";
 import { saveEntry } from "./saveEntry.ts";
 
 export interface ConnectOptions extends PoolAccess, StateOptions {

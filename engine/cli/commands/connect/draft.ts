@@ -15,7 +15,7 @@ import { namedRoute } from "../../../io/network/namedRoute.ts";
 import { openTunnel } from "../../../io/network/transport/openTunnel.ts";
 import type { PoolView } from "../../../view/pool/poolView.ts";
 import type { AttachRequest, HttpLogin } from "../../../view/requests/poolProtocol.ts";
-import type { LocalSession } from "../../input/localSession.ts";
+import type { LocalSession } from "../../../service/watch/localSession.ts";
 
 export interface Draft {
   /** Without addresses and ranges. */

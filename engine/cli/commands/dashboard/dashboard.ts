@@ -10,16 +10,20 @@ import { usualStateFolder } from "../../../io/files/stateFolder.ts";
 import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
 import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
 import { runningAgents } from "../../../view/testCluster/testCluster.ts";
-import { RETRY_MS } from "../../input/localSession.ts";
-import { namedClusters, type NamedCluster } from "../../input/namedClusters.ts";
+import { RETRY_MS } from "../../../service/watch/localSession.ts";
+import { namedClusters, type NamedCluster } from "../../../service/watch/namedClusters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { exitWith, streams, warn, type CommandProblem } from "../../terminal.ts";
-import { sendTestAlarm } from "../observe/alarmReceiver.ts";
+import { sendTestAlarm } from "../../../service/alerts/receivers.ts";
 import { openReceivers, wrongReceivers, type Receivers } from "../observe/receivers.ts";
-import { Login } from "./login.ts";
-import { OpenPages } from "./openPages.ts";
-import { parsePageAddress, type AddressOptions, type PageAddress } from "./pageAddress.ts";
-import { servePages } from "./pageServer.ts";
+import { Login } from "../../../service/http/login.ts";
+import { OpenPages } from "../../../service/http/openPages.ts";
+import {
+  parsePageAddress,
+  type AddressOptions,
+  type PageAddress,
+} from "../../../service/http/pageAddress.ts";
+import { servePages } from "../../../service/http/pageServer.ts";
 import { ServedCluster, type ClusterOptions } from "./servedCluster.ts";
 
 export interface DashboardOptions extends ClusterOptions, AddressOptions {

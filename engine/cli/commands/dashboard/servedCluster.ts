@@ -9,16 +9,20 @@ import {
   type ClusterAccess,
 } from "../../../io/network/access/clusterAccess.ts";
 import type { NameComparison } from "../../../observe/cluster/nameComparison.ts";
-import { ClusterFolder } from "../../input/clusterFolder.ts";
-import { RETRY_MS, type Attacher } from "../../input/localSession.ts";
-import { oneCluster, type ClusterArguments, type NamedCluster } from "../../input/namedClusters.ts";
-import { otherDatacenters } from "../../input/otherDatacenters.ts";
-import { WatchedCluster } from "../../input/watchedCluster.ts";
+import { ClusterFolder } from "../../../service/state/clusterFolder.ts";
+import { RETRY_MS, type Attacher } from "../../../service/watch/localSession.ts";
+import {
+  oneCluster,
+  type ClusterArguments,
+  type NamedCluster,
+} from "../../../service/watch/namedClusters.ts";
+import { otherDatacenters } from "../../../service/watch/otherDatacenters.ts";
+import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { warn, type CommandProblem } from "../../terminal.ts";
 import { ObserveRun, type ObserveOptions } from "../observe/observation.ts";
 import type { Receivers } from "../observe/receivers.ts";
-import { requestedPools, type RequestedPool } from "../observe/requestedPools.ts";
-import { incidentLink, type PageAddress } from "./pageAddress.ts";
+import { requestedPools, type RequestedPool } from "../../../service/watch/requestedPools.ts";
+import { incidentLink, type PageAddress } from "../../../service/http/pageAddress.ts";
 
 export type ClusterOptions = Omit<ObserveOptions, "format">;
 type LinkedReceivers = Receivers & Pick<PageAddress, "publicUrl">;

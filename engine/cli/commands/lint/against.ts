@@ -7,9 +7,9 @@ import { createSession, type SessionOptions } from "../../../lint/session.ts";
 import { attachGuest } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/access/clusterAccess.ts";
 import { problemText } from "../../terminal.ts";
-import { oneCluster } from "../../input/namedClusters.ts";
+import { oneCluster } from "../../../service/watch/namedClusters.ts";
 import { refusalOfApi } from "../../input/poolArguments.ts";
-import { attachOrSpare } from "../../input/spares.ts";
+import { attachOrSpare } from "../../../service/watch/failover.ts";
 import { apiOf } from "../../../io/network/access/apiAccess.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 

@@ -37,7 +37,7 @@ export function addCommand(program: Command): void {
     .addOption(planeOption("which gossip pool uses these addresses"))
     .addOption(clustersFileOption())
     .action(async (addresses: string[], options: McpAccess) => {
-      const { namedClusters } = await import("../../input/namedClusters.ts");
+      const { namedClusters } = await import("../../../service/watch/namedClusters.ts");
       const named = await namedClusters(addresses, options);
       const wrong = named.ok ? named.value.map(({ given }) => given).find((given) => !given.ok) : named;
       if (wrong !== undefined) {

@@ -5,7 +5,7 @@ import { ClusterRecorder, type Follow } from "../../../observe/recording/cluster
 import type { RecordedUpdate } from "../../../observe/recording/updateSink.ts";
 import { RECORDING_LENGTH_MAX } from "../../../observe/recording/writer.ts";
 import type { PoolView } from "../../../view/pool/poolView.ts";
-import type { LocalSession } from "../../input/localSession.ts";
+import type { LocalSession } from "../../../service/watch/localSession.ts";
 import { warn } from "../../terminal.ts";
 import type { ClusterReports } from "./clusterReports.ts";
 

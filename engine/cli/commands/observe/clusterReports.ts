@@ -7,7 +7,7 @@ import { separation } from "../../poolOutput.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";
-import { ANSWER_WORDS } from "../../../observe/monitor/answer.ts";
+import { ANSWER_WORDS } from "../../../observe/monitor/decision.ts";
 import type { MonitoredCluster } from "../../../observe/monitor/monitor.ts";
 import { twoHalves } from "../../../observe/cluster/twoHalves.ts";
 import { asOnePool } from "../../../view/separation/declaredPools.ts";
@@ -17,9 +17,9 @@ import type { Report } from "../../../view/report/report.ts";
 import type { PoolView } from "../../../view/pool/poolView.ts";
 import { showSamePool } from "../../../view/cluster/sameCluster.ts";
 import type { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
-import type { PoolWords } from "../../input/accessArguments.ts";
-import type { LocalSession } from "../../input/localSession.ts";
-import type { WatchedCluster } from "../../input/watchedCluster.ts";
+import type { PoolWords } from "../../../service/advice/accessArguments.ts";
+import type { LocalSession } from "../../../service/watch/localSession.ts";
+import type { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 
 export interface ReportedCluster {
   readonly whole: WholeCluster;

@@ -3,12 +3,12 @@ import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { apiFlagsOf, apiOf, type RepeatedApis } from "../../../io/network/access/apiAccess.ts";
 import type { AgentLocation } from "../../../io/network/access/clusterAccess.ts";
-import { namedClusters, type ClusterArguments } from "../../input/namedClusters.ts";
+import { namedClusters, type ClusterArguments } from "../../../service/watch/namedClusters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import type { CommandProblem } from "../../terminal.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
 import type { ObserveOptions } from "./observation.ts";
-import { requestedPools, type RequestedPool } from "./requestedPools.ts";
+import { requestedPools, type RequestedPool } from "../../../service/watch/requestedPools.ts";
 
 /** The options as they are typed, for all pools. */
 export interface GivenOptions extends Omit<ObserveOptions, "http" | "rpc" | "kube">, RepeatedApis {

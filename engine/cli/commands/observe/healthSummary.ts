@@ -6,7 +6,7 @@ import { endSentence } from "../../../incidents/words.ts";
 import { clockText, durationText } from "../../../view/text/formatting.ts";
 import { isRingView } from "../../../view/members/ringRoles.ts";
 import { stateOf, type PoolView } from "../../../view/pool/poolView.ts";
-import type { PoolWords } from "../../input/accessArguments.ts";
+import type { PoolWords } from "../../../service/advice/accessArguments.ts";
 import type { Report } from "../../../view/report/report.ts";
 import { problemBlocks, stepBlocks } from "../../../view/report/reportDocument.ts";
 

@@ -4,16 +4,16 @@ import type { Incident } from "../../../incidents/incident.ts";
 import type { ClusterEvent, MonitoredCluster } from "../../../observe/monitor/monitor.ts";
 import { mergesIn } from "../../../view/report/report.ts";
 import { acceptWords } from "../../../view/text/commandWords.ts";
-import type { LocalSession } from "../../input/localSession.ts";
-import type { WatchedCluster } from "../../input/watchedCluster.ts";
+import type { LocalSession } from "../../../service/watch/localSession.ts";
+import type { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { setCommandWords, warn } from "../../terminal.ts";
-import { acceptanceAlarm, type AcceptanceNotice } from "./alarmFormats.ts";
-import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
-import { ClusterIdentity } from "./clusterIdentity.ts";
+import { acceptanceAlarm, type AcceptanceNotice } from "../../../service/alerts/formats.ts";
+import type { AlarmReceiver, WebhookOptions } from "../../../service/alerts/receivers.ts";
+import { ClusterIdentity } from "../../../service/alerts/clusterLabel.ts";
 import type { ClusterReports } from "./clusterReports.ts";
 import type { IncidentEnd, Watched } from "./healthSummary.ts";
 import { printIncident, type PoolPrintOptions } from "./poolPrinter.ts";
-import { Webhooks } from "./webhooks.ts";
+import { Webhooks } from "../../../service/alerts/dispatcher.ts";
 
 const LOOK_MS = 1_000;
 /** Of a long watch, the summary has the latest incidents. */

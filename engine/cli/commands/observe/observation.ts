@@ -10,10 +10,10 @@ import type { Condition } from "../../../view/report/background.ts";
 import { wanAddressesOf } from "../../../view/cluster/linkedPools.ts";
 import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/verdicts.ts";
 import { showSamePool } from "../../../view/cluster/sameCluster.ts";
-import { PoolWords } from "../../input/accessArguments.ts";
-import type { StateOptions } from "../../input/clusterFolder.ts";
-import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";
-import type { WatchedCluster } from "../../input/watchedCluster.ts";
+import { PoolWords } from "../../../service/advice/accessArguments.ts";
+import type { StateOptions } from "../../../service/state/clusterFolder.ts";
+import { RETRY_MS, type LocalSession } from "../../../service/watch/localSession.ts";
+import type { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { problemText, warn } from "../../terminal.ts";
 import { recordCluster, recordingPath, type ClusterRecording } from "./clusterRecording.ts";
 import { ClusterReports } from "./clusterReports.ts";
@@ -28,7 +28,7 @@ import {
 } from "./poolPrinter.ts";
 import { IncidentOutputs, nameInAdvice } from "./incidentOutputs.ts";
 import type { ReceiverOptions, Receivers } from "./receivers.ts";
-import type { RequestedPool } from "./requestedPools.ts";
+import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
 
 export interface ObserveOptions extends PoolAccess, StateOptions, ReceiverOptions, PoolPrintOptions {
   readonly attach?: "shadow" | "member";

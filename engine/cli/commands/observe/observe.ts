@@ -8,18 +8,18 @@ import {
   type ClusterAccess,
 } from "../../../io/network/access/clusterAccess.ts";
 import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
-import { ClusterFolder } from "../../input/clusterFolder.ts";
-import { hasOpenRunbook } from "../../input/openRunbook.ts";
-import { otherDatacenters } from "../../input/otherDatacenters.ts";
+import { ClusterFolder } from "../../../service/state/clusterFolder.ts";
+import { hasOpenRunbook } from "../../../service/advice/openRunbook.ts";
+import { otherDatacenters } from "../../../service/watch/otherDatacenters.ts";
 import { whileReading } from "../../input/waiting.ts";
-import { WatchedCluster } from "../../input/watchedCluster.ts";
+import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { exitWith, streams, warn } from "../../terminal.ts";
-import { sendTestAlarm } from "./alarmReceiver.ts";
+import { sendTestAlarm } from "../../../service/alerts/receivers.ts";
 import { givenClusters, type GivenCluster, type GivenOptions } from "./givenClusters.ts";
 import { joinPool } from "./joining.ts";
 import { ObserveRun, worstObserveCode, type ObserveOptions } from "./observation.ts";
 import { openReceivers, wrongReceivers, type Receivers } from "./receivers.ts";
-import type { RequestedPool } from "./requestedPools.ts";
+import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
 
 /**
  * Returns 0 if all pools were read, 1 if not, 2 for wrong use, and with `--once` the codes of `toObserveCode`. Without

@@ -24,7 +24,7 @@ import { isRingView } from "../../../view/members/ringRoles.ts";
 import { isLastElected } from "../../../view/members/role.ts";
 import { isLeaderRead, leaderSentences } from "../../../view/pool/raft.ts";
 import { memberName, type FindingRow, type PoolView } from "../../../view/pool/poolView.ts";
-import type { PoolWords } from "../../input/accessArguments.ts";
+import type { PoolWords } from "../../../service/advice/accessArguments.ts";
 import {
   censusPart,
   clusterJson,

@@ -1,7 +1,7 @@
 /** The options for webhooks and metrics, which `observe` and `dashboard` share. */
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { repeatable } from "../../options.ts";
-import { ALARM_FORMATS } from "./alarmFormats.ts";
+import { ALARM_FORMATS } from "../../../service/alerts/formats.ts";
 
 /** `alarmOn` describes `--alarm-on`. */
 export function receiverOptions(command: Command, alarmOn: string): Command {

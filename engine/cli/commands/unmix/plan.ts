@@ -13,7 +13,7 @@ import { kindTitle } from "../../../remediate/runbook/screens/runbookText.ts";
 import { actionKey } from "../../../remediate/runbook/state/step.ts";
 import { runbookOf } from "../../../remediate/runbook/steps/index.ts";
 import { openingText } from "../../../remediate/runbook/screens/stepText.ts";
-import { withoutSpares } from "../../input/namedClusters.ts";
+import { withoutSpares } from "../../../service/watch/namedClusters.ts";
 import { readCase, sourcesOf, withNamedSource, type CaseSourceOptions } from "../../input/rosterSource.ts";
 import { exitWith, terminalOf, warn } from "../../terminal.ts";
 import { rememberAccess, typedAccess, withKubeContext } from "./access.ts";

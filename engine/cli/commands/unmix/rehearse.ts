@@ -23,7 +23,7 @@ import { ruleSetOf } from "../../../remediate/runbook/commands/ruleSet.ts";
 import type { Plane } from "../../../view/pool/poolView.ts";
 import { prepareReading } from "../lint/prepareRun.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
-import { oneCluster, withoutSpares } from "../../input/namedClusters.ts";
+import { oneCluster, withoutSpares } from "../../../service/watch/namedClusters.ts";
 import { readCase } from "../../input/rosterSource.ts";
 import { exitWith, warn, type CommandProblem } from "../../terminal.ts";
 

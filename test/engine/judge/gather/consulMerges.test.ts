@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { continueStory, startStory } from "../../../../engine/incidents/story.ts";
+import { continueStory, startStory } from "../../../../engine/incidents/journal.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
-import { statementsFor } from "../../../../engine/observe/monitor/answer.ts";
+import { statementsFor } from "../../../../engine/observe/monitor/decision.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { knownMergesIn, type Report } from "../../../../engine/view/report/report.ts";
 import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";

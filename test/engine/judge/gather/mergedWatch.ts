@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { textOf } from "../../../../engine/base/message.ts";
 import { endedByUser, withRunbooks, type RunbookMerge } from "../../../../engine/incidents/merges.ts";
-import { continueStory, startStory, type Story } from "../../../../engine/incidents/story.ts";
+import { continueStory, startStory, type Story } from "../../../../engine/incidents/journal.ts";
 import { backgroundOf } from "../../../../engine/incidents/track.ts";
 import { incidentSentence } from "../../../../engine/incidents/words.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { WatchedCluster } from "../../../../engine/cli/input/watchedCluster.ts";
+import { WatchedCluster } from "../../../../engine/service/watch/watchedCluster.ts";
 import { parseClusterAccess } from "../../../../engine/io/network/access/clusterAccess.ts";
 import { okToStop } from "../../../../engine/observe/check/okToStop.ts";
 import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";

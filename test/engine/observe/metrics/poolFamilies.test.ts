@@ -1,6 +1,6 @@
 import { get } from "node:http";
 import { describe, expect, it } from "vitest";
-import { parseMetricsAddress, PoolMetrics } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
+import { parseMetricsAddress, PoolMetrics } from "../../../../engine/service/alerts/poolMetrics.ts";
 import { serveMetrics } from "../../../../engine/io/network/http/metricsServer.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { CONTENT_TYPES, expositionText } from "../../../../engine/observe/metrics/exposition.ts";

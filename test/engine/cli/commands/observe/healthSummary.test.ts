@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../../../engine/base/terminal.ts";
 import { summaryDocument } from "../../../../../engine/cli/commands/observe/healthSummary.ts";
-import { PoolWords } from "../../../../../engine/cli/input/accessArguments.ts";
+import { PoolWords } from "../../../../../engine/service/advice/accessArguments.ts";
 import type { PoolView } from "../../../../../engine/view/pool/poolView.ts";
 import { barSummary } from "../../../../../extension/status/statusSummary.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";

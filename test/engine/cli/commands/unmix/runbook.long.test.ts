@@ -21,8 +21,8 @@ import {
   clustersFolder,
   keptCluster,
   type ClusterIndex,
-} from "../../../../../engine/cli/input/keptClusters.ts";
-import { startStory } from "../../../../../engine/incidents/story.ts";
+} from "../../../../../engine/service/state/folderIndex.ts";
+import { startStory } from "../../../../../engine/incidents/journal.ts";
 import { FolderStore } from "../../../../../engine/io/files/stateFolder.ts";
 import type { StoredParts } from "../../../../../engine/observe/monitor/store.ts";
 import { PRIVATE_MODE } from "../../../../support/system.ts";

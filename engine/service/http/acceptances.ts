@@ -1,0 +1,79 @@
+/** What a browser may accept: a problem that the report offers for that, with a reason, and for a limited time. */
+import { mkdir } from "node:fs/promises";
+import path from "node:path";
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { hideSecrets } from "../../base/hideSecrets.ts";
+import { t } from "../../base/message.ts";
+import { withLock } from "../../io/files/fileLock.ts";
+import { FolderStore } from "../../io/files/stateFolder.ts";
+import { wordOf, type Answer } from "../../observe/monitor/decision.ts";
+import { Answers } from "../../observe/monitor/decisions.ts";
+import type { StoredParts } from "../../observe/monitor/store.ts";
+import { conditionText } from "../../view/report/background.ts";
+import { ACCEPTED_MS_MAX, type Params } from "../../../webview/protocol.ts";
+import type { WatchedCluster } from "../watch/watchedCluster.ts";
+import { warn } from "../../cli/terminal.ts";
+import type { ClusterOnPage } from "./clusterOnPage.ts";
+
+/** Throws what the page is to show. */
+export async function acceptInBrowser(
+  { watch: { cluster, run }, judged: { main, report } }: ClusterOnPage,
+  { conditions, isAccepted, why: typed = "", forMs = 0 }: Params<"accept">,
+): Promise<void> {
+  const isNamed = (answer: Answer): boolean =>
+    answer.kind === "condition" && conditions.includes(wordOf(answer));
+  if (!isAccepted) {
+    const held = cluster.monitor.memory.answers.holding(Date.now()).filter(isNamed);
+    if (held.length === 0) return;
+    await changeAnswers(cluster, (answers) => answers.remove(isNamed));
+    // Those of `--accept` are in no file.
+    cluster.monitor.memory.answers.remove(isNamed);
+    return run.incidents?.announce(main, { conditions: held.map(wordOf) });
+  }
+
+  const why = escapeControlChars(hideSecrets(typed.trim()));
+  if (why === "") throw new Error(t`Give a reason.`);
+  if (forMs <= 0 || forMs > ACCEPTED_MS_MAX) throw new Error(t`A browser accepts for at most seven days.`);
+
+  const offered = [...report.problems, ...report.notes, ...report.explained].flatMap(
+    ({ toAccept = [] }) => toAccept,
+  );
+  const chosen = conditions.flatMap((text) => offered.find((each) => conditionText(each) === text) ?? []);
+  if (chosen.length === 0 || chosen.length < conditions.length)
+    throw new Error(t`Nothing was accepted, because this problem has changed or is over.`);
+
+  const atMs = Date.now();
+  const untilMs = atMs + forMs;
+  const clusterId = cluster.monitor.memory.clusters.knownAt([
+    main.pool.id,
+    ...cluster.waysOf(main.pool.id),
+  ])?.id;
+  const about = {
+    kind: "condition",
+    by: "a browser",
+    why,
+    atMs,
+    untilMs,
+    ...(clusterId && { clusterId }),
+  } as const;
+  await changeAnswers(cluster, (answers, isKept) => {
+    for (const condition of chosen) answers.add({ ...about, condition }, isKept);
+  });
+  run.incidents?.announce(main, { conditions, why, untilMs });
+}
+
+/** Writes as `lanekeeper accept` does. Where nothing can be kept, the change lasts for this run. */
+async function changeAnswers(
+  { state, monitor }: WatchedCluster,
+  change: (answers: Answers, isKept: boolean) => void,
+): Promise<void> {
+  if (state?.acceptCommand !== undefined) {
+    const { folder } = state.store;
+    // In its first second, a watcher has written nothing yet. If this fails, so does the lock.
+    await mkdir(folder, { recursive: true, mode: 0o700 }).catch(() => undefined);
+    const store = new FolderStore<StoredParts>(folder, { mayWrite: () => true, warn });
+    const locked = await withLock(path.join(folder, "answers.lock"), () => change(new Answers(store), true));
+    if (locked.ok && store.failure === undefined) return;
+  }
+  change(monitor.memory.answers, false);
+}

@@ -1,0 +1,90 @@
+/** The pages that are open in browsers. Each asks for its updates once a second. Nothing is made for a page that doesn't. */
+import { t } from "../../base/message.ts";
+import { worstFirst, type ClusterRow } from "../../incidents/clusterRows.ts";
+import type { PageName } from "../../../webview/browser/contract.ts";
+import { answerRequest, encodePush } from "../../../webview/channel.ts";
+import type { FromExtension, PostedPush, Push } from "../../../webview/protocol.ts";
+import { ClusterFeed } from "./clusterFeed.ts";
+import { HealthChecks } from "./healthChecks.ts";
+import { pageHandlers } from "./pageHandlers.ts";
+import type { Pages } from "./pageServer.ts";
+import type { ServedCluster } from "../../cli/commands/dashboard/servedCluster.ts";
+import { ClusterOnPage, waitingRow } from "./clusterOnPage.ts";
+
+/** Within this time, all pages share what is made of a cluster. */
+const SHARED_MS = 900;
+/** A page that is forgotten loses nothing: it gets everything from the start. A hidden one asks once a minute. */
+const FORGOTTEN_MS = 150_000;
+const PAGES_MAX = 200;
+
+export class OpenPages implements Pages {
+  /** The one that has asked last is last. */
+  private readonly feeds = new Map<string, { readonly feed: ClusterFeed; readonly askedAtMs: number }>();
+  private readonly shown = new Map<ServedCluster, ClusterOnPage>();
+  private readonly checks: HealthChecks;
+  private rows = { atMs: -Infinity, all: [] as ClusterRow[] };
+
+  constructor(
+    private readonly served: readonly ServedCluster[],
+    stopped: Promise<void>,
+  ) {
+    this.checks = new HealthChecks(stopped);
+  }
+
+  get clusters(): string[] {
+    return this.served.map(({ name }) => name);
+  }
+
+  updates(name: PageName): PostedPush[] {
+    const rows: Push = { kind: "clusters", rows: this.currentRows(), atMs: Date.now() };
+    if (name.cluster === undefined) return [rows];
+
+    const shown = this.shownOf(name);
+    if (shown === undefined) return [rows, { kind: "waiting", waitsFor: t`an answer of ${name.cluster}` }];
+    return [rows, ...this.feedOf(name).next(shown)].map(encodePush);
+  }
+
+  answer(name: PageName, message: unknown): Promise<FromExtension> {
+    const shown = this.shownOf(name);
+    return answerRequest(shown ? pageHandlers(shown, this.feedOf(name), this.checks) : {}, message);
+  }
+
+  private currentRows(): ClusterRow[] {
+    if (!isFresh(this.rows)) {
+      const rows = this.served.map(
+        ({ name }) => this.shownOf({ cluster: name })?.row(name) ?? waitingRow(name),
+      );
+      this.rows = { atMs: Date.now(), all: worstFirst(rows) };
+    }
+    return this.rows.all;
+  }
+
+  private shownOf({ cluster }: Pick<PageName, "cluster">): ClusterOnPage | undefined {
+    const served = this.served.find(({ name }) => name === cluster);
+    if (served?.watch === undefined) return undefined;
+
+    const known = this.shown.get(served);
+    const shown = known?.watch === served.watch && isFresh(known) ? known : new ClusterOnPage(served.watch);
+    this.shown.set(served, shown);
+    return shown;
+  }
+
+  private feedOf({ page, cluster }: PageName): ClusterFeed {
+    const { feeds } = this;
+    const key = `${page} ${cluster}`;
+    const feed = feeds.get(key)?.feed ?? new ClusterFeed();
+    feeds.delete(key);
+    feeds.set(key, { feed, askedAtMs: Date.now() });
+
+    for (const [oldest, { askedAtMs }] of feeds) {
+      if (feeds.size <= PAGES_MAX && Date.now() - askedAtMs < FORGOTTEN_MS) break;
+      feeds.delete(oldest);
+    }
+    return feed;
+  }
+}
+
+/** The clock may have been set back. */
+function isFresh({ atMs }: { readonly atMs: number }): boolean {
+  return Math.abs(Date.now() - atMs) < SHARED_MS;
+}

@@ -1,0 +1,82 @@
+/** Answers the requests of a page in a browser. None changes a cluster. The page has no button for any other request. */
+import { t } from "../../base/message.ts";
+import { ok } from "../../base/result.ts";
+import { addressTowards } from "../../io/network/transport/addresses.ts";
+import type { PoolSource } from "../../observe/client/poolSource.ts";
+import { portsSheet } from "../../remediate/firewall/allow/liveSheet.ts";
+import { CAREFUL } from "../../remediate/firewall/buildPolicy.ts";
+import { FIREWALL_FORMATS, firewallFormatOf } from "../../remediate/firewall/formats/index.ts";
+import { previewRules, requestedSides } from "../../remediate/firewall/rulesView.ts";
+import { membersSheet } from "../../remediate/forceLeave/leaveSheets.ts";
+import { NO_KEYRING } from "../../view/requests/keyring.ts";
+import { ALLOW_FORMATS } from "../../view/separation/commandSheet.ts";
+import type { Handlers } from "../../../webview/protocol.ts";
+import { hasOpenRunbook } from "../advice/openRunbook.ts";
+import type { ReadCluster } from "../../cli/input/readCluster.ts";
+import { acceptInBrowser } from "./acceptances.ts";
+import type { ClusterFeed, LastFormats } from "./clusterFeed.ts";
+import type { HealthChecks } from "./healthChecks.ts";
+import type { ClusterOnPage } from "./clusterOnPage.ts";
+
+export function pageHandlers(
+  shown: ClusterOnPage,
+  feed: ClusterFeed,
+  checks: HealthChecks,
+): Partial<Handlers> {
+  const { watch, judged } = shown;
+  const { main, parts, whole, report } = judged;
+  /** Of the addresses that the user gave, the first that can answer a question does. */
+  const readerOf = (question: keyof PoolSource) =>
+    [main, ...watch.cluster.named].find(({ reader }) => reader && question in reader)?.reader;
+
+  return {
+    history: () => {
+      const read = watch.cluster.state?.historyToShow() ?? ok(null);
+      return read.ok ? Promise.resolve(read.value) : refuse(read.error);
+    },
+    agentMetrics: () =>
+      readerOf("agentMetrics")?.agentMetrics?.() ??
+      Promise.resolve({ kind: "unknown", reason: t`No agent's API is read for this pool.` }),
+    keyring: () => readerOf("keyring")?.keyring?.() ?? Promise.resolve(NO_KEYRING),
+    wireMessages: (request) =>
+      Promise.resolve(
+        readerOf("wireMessages")?.wireMessages?.(request) ?? {
+          kind: "unknown",
+          reason: t`No packets of this pool pass through here.`,
+        },
+      ),
+    accept: (params) => acceptInBrowser(shown, params),
+    poolCommand: ({ command, pool }) => {
+      if (command !== "checkHealth") return refuse(t`This needs VS Code or the command line.`);
+      return Promise.resolve(
+        checks.start(watch, parts.find(({ view }) => view?.info.id === pool) ?? main, feed),
+      );
+    },
+    closeResult: () => Promise.resolve(feed.closeResult()),
+    ...(whole && sheetHandlers({ whole, report }, feed.lastFormats)),
+  };
+}
+
+/** These only make commands and rules for the user to copy. */
+export function sheetHandlers({ whole, report }: ReadCluster, last: LastFormats): Partial<Handlers> {
+  return {
+    cleanUpCommands: ({ members }) => Promise.resolve(membersSheet(whole, report, members)),
+    allowRules: async (asked) => {
+      if (await hasOpenRunbook())
+        return refuse(t`./unmix has an open runbook. Finish it before you open ports.`);
+      last.allow = asked.format ?? last.allow ?? ALLOW_FORMATS[0];
+      return portsSheet({ whole, report, addressTowards }, { ...asked, format: last.allow });
+    },
+    previewRules: (asked) => {
+      const view = whole.completed(whole.own);
+      last.block = asked.format ?? last.block ?? "";
+      const format = firewallFormatOf(last.block) ?? FIREWALL_FORMATS[0];
+      const choices = { scope: "gossip" as const, ...asked, format };
+      return Promise.resolve(previewRules(view, requestedSides(view, asked), choices, CAREFUL).preview);
+    },
+  };
+}
+
+function refuse(why: string): Promise<never> {
+  return Promise.reject(new Error(why));
+}

@@ -1,0 +1,177 @@
+/**
+ * The dashboard's HTTP server; `webview/browser/contract.ts` has its routes. A GET gets only the page's code, which is the
+ * same for all users. All else needs the pass in a header. There is no cookie, because browsers send those to every port
+ * of a host.
+ */
+import { readFile } from "node:fs/promises";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import * as v from "valibot";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { VERSION } from "../../base/version.ts";
+import { closeServer, listen } from "../../io/network/transport/listen.ts";
+import {
+  LOG_IN_FIRST,
+  PASS_HEADER,
+  proofFor,
+  type PageName,
+  type Welcome,
+} from "../../../webview/browser/contract.ts";
+import { warnOnce } from "../state/folderIndex.ts";
+import { BROWSER_PAGE, PAGE_HEADERS } from "./browserPage.ts";
+import type { Login } from "./login.ts";
+import { isOwnHost, isOwnOrigin, type PageAddress } from "./pageAddress.ts";
+
+/** Files that the page loads; they are next to this bundle. */
+const ASSETS = new Map([
+  ["browser.js", "text/javascript"],
+  ["browser.css", "text/css"],
+  ["dashboard.js", "text/javascript"],
+  ["dashboard.css", "text/css"],
+]);
+/** The longest requests are lists of members. */
+const REQUEST_LENGTH_MAX = 2_000_000;
+const REQUEST_MS_MAX = 30_000;
+/** Leaves descriptors for the clusters and the webhooks. */
+const CONNECTIONS_MAX = 500;
+
+const shortText = v.pipe(v.string(), v.maxLength(400));
+const requestBody = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    nonce: v.optional(shortText, ""),
+    page: v.optional(shortText, ""),
+    cluster: v.optional(shortText),
+    message: v.optional(v.unknown()),
+  }),
+);
+
+/** What only a browser that has logged in gets. */
+export interface Pages {
+  readonly clusters: readonly string[];
+  updates(name: PageName): unknown;
+  answer(name: PageName, message: unknown): Promise<unknown>;
+}
+
+export interface PageServer {
+  readonly port: number;
+  end(): Promise<void>;
+}
+
+interface Reply {
+  readonly status: number;
+  readonly body: string | Buffer;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+export async function servePages(
+  address: PageAddress,
+  login: Login,
+  pages: Pages,
+): Promise<Result<PageServer, string>> {
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const { status, body, headers } = await replyTo(request, address, login, pages);
+    response.writeHead(status, { ...PAGE_HEADERS, ...headers, "content-length": Buffer.byteLength(body) });
+    response.end(body);
+  };
+  const server = createServer(
+    { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX },
+    (request, response) =>
+      void respond(request, response).catch((error: unknown) => {
+        if (request.errored === null) warnOnce(`a page got no answer: ${String(error)}`);
+        response.destroy();
+      }),
+  );
+  server.maxConnections = CONNECTIONS_MAX;
+
+  const { host, port, mayMove } = address;
+  let bound = await listen(server, { host, port });
+  if (!bound.ok && mayMove) bound = await listen(server, { host, port: 0 });
+  if (!bound.ok) return fail(`cannot serve at ${host}:${port}: ${bound.error.message}`);
+  return ok({ port: bound.value, end: () => closeServer(server) });
+}
+
+async function replyTo(
+  request: IncomingMessage,
+  address: PageAddress,
+  login: Login,
+  pages: Pages,
+): Promise<Reply> {
+  const { headers, method, socket, url = "" } = request;
+  const { host = "", origin } = headers;
+  if (!isOwnHost(address, host, socket.localAddress ?? ""))
+    return text(
+      403,
+      "Lanekeeper isn't served under this host name. To admit it, start it with --public-url.",
+    );
+  if (origin !== undefined && !isOwnOrigin(address, origin, host))
+    return text(
+      403,
+      "Lanekeeper refuses requests of other sites. Behind a proxy, give this page's address to --public-url.",
+    );
+
+  // A proxy may pass the public path on, or cut it off.
+  const [path = ""] = url.split("?");
+  const prefix = address.publicUrl?.pathname ?? "/";
+  if (`${path}/` === prefix && method === "GET")
+    return { status: 302, body: "", headers: { location: `${prefix}${url.slice(path.length)}` } };
+  const route = path.startsWith(prefix) ? path.slice(prefix.length) : path.replace(/^\/+/, "");
+
+  if (method === "GET" || method === "HEAD") return publicReply(route, login);
+  if (method !== "POST" || !login.admits(String(headers[PASS_HEADER]))) return text(403, LOG_IN_FIRST);
+  return privateReply(route, request, login, pages);
+}
+
+async function publicReply(route: string, { challenge }: Login): Promise<Reply> {
+  if (route === "") return content("text/html; charset=utf-8", BROWSER_PAGE);
+  if (route === "challenge") return json(challenge);
+
+  const type = ASSETS.get(route);
+  if (type === undefined)
+    return text(404, "This page doesn't exist. Behind a proxy, give its path to --public-url.");
+  return content(type, await readFile(new URL(`./webview/${route}`, import.meta.url)));
+}
+
+async function privateReply(
+  route: string,
+  request: IncomingMessage,
+  login: Login,
+  pages: Pages,
+): Promise<Reply> {
+  let body = "";
+  for await (const chunk of request.setEncoding("utf8")) {
+    body += String(chunk);
+    if (body.length > REQUEST_LENGTH_MAX) return text(413, "This message is too long.");
+  }
+  const parsed = v.safeParse(requestBody, body);
+  if (!parsed.success) return text(400, "This isn't a message of the dashboard.");
+
+  const { nonce, message, ...name } = parsed.output;
+  if (route === "updates") return json(pages.updates(name));
+  if (route === "messages") return json(await pages.answer(name, message));
+  if (route !== "login") return text(404, "This page doesn't exist.");
+
+  const proof = proofFor(login.secret(), nonce);
+  return json({ proof, version: VERSION, clusters: pages.clusters } satisfies Welcome);
+}
+
+function content(type: string, body: string | Buffer, status = 200): Reply {
+  return { status, body, headers: { "content-type": type } };
+}
+
+function text(status: number, why: string): Reply {
+  return content("text/plain; charset=utf-8", `${why}\n`, status);
+}
+
+function json(value: unknown): Reply {
+  return content("application/json", typedJson(value));
+}
+
+/** Writes typed arrays as `{"$typed":"Uint32Array","base64":"…"}`, for `webview/browser/typedJson.ts`. */
+export function typedJson(message: unknown): string {
+  return JSON.stringify(message, (_key, value: unknown) => {
+    if (!ArrayBuffer.isView(value)) return value;
+    const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+    return { $typed: value.constructor.name, base64: bytes.toString("base64") };
+  });
+}

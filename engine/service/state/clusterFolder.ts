@@ -1,0 +1,275 @@
+/** What one command remembers of its cluster. A watcher reads and writes the cluster's folder, and a single check only reads it. */
+import path from "node:path";
+import { listed, msg, t, type Message } from "../../base/message.ts";
+import { ok, type Result } from "../../base/result.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { HISTORY_MS, type ClusterHistory } from "../../incidents/history.ts";
+import { FolderStore } from "../../io/files/stateFolder.ts";
+import { WriterLock } from "../../io/files/writerLock.ts";
+import type { NamedAccess } from "../../io/network/access/clusterAccess.ts";
+import { wordOf } from "../../observe/monitor/decision.ts";
+import { holdingAmong } from "../../observe/monitor/decisions.ts";
+import type { StoredParts } from "../../observe/monitor/store.ts";
+import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
+import { isAnswering } from "../../view/members/poolFacts.ts";
+import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../view/pool/event.ts";
+import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
+import { acceptWords } from "../../view/text/commandWords.ts";
+import { durationText } from "../../view/text/formatting.ts";
+import { setCommandWords } from "../../cli/terminal.ts";
+import { HistoryFolder } from "./historyFolder.ts";
+import {
+  areKeptApart,
+  clustersFolder,
+  isDevAgent,
+  isLasting,
+  keptCluster,
+  keptForEntry,
+  memberPlacesOf,
+  placeOf,
+  placesOf,
+  removeExpired,
+  warnOnce,
+  type ClusterIndex,
+  type KeptCluster,
+  type KeptWay,
+} from "./folderIndex.ts";
+import type { LocalSession } from "../watch/localSession.ts";
+
+export interface StateOptions {
+  readonly stateDir?: string;
+  readonly clusterName?: string;
+  readonly clustersFile?: string;
+  readonly named?: NamedAccess;
+  readonly mcpPools?: readonly string[];
+}
+
+/** How often the time of the last reading is noted. */
+const INDEX_MS = 15_000;
+const WAYS_MAX = 50;
+
+export class ClusterFolder {
+  readonly store: FolderStore<StoredParts & { index: ClusterIndex }>;
+  /** Has each webhook's pages. Those have no single writer, since they belong to whoever has that webhook. */
+  readonly pages: FolderStore<Record<string, unknown>>;
+  private readonly history: HistoryFolder;
+  private readonly lock: WriterLock | undefined;
+  private readonly earlier: ClusterIndex | undefined;
+  /** False until an address has shown that it is worth remembering. */
+  private isKept: boolean;
+  /** For a single check: what it takes from a watcher's memory, and how old that is. */
+  readonly taken: Message | undefined;
+
+  /** Undefined for a test cluster, whose addresses are used again and again, and for a check of addresses that finds nothing. */
+  static open(
+    requests: readonly AttachRequest[],
+    role: "watcher" | "check",
+    options: StateOptions,
+  ): ClusterFolder | undefined {
+    if (requests.some(({ testCluster }) => testCluster)) return undefined;
+
+    const root = clustersFolder(options.stateDir);
+    if (role === "watcher") removeExpired(root);
+    const reach = role === "check" ? "anyMember" : "watched";
+    const kept =
+      options.named === undefined
+        ? keptCluster(root, options.clusterName, requests.map(placeOf), reach)
+        : keptForEntry(root, options.clusterName ?? options.named.name, requests.flatMap(placesOf), reach);
+    return role === "check" && (kept.index ?? options.named) === undefined
+      ? undefined
+      : new ClusterFolder(requests, role, options, kept);
+  }
+
+  private constructor(
+    private readonly requests: readonly AttachRequest[],
+    role: "watcher" | "check",
+    private readonly options: StateOptions,
+    { folder, index }: KeptCluster,
+  ) {
+    this.earlier = index;
+    this.isKept = (index ?? options.clusterName) !== undefined;
+    this.lock = role === "watcher" ? new WriterLock(folder) : undefined;
+    this.store = new FolderStore(folder, {
+      mayWrite: () => this.isWriter(),
+      warn: warnOnce,
+      shared: ["answers"],
+    });
+    this.pages = new FolderStore(folder, { mayWrite: () => this.isKept, warn: warnOnce });
+    this.history = new HistoryFolder(folder, this.store);
+    this.taken = role === "check" ? this.whatIsKept() : undefined;
+    this.adviseOnAnswers();
+  }
+
+  /** The ids under which earlier watchers knew this pool's cluster. A name takes them all along to a new address. */
+  waysOf(poolId: string): string[] {
+    const request = this.requests.find((each) => each.poolId === poolId);
+    if (request === undefined) return [];
+
+    const clusters = this.earlier?.ways ?? [];
+    const memberPlaces = this.isWatcher ? undefined : this.earlier?.memberPlaces;
+    const isAt = (each: AttachRequest) => (ways: readonly KeptWay[]) =>
+      ways.some((way) => isWayOf(way, each) || memberPlaces?.[way.poolId]?.includes(placeOf(each)));
+    const isMoved =
+      this.options.clusterName !== undefined && !this.requests.some((each) => clusters.some(isAt(each)));
+    return (isMoved ? clusters : clusters.filter(isAt(request))).flat().map((way) => way.poolId);
+  }
+
+  wereApart(...poolIds: [string, string]): boolean {
+    const [a, b] = poolIds.map((id) => this.requests.find(({ poolId }) => poolId === id));
+    return (
+      a !== undefined &&
+      b !== undefined &&
+      areKeptApart(clustersFolder(this.options.stateDir), placeOf(a), placeOf(b))
+    );
+  }
+
+  /** Notes through which addresses each cluster is read, and writes what is still unsaved. */
+  save(clusters: readonly (readonly LocalSession[])[]): void {
+    const sessions = clusters.flat();
+    const [first] = sessions;
+    const isWorthKeeping =
+      this.options.clusterName !== undefined || (first && this.placeToKeep(first)) !== undefined;
+    const wasKept = this.isKept;
+    this.isKept = isWorthKeeping && !sessions.some(({ view }) => view && isDevAgent(view));
+    if (this.isKept !== wasKept) this.adviseOnAnswers();
+
+    const before = this.store.read("index");
+    const isRead = sessions.some(({ view }) => view && isAnswering(view));
+    const ways = this.waysToKeep(clusters);
+    const isDue = isRead && Date.now() - (before?.readAtMs ?? 0) >= INDEX_MS;
+    if (isDue || JSON.stringify(ways) !== JSON.stringify(before?.ways)) {
+      const readAtMs = isRead ? Date.now() : (before?.readAtMs ?? Date.now());
+      const name = this.options.clusterName ?? this.earlier?.name;
+      this.store.write("index", { name, ways, memberPlaces: this.memberPlaces(sessions, ways), readAtMs });
+    }
+    this.flush();
+  }
+
+  /** Adds to the history, after the stories were stored. */
+  log(events: readonly PoolEvent[]): void {
+    if (this.isWriter()) this.history.add(events, Date.now());
+  }
+
+  /** For the Timeline. Null if nothing is kept of this cluster. */
+  historyToShow(): Result<ClusterHistory | null, string> {
+    return this.isKept ? this.history.read(HISTORY_MS, Date.now(), EVENTS_SHOWN_MAX) : ok(null);
+  }
+
+  end(): void {
+    this.lock?.release();
+  }
+
+  get isWatcher(): boolean {
+    return this.lock !== undefined;
+  }
+
+  /** The command that gives an answer about this cluster, without the answer. Undefined if nothing is kept of it. */
+  get acceptCommand(): string | undefined {
+    const { clusterName = this.earlier?.name, stateDir, clustersFile } = this.options;
+    const [first] = this.requests;
+    if (!this.isKept || first === undefined) return undefined;
+
+    const folder = stateDir === undefined ? [] : ["--state-dir", path.resolve(stateDir)];
+    // Until a watcher has kept the name, only its file knows it.
+    const isUnknown = clustersFile !== undefined && this.earlier === undefined && !this.isWatcher;
+    const file = isUnknown ? ["--clusters-file", path.resolve(clustersFile)] : [];
+    const words = [...folder, ...file, clusterName ?? placeOf(first)];
+    return ["lanekeeper accept", ...words.map(quoteIfNeeded)].join(" ");
+  }
+
+  private whatIsKept(): Message | undefined {
+    const { store, earlier } = this;
+    if (earlier === undefined) return undefined;
+
+    const trackings = Object.values(store.read("stories") ?? {}).map(({ tracking }) => tracking);
+    const answers = holdingAmong(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());
+    const parts = [
+      store.read("clusters")?.length ? msg`the cluster's ID` : [],
+      trackings.some(({ merges = [] }) => merges.length > 0) ? msg`a merge` : [],
+      store.read("pools")?.length ? msg`members` : [],
+      answers.length > 0 ? msg`your answers (${listed([...new Set(answers.map(wordOf))])})` : [],
+    ].flat();
+    const age = durationText(Date.now() - earlier.readAtMs);
+    if (parts.length === 0) return undefined;
+    return earlier.ways.length === 0
+      ? msg`using ${listed(parts, parts.length)}`
+      : msg`using what a watcher remembered ${age} ago: ${listed(parts, parts.length)}`;
+  }
+
+  private isWriter(): boolean {
+    if (!this.isKept || this.lock === undefined) return false;
+    const isHeld = this.lock.hold();
+    if (!isHeld)
+      warnOnce(
+        t`another watcher keeps this cluster's memory in ${this.store.folder}. While it runs, this one keeps its own in RAM.`,
+      );
+    return isHeld;
+  }
+
+  private flush(): void {
+    this.isWriter();
+    for (const store of [this.store, this.pages]) store.flush();
+    const failure = this.store.failure ?? this.pages.failure ?? this.history.failure;
+    if (failure !== undefined)
+      warnOnce(
+        t`cannot write ${this.store.folder}: ${failure}. Lanekeeper goes on, but will forget this cluster when it restarts. --state-dir names another folder.`,
+        "unwritable",
+      );
+  }
+
+  /** The clusters that are read now, and those of earlier watchers that have nothing to do with them. */
+  private waysToKeep(clusters: readonly (readonly LocalSession[])[]): ClusterIndex["ways"] {
+    const earlier = this.earlier?.ways ?? [];
+    const inherited = this.requests.flatMap(({ poolId }) => this.waysOf(poolId));
+    const current = clusters.map((sessions) => {
+      const ways = sessions.map((session) => ({ poolId: session.pool.id, place: this.placeToKeep(session) }));
+      // A watcher of fewer addresses leaves the others in the list.
+      const alike = earlier.filter((each) =>
+        each.some((way) => sessions.some(({ request }) => isWayOf(way, request))),
+      );
+      const unused = alike.flat().filter((way) => !this.requests.some((request) => isWayOf(way, request)));
+      return [...ways, ...unused].slice(0, WAYS_MAX);
+    });
+    return [...current, ...earlier.filter((ways) => !ways.some(({ poolId }) => inherited.includes(poolId)))];
+  }
+
+  /** While a pool is in doubt, its members may be another cluster's, so it keeps those that it had before. */
+  private memberPlaces(
+    sessions: readonly LocalSession[],
+    ways: ClusterIndex["ways"],
+  ): Record<string, readonly string[]> {
+    const before = this.store.read("index")?.memberPlaces;
+    const stories = Object.values(this.store.read("stories") ?? {});
+    const isMerged = stories.some(({ tracking }) => tracking.merges?.length);
+
+    const entries = ways.flat().map(({ poolId, place }) => {
+      const { request, view } = sessions.find(({ pool }) => pool.id === poolId) ?? {};
+      const isTrusted =
+        place !== undefined && view && isAnswering(view) && !isMerged && !view.findings.some(hasTwoSides);
+      return [
+        poolId,
+        request && isTrusted ? memberPlacesOf(request, view) : (before?.[poolId] ?? []),
+      ] as const;
+    });
+    return Object.fromEntries(entries);
+  }
+
+  private placeToKeep({ request, view, movedTo }: LocalSession): string | undefined {
+    const place = placeOf(request);
+    // A watch moves only from a listed server's own address, and its view is then another server's.
+    if (movedTo !== undefined) return place;
+
+    const wasKept = this.earlier?.ways.flat().some((way) => way.place === place) === true;
+    const isUnread = view?.reporters[0]?.member === undefined;
+    return isLasting(request, view) || (isUnread && wasKept) ? place : undefined;
+  }
+
+  private adviseOnAnswers(): void {
+    // An MCP server checks several clusters at once.
+    if (this.options.mcpPools === undefined) setCommandWords(acceptWords(this.acceptCommand));
+  }
+}
+
+function isWayOf({ poolId, place }: KeptWay, request: AttachRequest): boolean {
+  return place === undefined ? poolId === request.poolId : place === placeOf(request);
+}

@@ -1,0 +1,51 @@
+import { readFileSync } from "node:fs";
+import { afterEach, expect, it, vi } from "vitest";
+import { ok } from "../../../../engine/base/result.ts";
+import {
+  alarmReceivers,
+  type AlarmReceiver,
+  type WebhookOptions,
+} from "../../../../engine/service/alerts/receivers.ts";
+import { Webhooks } from "../../../../engine/service/alerts/dispatcher.ts";
+import { samplePool } from "../../../webview/samplePool.ts";
+import { reportOn } from "../../view/judged.ts";
+
+afterEach(() => void vi.unstubAllEnvs().useRealTimers());
+
+it("ends an earlier alert at every receiver, whichever has listed it, while another hangs", async () => {
+  vi.useFakeTimers({ now: new Date("2100-01-01") });
+  const stored: unknown = JSON.parse(readFileSync("test/fixtures/stored/v1/clusterAlerts.json", "utf8"));
+  const sent: string[] = [];
+  const holding = (name: string, alerts: unknown): AlarmReceiver => ({
+    name,
+    ends: "resolved",
+    list: () => Promise.resolve(ok(alerts)),
+    send: ({ text }) => Promise.resolve(ok(void sent.push(`${name} ${text.split(" after")[0]}`))),
+  });
+  const hang = () => new Promise<never>(() => undefined);
+  const dead = { ...holding("dead", []), list: hang, send: hang };
+
+  const webhooks = new Webhooks([dead, holding("a", stored), holding("b", stored), holding("c", [])], "prod");
+  await vi.advanceTimersByTimeAsync(1);
+  expect(webhooks.takeOver(({ owner }) => owner.label === "staging")).toEqual([]);
+
+  const origin = { owner: { label: "prod", marks: [] }, pool: "dc1", atMs: Date.now() };
+  for (const incident of webhooks.takeOver(({ owner }) => owner.label === "prod"))
+    webhooks.handle({ kind: "ended", incident, endedAtMs: origin.atMs }, reportOn(samplePool(3)), origin);
+  webhooks.flush();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(sent).toEqual(["a", "b", "c"].map((name) => `${name} prod: Over: Server down: s3`));
+});
+
+const [A, B, C] = ["http://a.invalid/x,y", "http://b.invalid", "http://c.invalid"] as const;
+
+it.each<[WebhookOptions, unknown]>([
+  [{ webhook: true, webhookFormat: ["slack"] }, ["posted", "posted", "posted"]],
+  [{ webhook: [A, B], webhookFormat: ["slack", "alertmanager"] }, ["posted", "resolved"]],
+  [{ webhook: [A, A] }, ["marked"]],
+  [{ webhook: [A, B, C], webhookFormat: ["slack", "json"] }, expect.stringContaining("one for each")],
+])("gives each address its format: %j", (options, expected) => {
+  vi.stubEnv("LANEKEEPER_WEBHOOK", `${A} ${B},${C}\n`);
+  const receivers = alarmReceivers(options);
+  expect(receivers.ok ? receivers.value.map(({ ends }) => ends) : receivers.error).toEqual(expected);
+});

@@ -1,0 +1,145 @@
+import { expect, it } from "vitest";
+import { ALARM_FORMATS, alarmFinding, labelsOf } from "../../../../engine/service/alerts/formats.ts";
+import { parseEarlierAlerts } from "../../../../engine/service/alerts/earlierAlerts.ts";
+import { opensIncident } from "../../../../engine/incidents/track.ts";
+import { kindRow } from "../../../../engine/view/kinds/findingKinds.ts";
+import { PROBLEMS, type ProblemKind } from "../../../../engine/view/kinds/problemKinds.ts";
+import type { Problem } from "../../../../engine/view/report/report.ts";
+import { poolOf } from "../../../webview/overview/scenes.ts";
+import { reportOn } from "../../view/judged.ts";
+
+const text = "<!channel> & [this](https://example.org) joined";
+const alarm = { pool: "dc1", text, finding: undefined, labels: {}, startsAtMs: 0, endsAtMs: 1 };
+
+it("a member's name notifies no channel in Slack, and formats no text", () => {
+  expect(ALARM_FORMATS.slack.body(alarm)).toEqual({
+    text: "&lt;!channel&gt; &amp; [this](https://example.org) joined",
+    mrkdwn: false,
+  });
+});
+
+it("Teams gets a card, with the text where no Markdown is read", () => {
+  expect(ALARM_FORMATS.teams.body(alarm).attachments).toMatchObject([
+    {
+      contentType: "application/vnd.microsoft.card.adaptive",
+      content: { type: "AdaptiveCard", body: [{ inlines: [{ type: "TextRun", text }] }] },
+    },
+  ]);
+});
+
+it("Alertmanager prints the words first, and a short state of a large wave last", () => {
+  const names = Array.from({ length: 5_000 }, (_, at) => `web-${at}`);
+  const subject = { kind: "members", names: [], datacenters: ["fra"] } as const;
+  const wave = {
+    topic: "members",
+    kind: "clientsDown",
+    subject,
+    names,
+    harms: [],
+    needs: [],
+    clients: 9_000,
+  } as const;
+  const symptoms = [{ ...wave, names: names.slice(0, 9) }, wave];
+  const incident = {
+    id: "1",
+    watch: "fra",
+    topic: "members",
+    label: "Clients down",
+    startedAtMs: 0,
+    symptoms,
+  } as const;
+  const labels = {
+    alertname: "GossipPoolTrouble",
+    severity: "critical",
+    cluster: "prod",
+    pool: "fra",
+    finding: "1",
+  };
+  const alerts = ALARM_FORMATS.alertmanager.body({
+    ...alarm,
+    labels,
+    incident,
+    owner: { label: "prod", marks: [] },
+  });
+
+  const printed = Object.entries(alerts[0]?.annotations ?? {})
+    .sort()
+    .map(([, value]) => value ?? "");
+  expect(printed[0]).toBe(text);
+  expect(printed.at(-1)?.length).toBeLessThan(700);
+  expect(parseEarlierAlerts(alerts)).toMatchObject([
+    { incident: { symptoms: [{ sampleOf: 5_000, clients: 9_000 }] } },
+  ]);
+});
+
+const HEALTHY = reportOn(poolOf("lan", { fra: "s1" }));
+
+function problemOf(kind: ProblemKind, status = PROBLEMS[kind].status ?? "error"): Problem {
+  const { check } = PROBLEMS[kind];
+  const subject = { kind: "datacenter", name: "fra" } as const;
+  return { kind, check, status, subject, names: ["s1"], tone: "trouble", label: "", sentence: "" };
+}
+
+function labelsFor(problem: Problem): string {
+  return Object.values(labelsOf("prod", "fra LAN", alarmFinding(problem, HEALTHY, 0))).join(", ");
+}
+
+/** The label `finding` that 0.5.0 gives to each problem that pages without a finding. */
+const OF_0_5_0 = {
+  pastMerge: "pastMerge/fra",
+  disagreement: "split/fra",
+  peersApart: "split/fra",
+  peerMissing: "problem/fra",
+  noServer: "problem/fra",
+  peeringFails: "wanUnreachable/fra",
+  offWan: "wanUnreachable/fra",
+  election: "noLeader/fra",
+  failed: "clientsDown/fra",
+  silent: "silent",
+  unheard: "silent",
+  incomplete: "silent",
+  awaited: "silent",
+  unreached: "silent",
+  requestFailed: "silent",
+  gap: "silent",
+} as const;
+
+it.for(Object.entries(OF_0_5_0))("an alert about %s has the labels of 0.5.0", ([kind, finding]) => {
+  const problem = problemOf(kind as ProblemKind, finding === "silent" ? "unchecked" : "error");
+  expect(labelsFor(problem)).toBe(`GossipPoolTrouble, critical, prod, fra LAN, ${finding}`);
+});
+
+it("an alert about a second set of servers has the labels of 0.5.0", () => {
+  expect(labelsFor(problemOf("question"))).toBe("GossipPoolsMixed, critical, prod, fra LAN, R/fra");
+});
+
+it.for([
+  ["pools", "pools", "GossipPoolsMixed", "P/fra"],
+  ["pastMerge", "raft", "GossipPoolsMixed", "R/fra"],
+  ["datacenterCut", "wanUnreachable", "GossipPoolTrouble", "wanUnreachable/fra"],
+  ["manyLeftovers", "networkDown", "GossipPoolTrouble", "networkDown/fra"],
+  ["serversDown", "serversDown", "GossipPoolTrouble", "serversDown/fra"],
+] as const)("an alert about %s, found as %s, has the labels of 0.5.0", ([kind, found, name, label]) => {
+  const words = { sentence: "", evidence: [], toBeCertain: "", firstStep: "" };
+  const finding = { ...words, id: "", kind: found, certainty: "likely", members: [] } as const;
+  expect(labelsFor({ ...problemOf(kind), finding })).toBe(`${name}, critical, prod, fra LAN, ${label}`);
+});
+
+it("an alert about an expired certificate is called by its kind", () => {
+  expect(labelsFor(problemOf("certificateExpired"))).toBe(
+    "GossipPoolTrouble, critical, prod, fra LAN, certificateExpired/fra",
+  );
+});
+
+it("no other problem pages without a finding", () => {
+  const fromFindings = ["datacenterCut", "newFederation", "manyLeftovers", "unknownFinding"];
+  const others = (Object.keys(PROBLEMS) as ProblemKind[]).filter(
+    (kind) => kindRow(kind) === undefined && !fromFindings.includes(kind) && !(kind in OF_0_5_0),
+  );
+  // Only `diagnose` finds `joinsAtStart`, and it sends no alerts.
+  expect(others.filter((kind) => opensIncident(problemOf(kind)))).toEqual([
+    "certificateExpired",
+    "joinsAtStart",
+    "question",
+  ]);
+});

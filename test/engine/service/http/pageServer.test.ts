@@ -1,0 +1,193 @@
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import http from "node:http";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { PassThrough } from "node:stream";
+import { text } from "node:stream/consumers";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { Login } from "../../../../engine/service/http/login.ts";
+import { parsePageAddress, type AddressOptions } from "../../../../engine/service/http/pageAddress.ts";
+import { servePages, typedJson } from "../../../../engine/service/http/pageServer.ts";
+import { redirectedStreams } from "../../../../engine/cli/terminal.ts";
+import { PASS_HEADER, passFor, proofFor } from "../../../../webview/browser/contract.ts";
+import { readTypedJson } from "../../../../webview/browser/typedJson.ts";
+import { encodePush } from "../../../../webview/channel.ts";
+import { itOnUnix } from "../../../support/system.ts";
+import { samplePool } from "../../../webview/samplePool.ts";
+
+const PUBLIC = { publicUrl: "https://ops.example.com/lanes" };
+
+function newFolder(): string {
+  const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-login-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** `asked` gets each request that reaches the clusters. */
+async function serve(options: AddressOptions = {}, folder = newFolder()) {
+  const asked: string[] = [];
+  const login = new Login(folder);
+  const address = parsePageAddress({ port: "0", ...options });
+  if (!address.ok) throw new Error(address.error);
+  const server = await servePages(address.value, login, {
+    clusters: ["prod"],
+    updates: () => (asked.push("updates"), "prod"),
+    answer: () => (asked.push("messages"), Promise.resolve("prod")),
+  });
+  if (!server.ok) throw new Error(server.error);
+  onTestFinished(() => server.value.end());
+
+  const { port } = server.value;
+  const request = async (
+    method: string,
+    target: string,
+    headers: Record<string, string> = {},
+    body = "{}",
+  ) => {
+    const sent = http.request({ host: "127.0.0.1", port, method, path: target, headers });
+    const [response] = (await once(sent.end(method === "POST" ? body : undefined), "response")) as [
+      http.IncomingMessage,
+    ];
+    return { status: response.statusCode, headers: response.headers, body: await text(response) };
+  };
+  const pass = { [PASS_HEADER]: passFor(login.secret(), login.challenge) };
+  const statusWith = async (headers: Record<string, string>, target = "/updates") =>
+    (await request("POST", target, { ...pass, ...headers })).status;
+  return { asked, login, port, pass, request, statusWith };
+}
+
+describe("without the login", () => {
+  it("no route reads or changes anything", async () => {
+    const { asked, login, pass, request } = await serve(PUBLIC);
+    const secret = login.secret();
+    const routes = ["", "challenge", "login", "updates", "messages", "events", "metrics", "dashboard-login"];
+    const targets = ["/", "/lanes/", "//", `/${secret}/`].flatMap((start) =>
+      routes.map((route) => `${start}${route}?cluster=prod&login=${secret}`),
+    );
+    const attempts: Record<string, string>[] = [
+      {},
+      { cookie: `${PASS_HEADER}=${pass[PASS_HEADER]}; lanekeeper=${secret}` },
+      { [PASS_HEADER]: "" },
+      { [PASS_HEADER]: passFor(secret, "the challenge of an earlier run") },
+      { [PASS_HEADER]: passFor("another secret", login.challenge) },
+    ];
+
+    for (const method of ["GET", "POST", "PUT", "OPTIONS"])
+      for (const target of targets)
+        for (const attempt of attempts) {
+          const { status, headers, body } = await request(method, target, attempt);
+          expect(body).not.toMatch(new RegExp(`prod|${secret}|${pass[PASS_HEADER]}`));
+          expect(Object.keys(headers).filter((name) => /cookie|access-control/.test(name))).toEqual([]);
+          if (method !== "GET") expect(status).toBe(403);
+        }
+    expect(asked).toEqual([]);
+  });
+
+  it("a browser gets the form, under a strict policy", async () => {
+    const { headers, body } = await (await serve()).request("GET", "/");
+    expect(body).toContain("Log in to Lanekeeper");
+    expect(headers["content-security-policy"]).toContain("default-src 'none'");
+  });
+});
+
+describe("with the login", () => {
+  it("a page gets its answers, and the proof that the server has the secret too", async () => {
+    const { asked, login, pass, request } = await serve();
+    const welcome = await request("POST", "/login", pass, '{"nonce":"n"}');
+    expect(JSON.parse(welcome.body)).toMatchObject({
+      proof: proofFor(login.secret(), "n"),
+      clusters: ["prod"],
+    });
+
+    await request("POST", "/updates", pass);
+    await request("POST", "/messages", pass);
+    expect((await request("POST", "/messages", pass, "{")).status).toBe(400);
+    expect(asked).toEqual(["updates", "messages"]);
+  });
+
+  it("another Host or Origin is still refused, also on another port of this machine", async () => {
+    const { port, statusWith } = await serve();
+    expect(await statusWith({ origin: `http://127.0.0.1:${port}` })).toBe(200);
+    expect(await statusWith({ host: "localhost:8080", origin: "http://localhost:8080" })).toBe(200);
+
+    for (const origin of [`http://127.0.0.1:${port + 1}`, "https://ops.example.com", "null"])
+      expect(await statusWith({ origin }), origin).toBe(403);
+    for (const host of ["ops.example.com", "localhost.example.com", "127.0.0.1.example.com"])
+      expect(await statusWith({ host }), host).toBe(403);
+  });
+
+  it("a proxy may pass the public host and path on, or not", async () => {
+    const { request, statusWith } = await serve(PUBLIC);
+    const origin = "https://ops.example.com";
+    expect(await statusWith({ origin })).toBe(200);
+    expect(await statusWith({ origin, host: "ops.example.com" }, "/lanes/updates")).toBe(200);
+    expect(await statusWith({ origin: "http://ops.example.com", host: "ops.example.com" })).toBe(403);
+    expect(await statusWith({ origin: "https://ops.example.com:8443" })).toBe(403);
+    expect((await request("GET", "/lanes?cluster=prod")).headers.location).toBe("/lanes/?cluster=prod");
+  });
+});
+
+describe("the secret", () => {
+  const quietly = <T>(work: () => T): [T, string] => {
+    const stderr = new PassThrough();
+    const result = redirectedStreams.run({ stdin: stderr, stdout: stderr, stderr }, work);
+    return [result, String(stderr.read())];
+  };
+
+  it("outlasts a restart, but not its file", async () => {
+    const folder = newFolder();
+    const earlier = new Login(folder).secret();
+    const { login, statusWith } = await serve({}, folder);
+    expect(login.secret()).toBe(earlier);
+
+    rmSync(path.join(folder, "dashboard-login"));
+    const [secret, said] = quietly(() => login.secret());
+    expect(secret).not.toBe(earlier);
+    expect(said).toContain("all logins have ended");
+    expect(await statusWith({})).toBe(403);
+  });
+
+  itOnUnix("is replaced if it is short, or if other users can read it", () => {
+    const folder = newFolder();
+    const file = path.join(folder, "dashboard-login");
+    writeFileSync(file, "hunter2\n", { mode: 0o600 });
+    const first = new Login(folder).secret();
+    expect(first).toMatch(/^[\da-f]{48}$/);
+
+    chmodSync(file, 0o644);
+    expect(new Login(folder).secret()).not.toBe(first);
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+  });
+
+  it("lasts for this run if it can't be stored, and is printed nowhere", () => {
+    const blocked = path.join(newFolder(), "a-file");
+    writeFileSync(blocked, "");
+    const [login, said] = quietly(() => new Login(blocked));
+    expect(said).toContain("The login lasts only for this run");
+    expect(said).not.toContain(login.secret());
+    expect(readFileSync(login.file ?? "", "utf8").trim()).toBe(login.secret());
+
+    login.end();
+    expect(() => statSync(login.file ?? "")).toThrow("ENOENT");
+  });
+});
+
+it.each([
+  [{ publicUrl: "ops.example.com" }, "such as https://"],
+  [{ publicUrl: "https://kim:hunter2@ops.example.com" }, "takes no login"],
+  [{ listen: "ops.example.com:9460" }, "name the address itself"],
+])("names the mistake in %o", (options, says) => {
+  expect(parsePageAddress(options)).toEqual({ ok: false, error: expect.stringContaining(says) as string });
+});
+
+it("listens on loopback unless an address is written out", () => {
+  for (const options of [{}, { listen: "9460" }, { listen: ":9460" }, PUBLIC])
+    expect(parsePageAddress(options)).toMatchObject({ value: { host: "127.0.0.1", port: 9460 } });
+});
+
+it("sends a snapshot as VS Code's webview gets it, typed arrays included", () => {
+  const log = { fromMs: 1, dropped: 0, events: [], before: [] };
+  const push = encodePush({ kind: "snapshot", view: samplePool(500), log, vitals: [] });
+  expect(readTypedJson(typedJson({ kind: "push", push }))).toEqual({ kind: "push", push });
+});
