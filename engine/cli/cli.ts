@@ -2,7 +2,8 @@
 import { Command } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { firstScreen, HELP } from "./help.ts";
-import { exitWith, setCommandWords, warn } from "./terminal.ts";
+import { warn } from "../io/log.ts";
+import { exitWith, setCommandWords } from "./terminal.ts";
 import { noteTypedCommand } from "../service/advice/typedCommand.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
 import { startProgress } from "./progress.ts";

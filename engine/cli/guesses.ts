@@ -1,6 +1,6 @@
 /** Maps the commands and options that a user of `consul` or `kubectl` would type to Lanekeeper's. */
 import type { Command } from "commander";
-import { warn } from "./terminal.ts";
+import { warn } from "../io/log.ts";
 
 const COMMANDS = new Map([
   ["members", "observe --once"],

@@ -1,7 +1,8 @@
 /** What happens when standard output or standard error can't be written: a reader has gone, or a disk is full. */
 import { fstatSync, writeFileSync } from "node:fs";
 import { reasonOf } from "../io/files/fileReason.ts";
-import { exitWith, warn } from "./terminal.ts";
+import { warn } from "../io/log.ts";
+import { exitWith } from "./terminal.ts";
 
 /** The most output that waits in memory for a reader that has stalled. The first table of any pool fits. */
 const WAITING_BYTES_MAX = 16 * 1_048_576;

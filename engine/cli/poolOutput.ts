@@ -4,51 +4,24 @@ import { paragraph, rows, table, type Block } from "../base/document.ts";
 import { jsonText } from "../base/json.ts";
 import { listed, t, textOf } from "../base/message.ts";
 import { PRODUCTS } from "../base/products.ts";
-import { toAssign, UNKNOWN_SIDES } from "../diagnose/census/sidePairs.ts";
-import { namesOfSelected } from "../diagnose/census/sides.ts";
-import { sidesByOrigin } from "../diagnose/evidence/member.ts";
 import { censusBlocks } from "../diagnose/answer/diagnosisText.ts";
 import { preflightReport } from "../io/network/attach.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
-import { rosterOfView } from "../remediate/firewall/roster.ts";
-import { assignGone, likelySides } from "../remediate/firewall/sideChoices.ts";
+import { namedFinding, namesOf, type NamedFinding } from "../service/alerts/namedFinding.ts";
 import { datacentersOf } from "../view/cluster/clusterDatacenters.ts";
 import { datacenterLine } from "../view/members/datacenters.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
-import { hasTwoSides, isMerge } from "../view/kinds/findingKinds.ts";
 import { isSeenWhole } from "../view/members/poolFacts.ts";
-import { toPublicKind } from "../view/kinds/publicNames.ts";
 import { censusJson } from "../view/pool/census.ts";
-import type { Hints } from "../view/report/inputs.ts";
 import { verdictJson } from "../view/report/verdicts.ts";
 import { shareOf, type Report } from "../view/report/report.ts";
 import { isRingView } from "../view/members/ringRoles.ts";
 import { roleOf } from "../view/members/role.ts";
-import {
-  countStates,
-  memberRow,
-  type FindingRow,
-  type MemberId,
-  type MemberRow,
-  type PoolView,
-} from "../view/pool/poolView.ts";
-import { isGone } from "../view/members/memberStates.ts";
+import { countStates, memberRow, type MemberRow, type PoolView } from "../view/pool/poolView.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
-import type { PoolWords } from "../service/advice/accessArguments.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
-
-/** A finding with the names of its members. */
-export type NamedFinding = Omit<FindingRow, "members" | "needsLanes" | "sides"> & {
-  readonly members: readonly string[];
-  /** If two pools merged while one was watched: which members belong to which. */
-  readonly sides?: {
-    readonly here: readonly string[];
-    readonly came: readonly string[];
-    readonly unknown: readonly string[];
-  };
-};
 
 /** The published shape; `version` grows when it changes. */
 export function poolJson(view: PoolView, report: Report): unknown {
@@ -93,67 +66,9 @@ export function datacentersPart(whole: WholeCluster): Block[] {
   return [rows(datacentersOf(whole).map((each) => [each.name, datacenterLine(each)]))];
 }
 
-export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding {
-  const { id, certainty, sentence, evidence, toBeCertain, firstStep, sinceMs } = finding;
-  const members = namesOf(view, finding.members);
-  const named = {
-    id,
-    kind: toPublicKind(finding.kind),
-    certainty,
-    sentence,
-    evidence,
-    toBeCertain,
-    firstStep,
-    members,
-    sinceMs,
-  };
-
-  const met = sidesByOrigin(rosterOfView(view).members);
-  const names = (side: readonly { readonly name: string }[]): string[] => side.map(({ name }) => name);
-  return met?.came.some(({ id }) => finding.members.includes(id)) === true
-    ? { ...named, sides: { here: names(met.own), came: names(met.came), unknown: names(met.either) } }
-    : named;
-}
-
-/** Names of members, because row numbers mean nothing outside of this process. */
-function namesOf(view: PoolView, ids: readonly MemberId[]): string[] {
-  return ids.map((id) => memberRow(view, id).name);
-}
-
 /** The groups of the pool, to be printed below the table. */
 export function censusPart({ census, info }: PoolView): Block[] {
   return census === undefined ? [] : censusBlocks(census, info.name, info.kind);
-}
-
-/** The names of the two sides if they are known, and the command that starts their runbook. */
-export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides" | "separate"> {
-  const merge = view.findings.find(isMerge);
-  const sidesInQuestion = merge === undefined ? view.census?.question?.sides : undefined;
-  const roster = rosterOfView(view);
-  const { members } = roster;
-  // Serf pools without tags merge without any sign, so the groups that the census shows are all there is to go by.
-  const isUnmarked = view.census !== undefined && roster.kind === "serf";
-  const choice = likelySides(view, roster);
-  const chosen = choice && (merge !== undefined || isUnmarked) ? [choice.a.selector, choice.b.selector] : [];
-  const [a, b] = sidesInQuestion ?? chosen;
-  if (a === undefined || b === undefined) {
-    const isOpen = merge === undefined ? sidesInQuestion !== undefined : hasTwoSides(merge);
-    return isOpen ? { separate: words.separating(UNKNOWN_SIDES, view) } : {};
-  }
-
-  // A new reading can't see where the members came from, so the command must name the kind of merge.
-  const kind = merge !== undefined && sidesByOrigin(members) !== undefined ? `--kind ${merge.kind}` : "";
-  const isChoice = choice?.a.selector === a && choice.b.selector === b;
-  const gone = isChoice ? assignGone(choice, view, roster) : [];
-  const placed = new Set(isChoice && gone.length > 0 ? [...choice.a.members, ...choice.b.members] : []);
-  const open = toAssign(
-    [a, b],
-    members.filter((member) => !placed.has(member) || !isGone(member.state)),
-  );
-  return {
-    sides: namesOfSelected([a, b], members),
-    separate: words.separating([a, b], view, [...gone, ...open, kind]),
-  };
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */

@@ -1,35 +1,13 @@
-/** What commands share for the terminal: messages on standard error, colors, and stopping on Ctrl-C. */
-import { AsyncLocalStorage } from "node:async_hooks";
-import type { Readable, Writable } from "node:stream";
-import { hideSecrets } from "../base/hideSecrets.ts";
-import { joinMessages, msg, setBundle, t, textOf, type Bundle, type Message } from "../base/message.ts";
+/** What commands share for the terminal: exit codes, colors, and stopping on Ctrl-C. */
+import type { Writable } from "node:stream";
+import { setBundle, type Bundle, type Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
-import { escapeControlChars } from "../base/controlChars.ts";
-import { adviceWithFlags, editorWords } from "../view/text/commandWords.ts";
-import type { PoolProblem } from "../view/pool/poolView.ts";
-import { withTypedCommand } from "../service/advice/typedCommand.ts";
-
-export interface StandardStreams {
-  readonly stdin: Readable;
-  readonly stdout: Writable & { readonly isTTY?: boolean };
-  readonly stderr: Writable & { readonly isTTY?: boolean };
-}
-
-/** MCP runs several commands at once, each with streams of its own. */
-export const redirectedStreams = new AsyncLocalStorage<StandardStreams>();
-
-export function streams(): StandardStreams {
-  return redirectedStreams.getStore() ?? process;
-}
+import { warn } from "../io/log.ts";
+import { editorWords } from "../view/text/commandWords.ts";
 
 /** Sets how advice names commands. In the editor's terminal, it names the editor's own. */
 export function setCommandWords(words: Bundle = {}): void {
   setBundle(process.env["LANEKEEPER_IN_EDITOR"] === "1" ? editorWords() : words);
-}
-
-/** Prints to stderr, with secrets hidden and control characters escaped. */
-export function warn(message: Message): void {
-  streams().stderr.write(`lanekeeper: ${escapeControlChars(hideSecrets(textOf(message)))}\n`);
 }
 
 /** Prints the message and returns the exit code, for a command to return. */
@@ -91,29 +69,4 @@ export async function untilStopped(
   // From an interrupted short check, 2 only means "can't tell".
   const hasFailed = code === 2 && !isShortCheck;
   return hasFailed ? code : (stoppedWith ?? code);
-}
-
-/** What to type to solve each kind of problem. */
-const HINTS: Readonly<Partial<Record<PoolProblem["kind"], Message>>> = {
-  keyNeeded: msg`The option is --key-file.`,
-  labelMismatch: msg`The option is --label.`,
-  forbidden: msg`The option for a token is --token-file, and for Serf's key --auth-file.`,
-  notGossip: msg`For an API, write http://HOST:PORT, or rpc://HOST:PORT for Serf.`,
-  tls: msg`The options for TLS are --ca-file, --tls-server-name, --client-cert-file and --client-key-file.`,
-};
-
-export function problemText(problem: PoolProblem): string {
-  const { message, advice } = describeProblem(problem);
-  return t`${message} ${advice}`.trimEnd();
-}
-
-/** What happened, and what to do about it, each as a sentence. */
-export function describeProblem(
-  problem: PoolProblem,
-  ownHints: typeof HINTS = {},
-): Pick<PoolProblem, "message" | "advice"> {
-  const { kind, message, cause } = problem;
-  const advice = adviceWithFlags(withTypedCommand(problem));
-  if (cause === "withheld") return { message, advice };
-  return { message, advice: joinMessages([advice, ownHints[kind] ?? HINTS[kind] ?? ""]) };
 }

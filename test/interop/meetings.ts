@@ -1,6 +1,6 @@
 /** Pools of real agents in one subnet, so that neither addresses nor tags tell whether two of them were joined. */
 import { expect } from "vitest";
-import { namedFinding } from "../../engine/cli/poolOutput.ts";
+import { namedFinding } from "../../engine/service/alerts/namedFinding.ts";
 import { eventually } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";

@@ -1,6 +1,6 @@
 /** A guest starts again with what it remembers of a real pool, while the typed member is down. */
 import { afterAll, expect, it } from "vitest";
-import { namedFinding } from "../../engine/cli/poolOutput.ts";
+import { namedFinding } from "../../engine/service/alerts/namedFinding.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
 import { memoryOf } from "../../engine/observe/client/connection/poolMemory.ts";
 import type { PoolMemory } from "../../engine/view/requests/poolProtocol.ts";

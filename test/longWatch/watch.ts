@@ -8,7 +8,7 @@ import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { addCommand } from "../../engine/cli/commands/observe/index.ts";
 import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
-import { redirectedStreams } from "../../engine/cli/terminal.ts";
+import { redirectedStreams } from "../../engine/io/log.ts";
 import { identify } from "../histories/acts.ts";
 import { TOKEN } from "../histories/model/api.ts";
 import { json } from "../histories/model/reply.ts";

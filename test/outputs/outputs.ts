@@ -10,7 +10,7 @@ import { runCheckPool } from "../../engine/cli/commands/checkPool/checkPool.ts";
 import type { Alarm } from "../../engine/service/alerts/formats.ts";
 import { Pager } from "../../engine/service/alerts/notifier.ts";
 import { clusterJson, poolJson } from "../../engine/cli/poolOutput.ts";
-import { redirectedStreams } from "../../engine/cli/terminal.ts";
+import { redirectedStreams } from "../../engine/io/log.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { apiRun } from "../../engine/observe/check/checkRun.ts";
 import { PoolComparison } from "../../engine/observe/cluster/poolComparison.ts";

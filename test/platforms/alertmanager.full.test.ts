@@ -1,7 +1,7 @@
 /** A real Alertmanager gets the alarm for two Serf pools that merge, although it was down at that moment. */
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { alarmReceivers } from "../../engine/service/alerts/receivers.ts";
-import type { NamedFinding } from "../../engine/cli/poolOutput.ts";
+import type { NamedFinding } from "../../engine/service/alerts/namedFinding.ts";
 import { printed, User } from "../promises/user.ts";
 import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

@@ -26,7 +26,8 @@ import { parseCondition, type Condition } from "../../view/report/background.ts"
 import { findKept, parseDuration, type KeptOptions } from "../input/keptArguments.ts";
 import type { ClusterIndex } from "../../service/state/folderIndex.ts";
 import { clustersFileOption, stateDirOption } from "../options.ts";
-import { exitWith, streams, warn } from "../terminal.ts";
+import { streams, warn } from "../../io/log.ts";
+import { exitWith } from "../terminal.ts";
 
 interface AcceptOptions extends KeptOptions {
   /** In ms. */

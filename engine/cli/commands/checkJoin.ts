@@ -24,7 +24,8 @@ import {
   ringOption,
   viaOption,
 } from "../options.ts";
-import { exitWith, streams } from "../terminal.ts";
+import { streams } from "../../io/log.ts";
+import { exitWith } from "../terminal.ts";
 
 interface CheckJoinOptions extends Omit<PoolAccess, "cidr"> {
   readonly clustersFile?: string;

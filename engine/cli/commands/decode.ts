@@ -12,7 +12,7 @@ import { readStream } from "../../io/files/decodeText.ts";
 import type { Command } from "commander";
 import { formatOption, keyFileOption, labelOption } from "../options.ts";
 import { readKeyFile } from "../../io/files/secretFiles.ts";
-import type { StandardStreams } from "../terminal.ts";
+import type { StandardStreams } from "../../io/log.ts";
 
 export interface DecodeArguments {
   /** A path, or `-` for standard input. */

@@ -19,7 +19,8 @@ import { censusJson } from "../../view/pool/census.ts";
 import { DIAGNOSE_CODES, toAssessment, toDiagnoseVerdict } from "../../view/report/verdicts.ts";
 import { expandLogFolders, readTexts } from "../input/textArguments.ts";
 import { formatOption } from "../options.ts";
-import { terminalOf, type StandardStreams } from "../terminal.ts";
+import type { StandardStreams } from "../../io/log.ts";
+import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
 
 export interface DiagnoseOptions {

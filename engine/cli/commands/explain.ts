@@ -17,7 +17,8 @@ import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/answ
 import { readPaste } from "../../diagnose/input/paste.ts";
 import { diagnosisText, firstAnswer } from "../../diagnose/answer/diagnosisText.ts";
 import { tooLong } from "../../diagnose/answer/gaps.ts";
-import { terminalOf, type StandardStreams } from "../terminal.ts";
+import type { StandardStreams } from "../../io/log.ts";
+import { terminalOf } from "../terminal.ts";
 import { formatOption } from "../options.ts";
 import { toAssessment } from "../../view/report/verdicts.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";

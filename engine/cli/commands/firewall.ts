@@ -26,7 +26,8 @@ import {
 } from "../input/rosterSource.ts";
 import type { GossipProduct } from "../../lint/model/agent.ts";
 import { VERSION } from "../../base/version.ts";
-import { exitWith, warn, type CommandProblem } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { exitWith, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import {
   apiOptions,

@@ -21,7 +21,8 @@ import { ALLOW_FORMATS } from "../../view/separation/commandSheet.ts";
 import { hasOpenRunbook } from "../../service/advice/openRunbook.ts";
 import { readCluster, type ReadClusterOptions } from "../input/readCluster.ts";
 import { sourcesOf } from "../input/rosterSource.ts";
-import { exitWith, terminalOf, warn, type CommandProblem } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { exitWith, terminalOf, type CommandProblem } from "../terminal.ts";
 
 export interface AllowOptions extends ReadClusterOptions {
   readonly allowFrom?: readonly string[];

@@ -33,7 +33,8 @@ import {
   type RosterSource,
 } from "../input/rosterSource.ts";
 import { clusterNames } from "../../service/watch/namedClusters.ts";
-import { exitWith, warn, type CommandProblem } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { exitWith, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import {
   apiOptions,

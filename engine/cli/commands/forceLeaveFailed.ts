@@ -7,7 +7,8 @@ import { isRingView } from "../../view/members/ringRoles.ts";
 import { readCluster, type ReadClusterOptions } from "../input/readCluster.ts";
 import { readRoster, sourcesOf } from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";
-import { exitWith, warn } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { exitWith } from "../terminal.ts";
 import { printForget } from "./forgetInstance.ts";
 
 export async function forceLeaveFailed(options: ReadClusterOptions): Promise<number> {

@@ -16,7 +16,8 @@ import {
   type RosterSource,
 } from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";
-import { exitWith, warn } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { exitWith } from "../terminal.ts";
 import { printForget } from "./forgetInstance.ts";
 
 /** A member, with the list that has it and the options that read that list. */

@@ -6,7 +6,8 @@ import { deadInstances } from "../../diagnose/evidence/rings.ts";
 import { forgetByHand, forgetLines, RING_WAY } from "../../diagnose/steps/steps.ts";
 import { hostOf } from "../../view/members/ringRoles.ts";
 import { verbatim } from "../secretGuard.ts";
-import { exitWith, warn } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { exitWith } from "../terminal.ts";
 
 interface RingSource {
   readonly view: PoolView | undefined;

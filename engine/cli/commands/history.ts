@@ -16,7 +16,8 @@ import { HistoryFolder } from "../../service/state/historyFolder.ts";
 import { findKept, parseDuration, type KeptOptions } from "../input/keptArguments.ts";
 import { clustersFileOption, formatOption, stateDirOption } from "../options.ts";
 import { eventJson } from "../poolOutput.ts";
-import { exitWith, streams, warn } from "../terminal.ts";
+import { streams, warn } from "../../io/log.ts";
+import { exitWith } from "../terminal.ts";
 
 interface HistoryOptions extends KeptOptions {
   /** In ms. */

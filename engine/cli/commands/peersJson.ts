@@ -21,7 +21,9 @@ import {
   kubeOptions,
   viaOption,
 } from "../options.ts";
-import { exitWith, problemText, streams, terminalOf, warn } from "../terminal.ts";
+import { streams, warn } from "../../io/log.ts";
+import { problemText } from "../../service/advice/problemText.ts";
+import { exitWith, terminalOf } from "../terminal.ts";
 import { statusOfCluster } from "../../io/clusterControl.ts";
 import { runningAgents } from "../../view/testCluster/testCluster.ts";
 

@@ -1,7 +1,8 @@
 /** `lanekeeper redact FILE`: copies a recording with pseudonyms for names, addresses and tags. */
 import type { Command } from "commander";
 import { redactRecording } from "../../io/files/recordings.ts";
-import { exitWith, warn } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { exitWith } from "../terminal.ts";
 
 export function addCommand(program: Command): void {
   program

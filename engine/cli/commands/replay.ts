@@ -13,7 +13,8 @@ import { verdictJson } from "../../view/report/verdicts.ts";
 import { countStates } from "../../view/pool/poolView.ts";
 import { formatOption } from "../options.ts";
 import { eventText } from "../poolOutput.ts";
-import { exitWith, untilStopped, warn } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { exitWith, untilStopped } from "../terminal.ts";
 import type { Command } from "commander";
 
 export interface ReplayOptions {

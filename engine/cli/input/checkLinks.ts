@@ -8,7 +8,8 @@ import { contactable } from "../../observe/client/connection/ranges.ts";
 import { serversOf, wanAddressesOf } from "../../view/cluster/linkedPools.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
-import { problemText, warn } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { problemText } from "../../service/advice/problemText.ts";
 
 /** Some may be down. */
 const SEEDS_MAX = 3;

@@ -11,7 +11,7 @@ import { createSession } from "../../lint/session.ts";
 import { prepareReading } from "../commands/lint/prepareRun.ts";
 import { ownAddresses } from "../../io/network/transport/addresses.ts";
 import { type RosterSource, type SideOptions } from "./rosterSource.ts";
-import { warn } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
 
 export interface ConfigOptions extends SideOptions {
   /** Folder with agent configs. */

@@ -12,7 +12,7 @@ import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { Environment } from "../../io/network/access/logins.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../io/network/access/clusterAccess.ts";
-import { describeProblem } from "../terminal.ts";
+import { describeProblem } from "../../service/advice/problemText.ts";
 
 const TLS_HINT = msg`TLS is set by --ca-file, CONSUL_TLS_SERVER_NAME, CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY, or their NOMAD_ forms.`;
 

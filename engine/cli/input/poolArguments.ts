@@ -3,7 +3,7 @@ import { CONSUL } from "../../base/products.ts";
 import { apiOf, hasApi, type ApiFlags, type RepeatedApis } from "../../io/network/access/apiAccess.ts";
 import { localApis, namedApis } from "../../io/network/access/usualApis.ts";
 import { withoutLogin } from "../../protocol/products/apiUrl.ts";
-import { warn } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
 
 /** An API that the products' own commands would ask. */
 export interface UsualApi {

@@ -7,7 +7,7 @@ import { makeReport } from "../../judge/makeReport.ts";
 import { asOnePool } from "../../view/separation/declaredPools.ts";
 import type { Report } from "../../view/report/report.ts";
 import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
-import { problemText } from "../terminal.ts";
+import { problemText } from "../../service/advice/problemText.ts";
 import { withDeadInstances } from "./askRing.ts";
 import { listsOfMembers } from "./memberLists.ts";
 import { looksLikeFile, sourcesOf, type RosterOptions } from "./rosterSource.ts";

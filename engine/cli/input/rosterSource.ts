@@ -42,7 +42,9 @@ import {
 import type { MergeKind } from "../../view/kinds/findingKinds.ts";
 import { capital } from "../../view/text/formatting.ts";
 import type { PoolKind, Plane, PoolView } from "../../view/pool/poolView.ts";
-import { exitWith, problemText, warn, type CommandProblem } from "../terminal.ts";
+import { warn } from "../../io/log.ts";
+import { problemText } from "../../service/advice/problemText.ts";
+import { exitWith, type CommandProblem } from "../terminal.ts";
 import { oneCluster } from "../../service/watch/namedClusters.ts";
 import { withDefaultPool } from "./poolArguments.ts";
 import { askAddress, type AddressAnswer } from "./askOnce.ts";

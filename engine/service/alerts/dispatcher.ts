@@ -2,7 +2,7 @@
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import type { Store } from "../../observe/monitor/store.ts";
 import type { Report } from "../../view/report/report.ts";
-import { warn } from "../../cli/terminal.ts";
+import { warn } from "../../io/log.ts";
 import type { Alarm } from "./formats.ts";
 import type { AlarmReceiver } from "./receivers.ts";
 import { parseEarlierAlerts, type EarlierAlert } from "./earlierAlerts.ts";

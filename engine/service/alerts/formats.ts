@@ -9,7 +9,7 @@ import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { fromPublicKind, toPublicKind } from "../../view/kinds/publicNames.ts";
 import { placesOf } from "../../view/report/places.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
-import { namedFinding, type NamedFinding } from "../../cli/poolOutput.ts";
+import { namedFinding, type NamedFinding } from "./namedFinding.ts";
 import type { AlertOwner } from "./clusterLabel.ts";
 
 export interface Alarm {

@@ -1,4 +1,4 @@
-/** The receivers that `--webhook` and `--webhook-format` name, and `--webhook-test`. */
+/** The receivers that `--webhook` and `--webhook-format` name. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitUrls } from "../../base/shell.ts";
 import {
@@ -9,10 +9,7 @@ import {
   type WebhookFailure,
 } from "../../io/network/http/webhook.ts";
 import { hashOf } from "../../io/files/stateFolder.ts";
-import { exitWith } from "../../cli/terminal.ts";
 import { ALARM_FORMATS, ALERT_NAMES, type Alarm, type AlarmFormat } from "./formats.ts";
-
-const TEST_LASTS_MS = 5 * 60_000;
 
 type FormatName = keyof typeof ALARM_FORMATS;
 
@@ -82,33 +79,4 @@ function inFormat(webhook: Webhook, format: AlarmFormat): Omit<AlarmReceiver, "n
     send: (alarm) => postJson(webhook, format.body(alarm)),
     list: () => getJson(webhook, { filter: `alertname=~"${Object.values(ALERT_NAMES).join("|")}"` }),
   };
-}
-
-/** Returns 0 if all receivers accepted the message, 1 if not, and 2 for wrong use. */
-export async function sendTestAlarm({
-  webhook = true,
-  clusterName,
-  ...options
-}: WebhookOptions): Promise<number> {
-  const receivers = alarmReceivers({ ...options, webhook });
-  if (!receivers.ok) return exitWith(2, receivers.error);
-
-  const nowMs = Date.now();
-  const alarm = {
-    pool: "",
-    text: "This is a test of Lanekeeper's alarm for gossip pools. No pool was read.",
-    finding: undefined,
-    labels: { alertname: "LanekeeperTest", severity: "info", ...(clusterName && { cluster: clusterName }) },
-    startsAtMs: nowMs,
-    endsAtMs: nowMs + TEST_LASTS_MS,
-  };
-  return Math.max(...(await Promise.all(receivers.value.map((receiver) => sendTest(receiver, alarm)))));
-}
-
-async function sendTest(receiver: AlarmReceiver, alarm: Alarm): Promise<number> {
-  const sent = await receiver.send(alarm);
-  if (sent.ok) return exitWith(0, `${receiver.name} accepted the test message; check that it arrived`);
-
-  const { reason, advice = "Check the address and --webhook-format." } = sent.error;
-  return exitWith(1, `the test message was not delivered to ${receiver.name}: ${reason}. ${advice}`);
 }

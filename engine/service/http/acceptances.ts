@@ -12,7 +12,7 @@ import type { StoredParts } from "../../observe/monitor/store.ts";
 import { conditionText } from "../../view/report/background.ts";
 import { ACCEPTED_MS_MAX, type Params } from "../../../webview/protocol.ts";
 import type { WatchedCluster } from "../watch/watchedCluster.ts";
-import { warn } from "../../cli/terminal.ts";
+import { warn } from "../../io/log.ts";
 import type { ClusterOnPage } from "./clusterOnPage.ts";
 
 /** Throws what the page is to show. */

@@ -17,7 +17,7 @@ import type { PoolInfo, PoolView } from "../../view/pool/poolView.ts";
 import { overallTone } from "../../view/report/report.ts";
 import type { AcceptedBy, Push } from "../../../webview/protocol.ts";
 import type { LocalSession } from "../watch/localSession.ts";
-import { problemText } from "../../cli/terminal.ts";
+import { problemText } from "../advice/problemText.ts";
 import { nameInAdvice } from "../../cli/commands/observe/incidentOutputs.ts";
 import type { Watch } from "../../cli/commands/dashboard/servedCluster.ts";
 

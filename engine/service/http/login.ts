@@ -7,7 +7,7 @@ import { t } from "../../base/message.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
 import { replaceFile } from "../../io/files/stateFolder.ts";
 import { passFor } from "../../../webview/browser/contract.ts";
-import { warn } from "../../cli/terminal.ts";
+import { warn } from "../../io/log.ts";
 
 const FILE_NAME = "dashboard-login";
 const SECRET_FORM = /^[\w-]{32,256}$/;

@@ -13,7 +13,7 @@ import { LISTED_MS } from "../../view/members/timings.ts";
 import { roleOf } from "../../view/members/role.ts";
 import { allIds, memberRow, stateCode, type PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { warn } from "../../cli/terminal.ts";
+import { warn } from "../../io/log.ts";
 
 export interface KeptWay {
   readonly poolId: string;

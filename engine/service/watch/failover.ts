@@ -6,7 +6,7 @@ import { addressOfWay } from "../../io/network/fallbackAddresses.ts";
 import { isNamed, namedId, type SessionGroup } from "../../observe/cluster/session.ts";
 import { showSamePool } from "../../view/cluster/sameCluster.ts";
 import type { AttachRequest, PoolMemory, Way } from "../../view/requests/poolProtocol.ts";
-import { warn } from "../../cli/terminal.ts";
+import { warn } from "../../io/log.ts";
 import type { Attacher, LocalSession } from "./localSession.ts";
 
 const TRY_AGAIN_MS = 10_000;

@@ -17,7 +17,7 @@ import { addCommand as addDashboard } from "../../../engine/cli/commands/dashboa
 import { addCommand as addObserve } from "../../../engine/cli/commands/observe/index.ts";
 import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
 import { clustersFolder, keptCluster } from "../../../engine/service/state/folderIndex.ts";
-import { redirectedStreams } from "../../../engine/cli/terminal.ts";
+import { redirectedStreams } from "../../../engine/io/log.ts";
 import { FolderStore } from "../../../engine/io/files/stateFolder.ts";
 import type { Store, StoredParts } from "../../../engine/observe/monitor/store.ts";
 import { poolId } from "../../../extension/pools/pool.ts";

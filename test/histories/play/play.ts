@@ -12,7 +12,7 @@ import { runCheckPool } from "../../../engine/cli/commands/checkPool/checkPool.t
 import { addCommand as addCheckPool } from "../../../engine/cli/commands/checkPool/index.ts";
 import { addCommand as addObserve } from "../../../engine/cli/commands/observe/index.ts";
 import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
-import { redirectedStreams, type StandardStreams } from "../../../engine/cli/terminal.ts";
+import { redirectedStreams, type StandardStreams } from "../../../engine/io/log.ts";
 import { assess, type Assessment } from "../../scenes/answer.ts";
 import { identify } from "../acts.ts";
 import { isDownAt, type History, type Source } from "../draw.ts";

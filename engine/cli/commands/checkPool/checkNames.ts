@@ -25,7 +25,8 @@ import {
   type CheckPoolOptions,
 } from "../../input/checkCluster.ts";
 import type { NamedCluster } from "../../../service/watch/namedClusters.ts";
-import { redirectedStreams, streams, terminalOf } from "../../terminal.ts";
+import { redirectedStreams, streams } from "../../../io/log.ts";
+import { terminalOf } from "../../terminal.ts";
 
 interface CheckedName {
   readonly name: string;

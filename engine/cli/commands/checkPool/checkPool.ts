@@ -17,7 +17,8 @@ import {
 import { namedClusters } from "../../../service/watch/namedClusters.ts";
 import { hasOpenRunbook } from "../../../service/advice/openRunbook.ts";
 import { usualApis, type UsualApi } from "../../input/poolArguments.ts";
-import { exitWith, streams, terminalOf, warn } from "../../terminal.ts";
+import { streams, warn } from "../../../io/log.ts";
+import { exitWith, terminalOf } from "../../terminal.ts";
 
 export async function runCheckPool(
   words: readonly string[],

@@ -25,7 +25,9 @@ import { oneCluster, type ClusterArguments } from "../../../service/watch/namedC
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
-import { exitWith, problemText, streams, warn } from "../../terminal.ts";
+import { streams, warn } from "../../../io/log.ts";
+import { problemText } from "../../../service/advice/problemText.ts";
+import { exitWith } from "../../terminal.ts";
 
 export interface StopOptions extends CheckPoolOptions {
   /** How long to keep trying, ms. */

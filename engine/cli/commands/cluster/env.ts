@@ -3,7 +3,8 @@ import { CONSUL, NOMAD } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { statusOfCluster } from "../../../io/clusterControl.ts";
 import { entryAgent } from "../../../view/pool/testClusterInfo.ts";
-import { exitWith, streams } from "../../terminal.ts";
+import { streams } from "../../../io/log.ts";
+import { exitWith } from "../../terminal.ts";
 import { runningAgents } from "../../../view/testCluster/testCluster.ts";
 
 /** Stands in for `--name`, so that `consul` and `lanekeeper cluster` mean the same cluster in one shell. */

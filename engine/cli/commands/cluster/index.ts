@@ -5,7 +5,8 @@ import { textOf } from "../../../base/message.ts";
 import { exportCluster } from "../../../simulate/testCluster/export.ts";
 import { SCENARIOS } from "../../../simulate/testCluster/scenarios/index.ts";
 import { runScenario } from "../../../simulate/testCluster/scenarios/scenario.ts";
-import { exitWith, warn, untilStopped } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { exitWith, untilStopped } from "../../terminal.ts";
 import { generatedFile } from "../../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
 import {

@@ -10,7 +10,8 @@ import type { TestClusterPool } from "../../../simulate/testCluster/clusterPool.
 import { SPEED } from "../../../simulate/testCluster/pacer.ts";
 import type { ClusterSpec } from "../../../view/testCluster/testCluster.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
-import { exitWith, warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { exitWith } from "../../terminal.ts";
 import { ClusterRun } from "../../../simulate/testCluster/clusterRun.ts";
 import { startControlled } from "../../../simulate/testCluster/controlledRun.ts";
 import { startRealCluster } from "./startReal.ts";

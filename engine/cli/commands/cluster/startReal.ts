@@ -3,7 +3,8 @@ import { startControlled } from "../../../simulate/testCluster/controlledRun.ts"
 import { RealRun } from "../../../simulate/testCluster/real/realRun.ts";
 import type { ClusterSpec } from "../../../view/testCluster/testCluster.ts";
 import { clusterCommand, entryAddresses, entryAgent, SHARED_IP } from "../../../view/pool/testClusterInfo.ts";
-import { exitWith, warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { exitWith } from "../../terminal.ts";
 
 export async function startRealCluster(
   spec: ClusterSpec,

@@ -16,7 +16,8 @@ import { idsIn } from "../../../view/pool/clusterIds.ts";
 import { allIds, memberRow, type MemberRow, type PoolView } from "../../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import { askAddress, type AddressAnswer } from "../../input/askOnce.ts";
-import { problemText, warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { problemText } from "../../../service/advice/problemText.ts";
 import type { Draft } from "./draft.ts";
 
 export interface FoundSpares {

@@ -13,9 +13,10 @@ import { runningAgents } from "../../../view/testCluster/testCluster.ts";
 import { RETRY_MS } from "../../../service/watch/localSession.ts";
 import { namedClusters, type NamedCluster } from "../../../service/watch/namedClusters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
-import { exitWith, streams, warn, type CommandProblem } from "../../terminal.ts";
-import { sendTestAlarm } from "../../../service/alerts/receivers.ts";
-import { openReceivers, wrongReceivers, type Receivers } from "../observe/receivers.ts";
+import { streams, warn } from "../../../io/log.ts";
+import { exitWith, type CommandProblem } from "../../terminal.ts";
+import { sendTestAlarm } from "../observe/webhookTest.ts";
+import { openReceivers, wrongReceivers, type Receivers } from "../../../service/alerts/outputs.ts";
 import { Login } from "../../../service/http/login.ts";
 import { OpenPages } from "../../../service/http/openPages.ts";
 import {

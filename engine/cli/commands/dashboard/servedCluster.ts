@@ -18,9 +18,10 @@ import {
 } from "../../../service/watch/namedClusters.ts";
 import { otherDatacenters } from "../../../service/watch/otherDatacenters.ts";
 import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
-import { warn, type CommandProblem } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import type { CommandProblem } from "../../terminal.ts";
 import { ObserveRun, type ObserveOptions } from "../observe/observation.ts";
-import type { Receivers } from "../observe/receivers.ts";
+import type { Receivers } from "../../../service/alerts/outputs.ts";
 import { requestedPools, type RequestedPool } from "../../../service/watch/requestedPools.ts";
 import { incidentLink, type PageAddress } from "../../../service/http/pageAddress.ts";
 

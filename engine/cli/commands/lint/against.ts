@@ -6,7 +6,7 @@ import { liveFindings, livePool, type LivePool } from "../../../lint/live/compar
 import { createSession, type SessionOptions } from "../../../lint/session.ts";
 import { attachGuest } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/access/clusterAccess.ts";
-import { problemText } from "../../terminal.ts";
+import { problemText } from "../../../service/advice/problemText.ts";
 import { oneCluster } from "../../../service/watch/namedClusters.ts";
 import { refusalOfApi } from "../../input/poolArguments.ts";
 import { attachOrSpare } from "../../../service/watch/failover.ts";

@@ -3,7 +3,7 @@ import { escapeControlChars } from "../../../base/controlChars.ts";
 import { hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { verbatim } from "../../secretGuard.ts";
-import type { StandardStreams } from "../../terminal.ts";
+import type { StandardStreams } from "../../../io/log.ts";
 import { fixAll, type FixedWorkspace } from "./fixes.ts";
 import type { LintArguments, LintRun } from "./prepareRun.ts";
 import { writeFixes } from "./writeFixes.ts";

@@ -37,7 +37,7 @@ import {
 import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { uncheckedFiles } from "../../../lint/startAndJoin.ts";
 import { uncheckedJoins } from "../../../lint/uncheckedJoins.ts";
-import type { StandardStreams } from "../../terminal.ts";
+import type { StandardStreams } from "../../../io/log.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
 import { render, pathFormatter } from "./render.ts";

@@ -6,7 +6,7 @@ import type { RecordedUpdate } from "../../../observe/recording/updateSink.ts";
 import { RECORDING_LENGTH_MAX } from "../../../observe/recording/writer.ts";
 import type { PoolView } from "../../../view/pool/poolView.ts";
 import type { LocalSession } from "../../../service/watch/localSession.ts";
-import { warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
 import type { ClusterReports } from "./clusterReports.ts";
 
 export interface ClusterRecording {

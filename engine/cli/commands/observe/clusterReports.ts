@@ -3,7 +3,7 @@ import { assert } from "../../../base/assert.ts";
 import { isMerge } from "../../../view/kinds/findingKinds.ts";
 import type { CensusView } from "../../../view/pool/census.ts";
 import type { Hints } from "../../../view/report/inputs.ts";
-import { separation } from "../../poolOutput.ts";
+import { separation } from "../../../service/advice/separation.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
 import { isNamed, namedId } from "../../../observe/cluster/session.ts";

@@ -6,7 +6,8 @@ import { attachMember, planMember } from "../../../io/network/attach.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
-import { problemText, warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { problemText } from "../../../service/advice/problemText.ts";
 
 /** Joins if the user has agreed; if not, says what joining would mean, and joins nothing. */
 export async function joinPool(

@@ -3,7 +3,8 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { findKubePools } from "../../../io/kubernetes/discovery.ts";
 import { kubeTarget } from "../../../io/kubernetes/kubeFlags.ts";
 import type { ApiFlags } from "../../../io/network/access/apiAccess.ts";
-import { problemText, type CommandProblem } from "../../terminal.ts";
+import { problemText } from "../../../service/advice/problemText.ts";
+import type { CommandProblem } from "../../terminal.ts";
 
 /** One set of flags per pool, even if several targets match the same pool. */
 export async function kubeFlagsOf(

@@ -14,7 +14,8 @@ import { PoolWords } from "../../../service/advice/accessArguments.ts";
 import type { StateOptions } from "../../../service/state/clusterFolder.ts";
 import { RETRY_MS, type LocalSession } from "../../../service/watch/localSession.ts";
 import type { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
-import { problemText, warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { problemText } from "../../../service/advice/problemText.ts";
 import { recordCluster, recordingPath, type ClusterRecording } from "./clusterRecording.ts";
 import { ClusterReports } from "./clusterReports.ts";
 import { summaryDocument } from "./healthSummary.ts";
@@ -27,7 +28,7 @@ import {
   type PrintedPool,
 } from "./poolPrinter.ts";
 import { IncidentOutputs, nameInAdvice } from "./incidentOutputs.ts";
-import type { ReceiverOptions, Receivers } from "./receivers.ts";
+import type { ReceiverOptions, Receivers } from "../../../service/alerts/outputs.ts";
 import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
 
 export interface ObserveOptions extends PoolAccess, StateOptions, ReceiverOptions, PoolPrintOptions {

@@ -13,12 +13,13 @@ import { hasOpenRunbook } from "../../../service/advice/openRunbook.ts";
 import { otherDatacenters } from "../../../service/watch/otherDatacenters.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
-import { exitWith, streams, warn } from "../../terminal.ts";
-import { sendTestAlarm } from "../../../service/alerts/receivers.ts";
+import { streams, warn } from "../../../io/log.ts";
+import { exitWith } from "../../terminal.ts";
+import { sendTestAlarm } from "./webhookTest.ts";
 import { givenClusters, type GivenCluster, type GivenOptions } from "./givenClusters.ts";
 import { joinPool } from "./joining.ts";
 import { ObserveRun, worstObserveCode, type ObserveOptions } from "./observation.ts";
-import { openReceivers, wrongReceivers, type Receivers } from "./receivers.ts";
+import { openReceivers, wrongReceivers, type Receivers } from "../../../service/alerts/outputs.ts";
 import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
 
 /**

@@ -25,18 +25,20 @@ import { isLastElected } from "../../../view/members/role.ts";
 import { isLeaderRead, leaderSentences } from "../../../view/pool/raft.ts";
 import { memberName, type FindingRow, type PoolView } from "../../../view/pool/poolView.ts";
 import type { PoolWords } from "../../../service/advice/accessArguments.ts";
+import { namedFinding } from "../../../service/alerts/namedFinding.ts";
+import { separation } from "../../../service/advice/separation.ts";
 import {
   censusPart,
   clusterJson,
   datacentersPart,
   eventText,
   membersPart,
-  namedFinding,
   poolJson,
-  separation,
 } from "../../poolOutput.ts";
 import { findingParts } from "../../../diagnose/steps/findingText.ts";
-import { problemText, streams, terminalOf, warn } from "../../terminal.ts";
+import { streams, warn } from "../../../io/log.ts";
+import { problemText } from "../../../service/advice/problemText.ts";
+import { terminalOf } from "../../terminal.ts";
 import type { ReportedCluster } from "./clusterReports.ts";
 import { partingIn, PartingNews, withoutCut } from "./partingText.ts";
 import { changeLine, Changes, incidentText, leaderChange, type PlacedChange } from "./watchText.ts";

@@ -18,7 +18,7 @@ import { hasAddress, tunnelsOf, withoutLoopback } from "../../../remediate/runbo
 import type { Access, Journal } from "../../../remediate/runbook/state/journal.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import { isAlertmanager } from "../../../view/members/ringRoles.ts";
-import { warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
 import { addressVariables, withSideSecrets } from "./sideSecrets.ts";
 
 export interface AccessOptions extends Omit<ApiFlags, "http" | "rpc" | "kube">, RepeatedApis {

@@ -14,7 +14,8 @@ import type { Access } from "../../../remediate/runbook/state/journal.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import { memberRow, type PoolProblem, type PoolView } from "../../../view/pool/poolView.ts";
 import { askOnce } from "../../input/askOnce.ts";
-import { problemText, warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { problemText } from "../../../service/advice/problemText.ts";
 import { commonSide, SECRET_FILES } from "./sideSecrets.ts";
 
 const LEFT_OUT = msg`The plan is made without it. \`lanekeeper unmix next\` takes a secret for each side.`;

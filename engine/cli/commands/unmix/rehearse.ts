@@ -25,7 +25,8 @@ import { prepareReading } from "../lint/prepareRun.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
 import { oneCluster, withoutSpares } from "../../../service/watch/namedClusters.ts";
 import { readCase } from "../../input/rosterSource.ts";
-import { exitWith, warn, type CommandProblem } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { exitWith, type CommandProblem } from "../../terminal.ts";
 
 export interface RehearseUnmixOptions {
   readonly from?: string;

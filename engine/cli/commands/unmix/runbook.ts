@@ -15,7 +15,8 @@ import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
 import { hasStatement, type Journal } from "../../../remediate/runbook/state/journal.ts";
 import { currentStep, stepNumber } from "../../../remediate/runbook/runbook.ts";
 import type { RunbookAnswer } from "../../../view/separation/runbookPage.ts";
-import { exitWith, warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { exitWith } from "../../terminal.ts";
 import { confirmedTunnels, rememberAccess } from "./access.ts";
 import { exitCodeOf, offerCommands, printScreen, screenOf, type Screen } from "./screen.ts";
 import {

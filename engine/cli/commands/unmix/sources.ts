@@ -11,7 +11,8 @@ import type { Access, Journal } from "../../../remediate/runbook/state/journal.t
 import { combineObservations, type Observation } from "../../../remediate/runbook/state/observation.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
-import { describeProblem, warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
+import { describeProblem } from "../../../service/advice/problemText.ts";
 import { confirmedAccess, poolRequests, typedAccess, withKubeContext, type AccessOptions } from "./access.ts";
 import { isPasted, readPastedOutput, type PastedOutput } from "./pastedOutput.ts";
 import { parseAssigned, sideSecretsHint, slipIn } from "./sideSecrets.ts";

@@ -10,7 +10,7 @@ import { currentStep, isOptional, neededReadings, stepNumber } from "../../../re
 import { actionKey, type Action, type RunbookStep } from "../../../remediate/runbook/state/step.ts";
 import { progressText } from "../../../remediate/runbook/screens/stepText.ts";
 import { freshMs } from "../../../remediate/waitTimes.ts";
-import { warn } from "../../terminal.ts";
+import { warn } from "../../../io/log.ts";
 import type { Screen } from "./screen.ts";
 
 /** Time for commands that were just run to show their effect, beyond the step's own estimate. */

@@ -9,7 +9,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { Login } from "../../../../engine/service/http/login.ts";
 import { parsePageAddress, type AddressOptions } from "../../../../engine/service/http/pageAddress.ts";
 import { servePages, typedJson } from "../../../../engine/service/http/pageServer.ts";
-import { redirectedStreams } from "../../../../engine/cli/terminal.ts";
+import { redirectedStreams } from "../../../../engine/io/log.ts";
 import { PASS_HEADER, passFor, proofFor } from "../../../../webview/browser/contract.ts";
 import { readTypedJson } from "../../../../webview/browser/typedJson.ts";
 import { encodePush } from "../../../../webview/channel.ts";

@@ -1,12 +1,8 @@
 /** Where a watcher sends what it finds: its webhooks, and the server for metrics. */
-import { fail, ok, type Result } from "../../../base/result.ts";
-import { warn } from "../../terminal.ts";
-import {
-  alarmReceivers,
-  type AlarmReceiver,
-  type WebhookOptions,
-} from "../../../service/alerts/receivers.ts";
-import { parseMetricsAddress, PoolMetrics } from "../../../service/alerts/poolMetrics.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { warn } from "../../io/log.ts";
+import { alarmReceivers, type AlarmReceiver, type WebhookOptions } from "./receivers.ts";
+import { parseMetricsAddress, PoolMetrics } from "./poolMetrics.ts";
 
 export interface ReceiverOptions extends WebhookOptions {
   /** Address to serve metrics at, as `parseMetricsAddress` reads it. */

@@ -1,0 +1,39 @@
+/** `--webhook-test`: sends each receiver one message, and reads no pool. */
+import type { Alarm } from "../../../service/alerts/formats.ts";
+import {
+  alarmReceivers,
+  type AlarmReceiver,
+  type WebhookOptions,
+} from "../../../service/alerts/receivers.ts";
+import { exitWith } from "../../terminal.ts";
+
+const TEST_LASTS_MS = 5 * 60_000;
+
+/** Returns 0 if all receivers accepted the message, 1 if not, and 2 for wrong use. */
+export async function sendTestAlarm({
+  webhook = true,
+  clusterName,
+  ...options
+}: WebhookOptions): Promise<number> {
+  const receivers = alarmReceivers({ ...options, webhook });
+  if (!receivers.ok) return exitWith(2, receivers.error);
+
+  const nowMs = Date.now();
+  const alarm = {
+    pool: "",
+    text: "This is a test of Lanekeeper's alarm for gossip pools. No pool was read.",
+    finding: undefined,
+    labels: { alertname: "LanekeeperTest", severity: "info", ...(clusterName && { cluster: clusterName }) },
+    startsAtMs: nowMs,
+    endsAtMs: nowMs + TEST_LASTS_MS,
+  };
+  return Math.max(...(await Promise.all(receivers.value.map((receiver) => sendTest(receiver, alarm)))));
+}
+
+async function sendTest(receiver: AlarmReceiver, alarm: Alarm): Promise<number> {
+  const sent = await receiver.send(alarm);
+  if (sent.ok) return exitWith(0, `${receiver.name} accepted the test message; check that it arrived`);
+
+  const { reason, advice = "Check the address and --webhook-format." } = sent.error;
+  return exitWith(1, `the test message was not delivered to ${receiver.name}: ${reason}. ${advice}`);
+}
