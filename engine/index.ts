@@ -83,7 +83,7 @@ export { canPractice } from "./remediate/runbook/commands/practiceCommands.ts";
 export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/testCluster/testCluster.ts";
 export { expectedOf, faultText } from "./view/testCluster/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/cluster/sameCluster.ts";
-export { statementsFor, topicOf, type Answer, type Statement } from "./observe/monitor/decision.ts";
+export { choicesIn, decisionKey, type Decision, type Choice } from "./observe/monitor/decision.ts";
 export { Memory } from "./observe/monitor/memory.ts";
 export {
   Monitor,
@@ -94,9 +94,9 @@ export {
 export type { Store, StoredParts } from "./observe/monitor/store.ts";
 export type { ObservedCluster } from "./observe/cluster/clusterWatch.ts";
 export {
-  isNamed,
-  namedId,
-  namedIn,
+  isGiven,
+  givenId,
+  givenIn,
   testClusterOf,
   type PoolAddress,
   type Session,

@@ -2,14 +2,14 @@
  * Keeps the list of conditions that the user has accepted as known, and lets them expire. `track.ts` updates the list
  * with every new health report of the cluster.
  *
- * For example, after `--accept web-7`, the absence of web-7 raises no alarm. Once web-7 has been back for ten minutes
- * (`NEWS_MS`), the acceptance lapses, so that its next failure alarms again.
+ * For example, after `--accept web-7`, the absence of web-7 raises no alert. Once web-7 has been back for ten minutes
+ * (`NEWS_MS`), the acceptance lapses, so that its next failure alerts again.
  */
 import { conditionText, NEWS_MS, type Condition } from "../view/report/background.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import { hasProblem, type Report } from "../view/report/report.ts";
 import { fullName, whereIs } from "../view/kinds/subject.ts";
-import { isSame, symptomOf, type Symptom } from "./symptom.ts";
+import { isSameSymptom, symptomOf, type Symptom } from "./symptom.ts";
 import { GOOD_MS } from "./waits.ts";
 
 export interface Acceptance {
@@ -74,7 +74,7 @@ export function acceptanceOf(
   // A member that is no longer listed has no problem.
   const accepted = report.accepted.find(
     ({ condition, problems }) =>
-      problems.some((problem) => symptoms.some((known) => isSame(known, symptomOf(problem)))) ||
+      problems.some((problem) => symptoms.some((known) => isSameSymptom(known, symptomOf(problem)))) ||
       names.includes(conditionText(condition)),
   );
   if (accepted === undefined) return undefined;
@@ -108,10 +108,10 @@ export function acceptedTroubles(
   const accepted = errors.map(symptomOf);
   const shown = [...accepted, ...report.problems.map(symptomOf)];
   const lasting = before.flatMap(({ goneAtMs = nowMs, ...known }) => {
-    if (shown.some((each) => isSame(each, known) || isPartOf(known, each))) return known;
+    if (shown.some((each) => isSameSymptom(each, known) || isPartOf(known, each))) return known;
     return nowMs - goneAtMs < GOOD_MS.trouble ? { ...known, goneAtMs } : [];
   });
-  const fresh = accepted.filter((each) => !lasting.some((known) => isSame(known, each)));
+  const fresh = accepted.filter((each) => !lasting.some((known) => isSameSymptom(known, each)));
   return [...lasting, ...fresh.map((each) => ({ ...each, sinceMs: startOf(each) ?? nowMs }))];
 }
 

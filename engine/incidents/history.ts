@@ -1,12 +1,18 @@
 /**
- * A cluster's history: its last seven days, as `lanekeeper history` and the Timeline show them. A story (`story.ts`) has only
+ * A cluster's history: its last seven days, as `lanekeeper history` and the Timeline show them. A journal (`journal.ts`) has only
  * the latest entries, so a watcher also logs each one that is over. Whatever time they don't account for wasn't watched.
  */
 import { msg, type Message } from "../base/message.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
 import { conditionText } from "../view/report/background.ts";
 import { durationText } from "../view/text/formatting.ts";
-import { entryText, hasEndedByAcceptance, isOpen, type Story, type StoryEntry } from "./journal.ts";
+import {
+  entryText,
+  hasEndedByAcceptance,
+  isOpen,
+  type ClusterJournal,
+  type JournalEntry,
+} from "./journal.ts";
 
 export const HISTORY_MS = 7 * 86_400_000;
 
@@ -17,25 +23,25 @@ export interface ClusterHistory {
   readonly fromMs: number;
   readonly toMs: number;
   /** Those that reach into this time, oldest first. */
-  readonly entries: readonly StoryEntry[];
+  readonly entries: readonly JournalEntry[];
   readonly events: readonly PoolEvent[];
   /** Set if there may have been events before this time that aren't among them. */
   readonly eventsFromMs?: number | undefined;
 }
 
 export interface LoggedEntries {
-  readonly values: readonly StoryEntry[];
+  readonly values: readonly JournalEntry[];
   /** When the log begins; undefined if it hasn't. */
   readonly fromMs: number | undefined;
 }
 
 /** The same for an entry while it lasts and when it is over. */
-export function entryKey(entry: StoryEntry): string {
+export function entryKey(entry: JournalEntry): string {
   return JSON.stringify([entry.kind, entry.fromMs, "incident" in entry ? entry.incident : entryText(entry)]);
 }
 
 /** Of several versions of an entry, the last one counts. Oldest first. */
-export function distinctEntries(entries: readonly StoryEntry[]): StoryEntry[] {
+export function distinctEntries(entries: readonly JournalEntry[]): JournalEntry[] {
   const byKey = new Map(entries.map((entry) => [entryKey(entry), entry]));
   return [...byKey.values()].sort((a, b) => a.fromMs - b.fromMs);
 }
@@ -45,19 +51,19 @@ export function entriesSince(
   fromMs: number,
   nowMs: number,
   logged: LoggedEntries,
-  stories: readonly Story[],
-): StoryEntry[] {
-  const stopped = stories.filter(({ readAtMs = nowMs }) => nowMs - readAtMs > STOPPED_MS);
-  const told = stories.flatMap((story) =>
-    stopped.includes(story) ? story.entries.map(unread) : story.entries,
+  journals: readonly ClusterJournal[],
+): JournalEntry[] {
+  const stopped = journals.filter(({ readAtMs = nowMs }) => nowMs - readAtMs > STOPPED_MS);
+  const told = journals.flatMap((journal) =>
+    stopped.includes(journal) ? journal.entries.map(unread) : journal.entries,
   );
   const all = distinctEntries([...logged.values, ...told]);
 
   const gaps = [
     { fromMs, toMs: logged.fromMs ?? nowMs },
     ...all.filter((entry) => entry.kind === "unwatched"),
-    // Without a story, nothing tells until when the log was written.
-    ...(stories.length === 0 ? [{ fromMs, toMs: nowMs }] : []),
+    // Without a journal, nothing tells until when the log was written.
+    ...(journals.length === 0 ? [{ fromMs, toMs: nowMs }] : []),
     ...stopped.map(({ readAtMs = fromMs }) => ({ fromMs: readAtMs, toMs: nowMs })),
   ];
   const others = all.filter(
@@ -68,12 +74,12 @@ export function entriesSince(
   return [...unwatched(gaps, fromMs), ...others].sort((a, b) => a.fromMs - b.fromMs);
 }
 
-function unread(entry: StoryEntry): StoryEntry {
+function unread(entry: JournalEntry): JournalEntry {
   return entry.kind === "incident" && isOpen(entry) ? { ...entry, state: "unread" } : entry;
 }
 
 /** Joins the gaps that overlap, and cuts off what lies before `sinceMs`. */
-function unwatched(gaps: readonly { fromMs: number; toMs: number }[], sinceMs: number): StoryEntry[] {
+function unwatched(gaps: readonly { fromMs: number; toMs: number }[], sinceMs: number): JournalEntry[] {
   const joined: { kind: "unwatched"; fromMs: number; toMs: number }[] = [];
   for (const { fromMs, toMs } of [...gaps].sort((a, b) => a.fromMs - b.fromMs)) {
     const last = joined.at(-1);
@@ -84,7 +90,7 @@ function unwatched(gaps: readonly { fromMs: number; toMs: number }[], sinceMs: n
 }
 
 /** The entry's line, and what only the history has room for: who has accepted it, or why nothing was read. */
-export function historyText(entry: StoryEntry): Message {
+export function historyText(entry: JournalEntry): Message {
   if (entry.kind !== "incident") return entryText(entry);
 
   const { label, cause, acceptance } = entry;

@@ -1,7 +1,7 @@
 /**
  * The types of an incident and of its events. Lanekeeper keeps making health reports of a cluster, and each lists the
  * problems of one moment. An incident follows one trouble across those reports until it has recovered, so that a person
- * is alerted ("paged") once, and not with every report. `track.ts` opens, updates and ends incidents.
+ * is alerted once, and not with every report. `track.ts` opens, updates and ends incidents.
  *
  * Each problem that an incident remembers is a "symptom". For example, "srv-1 of the datacenter ams is down" and, a
  * minute later, "ams has no leader" are two symptoms of one incident.
@@ -96,7 +96,7 @@ export type IncidentEvent =
       readonly kind: "ended";
       readonly incident: Incident;
       readonly endedAtMs: number;
-      /** The user has said that the trouble is known and needs no alarm, as with `--accept web-7`. */
+      /** The user has said that the trouble is known and needs no alert, as with `--accept web-7`. */
       readonly isAccepted?: boolean;
       /** The label of the accepted problem that is left. The incident's own may be that of an outage which is repaired. */
       readonly accepted?: Message | undefined;
@@ -106,7 +106,7 @@ export type IncidentEvent =
       readonly isUnlisted?: boolean;
       /** With `isUnlisted`: a sentence about what is left, such as "fra now has 3 servers." */
       readonly remains?: Message | undefined;
-      /** After an outage: the servers that are back. Its label names none, although the first page may have. */
+      /** After an outage: the servers that are back. Its label names none, although the first alert may have. */
       readonly back?: readonly string[];
     };
 

@@ -1,5 +1,5 @@
 /**
- * Keeps the "story" of a cluster: a short history of its incidents, its changes of leader, and the times when
+ * Keeps the "journal" of a cluster: a short history of its incidents, its changes of leader, and the times when
  * Lanekeeper wasn't watching. The dashboard's timeline shows it, and the editor stores it, so it outlasts a reload of
  * the window:
  *
@@ -7,7 +7,7 @@
  *     10:39:05  ams-server-2 became the leader of ams
  *     10:51:40  Not watched for 20 min
  *
- * Call `continueStory` with each new health report. It runs the incident tracking of `track.ts`, and updates the entries
+ * Call `continueJournal` with each new health report. It runs the incident tracking of `track.ts`, and updates the entries
  * from the result. An "incident" is one trouble followed across reports, and its "symptoms" are the problems that it
  * remembers.
  */
@@ -25,11 +25,11 @@ import { acceptedTroubles, acceptanceOf, type Acceptance, type AcceptedTrouble }
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { TRACES_MS, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
-import { isOutage, isPossibleCut, isSame, symptomOf, type Symptom } from "./symptom.ts";
+import { isOutage, isPossibleCut, isSameSymptom, symptomOf, type Symptom } from "./symptom.ts";
 import {
   areAccepted,
   belongsTo,
-  inherit,
+  takeOverIncidents,
   isAccepted,
   isUnlisted,
   opensIncident,
@@ -40,18 +40,18 @@ import {
 } from "./track.ts";
 import { distinctMerges } from "./merges.ts";
 
-export interface Story {
+export interface ClusterJournal {
   readonly tracking: Tracking;
   /**
    * Follows the cuts that are only possible. If only pings show one, it stays a warning however long it lasts. It gets an
-   * entry, but must neither page nor prolong an incident, so it is tracked apart.
+   * entry, but must neither alert nor prolong an incident, so it is tracked apart.
    */
   readonly doubts?: Tracking | undefined;
   /** The symptoms that an earlier process had only just seen. They must last anew, but their entries begin with them. */
   readonly earlierSigns?: Tracking["pending"];
   readonly accepted?: readonly AcceptedTrouble[];
   /** Oldest first. */
-  readonly entries: readonly StoryEntry[];
+  readonly entries: readonly JournalEntry[];
   /** The last known leader of each datacenter, to notice a change. */
   readonly leaders: readonly (readonly [datacenter: string, leader: string])[];
   /** The incidents that have just ended, so that screens can recognize their aftermath in the lists. They aren't stored. */
@@ -60,7 +60,7 @@ export interface Story {
   readonly readAtMs?: number | undefined;
 }
 
-export type StoryEntry =
+export type JournalEntry =
   | IncidentEntry
   | { readonly kind: "leader"; readonly fromMs: number; readonly label: Message }
   | { readonly kind: "unwatched"; readonly fromMs: number; readonly toMs: number };
@@ -108,13 +108,13 @@ const FIRST_SIGN_MS = 180_000;
 const ENTRIES_MAX = 30;
 
 /**
- * Starts the story of the cluster with the id `watch`. It continues the `earlier` ones: the stored story of this
+ * Starts the journal of the cluster with the id `watch`. It continues the `earlier` ones: the stored journal of this
  * cluster, and those of other observed addresses that have turned out to belong to it.
  */
-export function startStory(watch: string, earlier: readonly Story[] = []): Story {
+export function startJournal(watch: string, earlier: readonly ClusterJournal[] = []): ClusterJournal {
   const readAt = earlier.flatMap(({ readAtMs }) => readAtMs ?? []);
   return {
-    tracking: inherit(
+    tracking: takeOverIncidents(
       {
         ...startTracking(watch),
         accepted: earlier.flatMap(({ tracking }) =>
@@ -124,7 +124,7 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
       },
       earlier.flatMap(({ tracking }) => tracking.open),
     ),
-    doubts: inherit(
+    doubts: takeOverIncidents(
       startTracking(`${watch}/doubt`),
       earlier.flatMap(({ doubts }) => doubts?.open ?? []),
     ),
@@ -139,28 +139,28 @@ export function startStory(watch: string, earlier: readonly Story[] = []): Story
   };
 }
 
-export function continueStory(
-  story: Story,
+export function continueJournal(
+  journal: ClusterJournal,
   report: Report,
   nowMs: number,
-): { story: Story; events: IncidentEvent[] } {
-  const { tracking, events } = track(story.tracking, report, nowMs);
-  const { doubts, open, entries: earlier } = withDoubts(story, tracking, report, nowMs);
+): { journal: ClusterJournal; events: IncidentEvent[] } {
+  const { tracking, events } = track(journal.tracking, report, nowMs);
+  const { doubts, open, entries: earlier } = withDoubts(journal, tracking, report, nowMs);
   // False if no member answers, or none has answered yet.
   const isRead = !hasProblem(report, "silent", "waiting");
-  const { readAtMs = nowMs } = story;
+  const { readAtMs = nowMs } = journal;
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
 
   const entries = earlier
     .filter((entry) => !wasFirstSign(entry, open, report, nowMs))
     .map((entry) =>
       entry.kind === "incident" && entry.state !== "over"
-        ? withAcceptance(followed(entry, open, report, events, wasAway, nowMs), tracking, report)
+        ? withAcceptance(updatedEntry(entry, open, report, events, wasAway, nowMs), tracking, report)
         : entry,
     );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
-  const signs = (story.earlierSigns ?? []).filter(({ sinceMs }) => nowMs - sinceMs <= FIRST_SIGN_MS);
-  const accepted = acceptedTroubles(story.accepted ?? [], report, nowMs, (symptom) => {
+  const signs = (journal.earlierSigns ?? []).filter(({ sinceMs }) => nowMs - sinceMs <= FIRST_SIGN_MS);
+  const accepted = acceptedTroubles(journal.accepted ?? [], report, nowMs, (symptom) => {
     const incident = open.find((each) => hasSymptom(each, symptom));
     return entries.find((each) => each.kind === "incident" && each.incident === incident?.id)?.fromMs;
   });
@@ -171,46 +171,46 @@ export function continueStory(
       ...signs.filter((sign) => belongsTo(incident, sign)),
       ...accepted.filter((trouble) => hasSymptom(incident, trouble)),
     ].map(({ sinceMs }) => sinceMs);
-    entries.push(...begun(startedBy(incident, starts), entries, report, nowMs));
+    entries.push(...newEntryFor(backdated(incident, starts), entries, report, nowMs));
   }
 
-  const leaders = new Map(wasAway ? [] : story.leaders);
+  const leaders = new Map(wasAway ? [] : journal.leaders);
   for (const [place, leader] of isRead ? leadersIn(report) : []) {
     const label = msg`${leader} became the leader of ${place || msg`the cluster`}`;
-    if (isAnother(leaders.get(place), leader)) entries.push({ kind: "leader", fromMs: nowMs, label });
+    if (isNewLeader(leaders.get(place), leader)) entries.push({ kind: "leader", fromMs: nowMs, label });
     leaders.set(place, leader);
   }
 
   return {
-    story: {
-      ended: justEnded(story, tracking, report, nowMs),
+    journal: {
+      ended: justEnded(journal, tracking, report, nowMs),
       tracking,
       doubts,
       earlierSigns: signs.filter((sign) => !open.some((incident) => belongsTo(incident, sign))),
       accepted,
-      entries: latest(entries),
+      entries: trimEntries(entries),
       leaders: [...leaders],
-      readAtMs: isRead ? nowMs : story.readAtMs,
+      readAtMs: isRead ? nowMs : journal.readAtMs,
     },
     events,
   };
 }
 
 /**
- * Advances `Story.doubts`. An incident about the same trouble takes over a doubt, with its entry and its start. `open` is all
+ * Advances `ClusterJournal.doubts`. An incident about the same trouble takes over a doubt, with its entry and its start. `open` is all
  * that the entries follow.
  */
 function withDoubts(
-  story: Story,
+  journal: ClusterJournal,
   { watch, open: incidents }: Tracking,
   report: Report,
   nowMs: number,
-): { doubts: Tracking; open: Incident[]; entries: StoryEntry[] } {
+): { doubts: Tracking; open: Incident[]; entries: JournalEntry[] } {
   const heirOf = (symptoms: readonly Symptom[]): Incident | undefined =>
     incidents.find((incident) => symptoms.some((symptom) => belongsTo(incident, symptom)));
   const isDoubt = (problem: Problem): boolean => isPossibleCut(problem) && !heirOf([symptomOf(problem)]);
 
-  const before = story.doubts ?? startTracking(`${watch}/doubt`);
+  const before = journal.doubts ?? startTracking(`${watch}/doubt`);
   const heirs = new Map(before.open.map((doubt) => [doubt.id, heirOf(doubt.symptoms)?.id]));
   const lasting = before.open.filter(({ id }) => heirs.get(id) === undefined);
   const doubts = { ...track({ ...before, open: lasting }, report, nowMs, isDoubt).tracking, merges: [] };
@@ -219,19 +219,19 @@ function withDoubts(
     const starts = before.open.flatMap(({ id, startedAtMs }) =>
       heirs.get(id) === incident.id ? startedAtMs : [],
     );
-    return startedBy(incident, starts);
+    return backdated(incident, starts);
   };
   return {
     doubts,
     open: [...incidents.map(withEarliestStart), ...doubts.open],
-    entries: story.entries.map((entry) =>
+    entries: journal.entries.map((entry) =>
       entry.kind === "incident" ? { ...entry, incident: heirs.get(entry.incident) ?? entry.incident } : entry,
     ),
   };
 }
 
 function hasSymptom({ symptoms }: Incident, symptom: Symptom): boolean {
-  return symptoms.some((known) => isSame(known, symptom));
+  return symptoms.some((known) => isSameSymptom(known, symptom));
 }
 
 function withAcceptance(
@@ -244,12 +244,12 @@ function withAcceptance(
   return { ...entry, acceptance: acceptanceOf(incident.symptoms, accepted, report) };
 }
 
-function startedBy(incident: Incident, startsMs: readonly number[]): Incident {
+function backdated(incident: Incident, startsMs: readonly number[]): Incident {
   return { ...incident, startedAtMs: Math.min(incident.startedAtMs, ...startsMs) };
 }
 
-/** The next value of `Story.ended`. An incident whose outage is repaired is included, even if its other symptoms go on. */
-function justEnded(before: Story, { open }: Tracking, report: Report, nowMs: number): Incident[] {
+/** The next value of `ClusterJournal.ended`. An incident whose outage is repaired is included, even if its other symptoms go on. */
+function justEnded(before: ClusterJournal, { open }: Tracking, report: Report, nowMs: number): Incident[] {
   const fresh = before.tracking.open.filter((incident) => {
     const now = open.find(({ id }) => id === incident.id);
     const isOver = now === undefined || (incident.symptoms.some(isOutage) && !now.symptoms.some(isOutage));
@@ -261,7 +261,7 @@ function justEnded(before: Story, { open }: Tracking, report: Report, nowMs: num
 }
 
 /** The open incidents and those that have just ended, as `shownReport` and `leadOf` need them. */
-export function incidentsIn({ tracking, ended = [] }: Story): Incident[] {
+export function incidentsIn({ tracking, ended = [] }: ClusterJournal): Incident[] {
   return [...tracking.open, ...ended];
 }
 
@@ -269,7 +269,7 @@ export function incidentsIn({ tracking, ended = [] }: Story): Incident[] {
  * The start time of an incident, as the timeline shows it. During an outage within a longer incident, it is the
  * outage's start.
  */
-export function startIn(entries: readonly StoryEntry[], { id, startedAtMs }: Incident): number {
+export function startIn(entries: readonly JournalEntry[], { id, startedAtMs }: Incident): number {
   const own = entries.filter((each) => each.kind === "incident" && each.incident === id);
   const lasting = own.filter((each) => each.kind === "incident" && each.state === "lasting");
   return (lasting.at(-1) ?? own.at(-1))?.fromMs ?? startedAtMs;
@@ -278,7 +278,7 @@ export function startIn(entries: readonly StoryEntry[], { id, startedAtMs }: Inc
 /** When the trouble in the headline (see `lead.ts`) began. Undefined if that isn't known, as with a suspected member. */
 export function startOf(
   { problem, incident }: Lead,
-  entries: readonly StoryEntry[],
+  entries: readonly JournalEntry[],
   nowMs: number,
 ): number | undefined {
   if (incident !== undefined) return startIn(entries, incident);
@@ -302,7 +302,7 @@ function withFirstFailure(sinceMs: number, { live }: Problem): number {
     .reduce((first, atMs) => (sinceMs - atMs <= FIRST_SIGN_MS ? Math.min(first, atMs) : first), sinceMs);
 }
 
-function isWorthTelling(problem: Problem): boolean {
+function isWorthLogging(problem: Problem): boolean {
   return opensIncident(problem) || isPossibleCut(problem);
 }
 
@@ -310,7 +310,12 @@ function isWorthTelling(problem: Problem): boolean {
  * Whether the entry has turned out to be the first sign of an outage. It is then removed, and the outage's entry takes
  * over its start time.
  */
-function wasFirstSign(entry: StoryEntry, open: readonly Incident[], report: Report, nowMs: number): boolean {
+function wasFirstSign(
+  entry: JournalEntry,
+  open: readonly Incident[],
+  report: Report,
+  nowMs: number,
+): boolean {
   if (entry.kind !== "incident" || !entry.isFirstSign || nowMs - entry.fromMs > FIRST_SIGN_MS) return false;
   return open.some(
     (each) => each.id === entry.incident && each.symptoms.some(isOutage) && problemOf(each, report),
@@ -318,9 +323,9 @@ function wasFirstSign(entry: StoryEntry, open: readonly Incident[], report: Repo
 }
 
 /** A new entry for the incident, if it needs one: it has no open entry yet, or an outage has begun or ended within it. */
-function begun(
+function newEntryFor(
   incident: Incident,
-  entries: readonly StoryEntry[],
+  entries: readonly JournalEntry[],
   report: Report,
   nowMs: number,
 ): IncidentEntry[] {
@@ -328,7 +333,7 @@ function begun(
     each.kind === "incident" && each.incident === incident.id ? each : [],
   );
   const isDown = incident.symptoms.some(isOutage);
-  const problem = problemOf(incident, report, own.length === 0 ? isWorthTelling : opensIncident);
+  const problem = problemOf(incident, report, own.length === 0 ? isWorthLogging : opensIncident);
   if (problem === undefined || own.some((each) => each.state !== "over" && each.isOutage === isDown))
     return [];
 
@@ -352,7 +357,7 @@ function begun(
 }
 
 /** Updates an entry that isn't over from the current state of its incident. */
-function followed(
+function updatedEntry(
   entry: IncidentEntry,
   open: readonly Incident[],
   report: Report,
@@ -393,7 +398,7 @@ function followed(
 
   // Only the entry of an outage, or of two merged pools, is reworded as more becomes known.
   const mayChange = entry.isOutage || incident.topic === "merge";
-  const { label, sentence } = (mayChange ? bestAccount(incident, report, events) : undefined) ?? entry;
+  const { label, sentence } = (mayChange ? bestLabel(incident, report, events) : undefined) ?? entry;
   return { ...entry, label, sentence, state: "lasting", isEndUnseen: false };
 }
 
@@ -403,7 +408,7 @@ function followed(
  * - Or else the current outage, if it says at least as much as every earlier outage of the incident: it is the same,
  *   names more members, or blames a datacenter where a link was blamed.
  */
-function bestAccount(
+function bestLabel(
   incident: Incident,
   report: Report,
   events: readonly IncidentEvent[],
@@ -417,7 +422,7 @@ function bestAccount(
   const now = symptomOf(worst);
   const isFullest = incident.symptoms
     .filter(isOutage)
-    .every((each) => isSame(each, now) || each.names.length < now.names.length || isOneEnd(each, now));
+    .every((each) => isSameSymptom(each, now) || each.names.length < now.names.length || isOneEnd(each, now));
   return isOutage(now) && isFullest ? worst : undefined;
 }
 
@@ -426,7 +431,7 @@ function isOneEnd(before: Symptom, now: Symptom): boolean {
   return before.subject.kind === "link" && now.subject.kind === "datacenter";
 }
 
-function leadersIn({ survey }: Report): Story["leaders"] {
+function leadersIn({ survey }: Report): ClusterJournal["leaders"] {
   return [...new Set(survey.servers.map(({ cluster }) => cluster))].flatMap((place) => {
     const { leader } = leadershipOf(place, survey);
     return leader ? [[place, withoutDatacenter(leader, [place])] as const] : [];
@@ -437,17 +442,17 @@ function leadersIn({ survey }: Report): Story["leaders"] {
  * Whether the leader has changed. A leader is known by its address until its datacenter's members are read, so a change
  * from `10.2.0.4:8300` to `ams-server-2` doesn't count.
  */
-function isAnother(known: string | undefined, leader: string): boolean {
+function isNewLeader(known: string | undefined, leader: string): boolean {
   return known !== undefined && known !== leader && isLeaderNamed(known) === isLeaderNamed(leader);
 }
 
-function latest(entries: readonly StoryEntry[]): StoryEntry[] {
+function trimEntries(entries: readonly JournalEntry[]): JournalEntry[] {
   return [...groupBy(entries, ({ kind }) => kind).values()]
     .flatMap((all) => all.filter((entry, at) => at >= all.length - ENTRIES_MAX || isOpen(entry)))
     .sort((a, b) => a.fromMs - b.fromMs);
 }
 
-export function isOpen(entry: StoryEntry): boolean {
+export function isOpen(entry: JournalEntry): boolean {
   return entry.kind === "incident" && entry.state !== "over";
 }
 
@@ -456,7 +461,7 @@ export function hasEndedByAcceptance({ isAccepted, state }: IncidentEntry): bool
 }
 
 /** The entry as one line. An incident's state follows in parentheses, because its label may end with a question mark. */
-export function entryText(entry: StoryEntry): Message {
+export function entryText(entry: JournalEntry): Message {
   if (entry.kind === "leader") return entry.label;
 
   const duration = durationText((entry.toMs ?? entry.fromMs) - entry.fromMs);
@@ -476,8 +481,8 @@ export function entryText(entry: StoryEntry): Message {
   }[state];
 }
 
-/** A pool's events and the story's entries, as one list in the order of time. */
-export function withStory(events: readonly PoolEvent[], entries: readonly StoryEntry[]): PoolEvent[] {
+/** A pool's events and the journal's entries, as one list in the order of time. */
+export function withJournal(events: readonly PoolEvent[], entries: readonly JournalEntry[]): PoolEvent[] {
   const note = { kind: "note", member: "", by: "", incarnation: 0 } as const;
   const notes = entries.map((entry) => ({ ...note, atMs: entry.fromMs, detail: entryText(entry) }));
   return [...events, ...notes].sort((a, b) => a.atMs - b.atMs);

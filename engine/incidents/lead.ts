@@ -61,8 +61,10 @@ export function troublesOf(report: Report, incidents: readonly Incident[], nowMs
   if (hasProblem(report, "silent", "waiting")) return [];
 
   // `pastTroubles` are the troubles that only the incidents know, and `listed` are those in the report.
-  const pastTroubles = incidents.flatMap((incident) => ofIncident(incident, report, nowMs) ?? []);
-  const listed = report.problems.map((problem) => ofProblem(problem, incidents, pastTroubles, report, nowMs));
+  const pastTroubles = incidents.flatMap((incident) => leadFromIncident(incident, report, nowMs) ?? []);
+  const listed = report.problems.map((problem) =>
+    leadFromProblem(problem, incidents, pastTroubles, report, nowMs),
+  );
   const added = pastTroubles.filter((each) => isWorthShowing(each, listed, nowMs));
 
   return [...added, ...listed].sort((a, b) => RANKS.indexOf(rankOf(a)) - RANKS.indexOf(rankOf(b)));
@@ -96,7 +98,7 @@ function rankOf({ state, problem }: Lead): (typeof RANKS)[number] {
  * The trouble for one of the report's problems. It is `recovering` if the problem is a trace of a repaired incident in
  * `pastTroubles`, or is about a slow or flapping member that has become steady.
  */
-function ofProblem(
+function leadFromProblem(
   problem: Problem,
   incidents: readonly Incident[],
   pastTroubles: readonly Lead[],
@@ -104,7 +106,7 @@ function ofProblem(
   nowMs: number,
 ): Lead {
   const [repaired] = pastTroubles
-    .filter((each) => isTrace(problem, each, report, nowMs))
+    .filter((each) => isLeftByRepair(problem, each, report, nowMs))
     .sort((a, b) => (b.goodSinceMs ?? 0) - (a.goodSinceMs ?? 0));
   if (repaired !== undefined) return { ...repaired, problem };
 
@@ -122,7 +124,7 @@ function ofProblem(
  * The trouble for an incident that the report no longer shows. Undefined if there is nothing to add to the report: it
  * still shows the incident, the user has accepted it, or it isn't about servers or members.
  */
-function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | undefined {
+function leadFromIncident(incident: Incident, report: Report, nowMs: number): Lead | undefined {
   // `symptoms` are the problems that the incident remembers. If one is an outage, ignore the rest: they may be its effects.
   const { topic } = incident;
   const symptoms = incident.symptoms.some(isOutage) ? incident.symptoms.filter(isOutage) : incident.symptoms;
@@ -130,7 +132,7 @@ function ofIncident(incident: Incident, report: Report, nowMs: number): Lead | u
   if ((topic !== "servers" && topic !== "members") || states.includes("bad") || isAccepted(incident, report))
     return undefined;
 
-  const problem = remembered(incident, report);
+  const problem = worstPastProblem(incident, report);
   if (problem === undefined) return undefined;
 
   // Some data can't be read. Show the incident as unread, unless all its symptoms were already seen to be gone.
@@ -157,7 +159,7 @@ function withAcceptance(problem: Problem, symptoms: readonly Tracked[], report: 
 }
 
 /** The incident at its worst, as a problem. */
-function remembered({ symptoms, label }: Incident, { survey }: Report): Problem | undefined {
+function worstPastProblem({ symptoms, label }: Incident, { survey }: Report): Problem | undefined {
   const symptom =
     symptoms.find((each) => isOutage(each) && each.subject.kind !== "link") ??
     symptoms.find(isOutage) ??
@@ -196,7 +198,7 @@ function isCrossed(problem: Problem, report: Report): boolean {
 }
 
 /** Whether the problem is only what a repair leaves behind, while the member lists and the diagnosis catch up. */
-function isTrace(
+function isLeftByRepair(
   problem: Problem,
   { problem: repaired, goodSinceMs }: Lead,
   report: Report,

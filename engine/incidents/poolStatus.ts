@@ -10,7 +10,7 @@
 import { textOf } from "../base/message.ts";
 import type { Background } from "../view/report/background.ts";
 import type { Incident } from "./incident.ts";
-import type { StoryEntry } from "./journal.ts";
+import type { JournalEntry } from "./journal.ts";
 import { CERTAINTIES } from "../view/kinds/kindRow.ts";
 import type { MeantPool } from "../view/separation/declaredPools.ts";
 import { compareNames } from "../view/text/nameOrder.ts";
@@ -63,8 +63,8 @@ export interface PoolStatus {
   readonly background?: Background | undefined;
   readonly gaps?: readonly Gap[];
   readonly pings?: EarlierPings | undefined;
-  /** The cluster's history (see `story.ts`). Only the main pool has it. */
-  readonly story?: readonly StoryEntry[];
+  /** The cluster's history (see `journal.ts`). Only the main pool has it. */
+  readonly story?: readonly JournalEntry[];
   readonly incidents?: readonly Incident[];
   readonly tone: Tone;
   /**

@@ -29,7 +29,7 @@ import {
   arePlacedAlike,
   isOneTrouble,
   isOutage,
-  isSame,
+  isSameSymptom,
   isWaveKind,
   symptomOf,
   type Symptom,
@@ -111,7 +111,7 @@ export function recoveryOf(
   if (symptom.topic !== "blind" && isSilent) return "unread";
   if (isSilent || report.problems.some((problem) => keepsOpen(problem, symptom))) return "bad";
   // The symptom is still there if the report only lists it as the effect of another problem.
-  if (report.explained.some((problem) => isSame(symptom, symptomOf(problem)))) return "bad";
+  if (report.explained.some((problem) => isSameSymptom(symptom, symptomOf(problem)))) return "bad";
   if (doRequestsFail(symptom, report)) return "bad";
 
   if (report.problems.some((problem) => mayHide(problem, symptom, report))) return "unread";
@@ -187,7 +187,7 @@ function keepsOpen(problem: Problem, symptom: Symptom & SeenRemovals): boolean {
   if (isLeftovers(problem) && problem.status !== "error") return false;
 
   const other = symptomOf(problem);
-  if (isSame(symptom, other)) return true;
+  if (isSameSymptom(symptom, other)) return true;
   // A datacenter has one merge of Rafts. Which side's servers it names depends on the sign that shows it.
   if (symptom.kind === "raft" && other.kind === "raft" && arePlacedAlike(symptom, other)) return true;
   if (isOrWasMerge(problem)) return isOneTrouble(symptom, other) || namesEitherSide(symptom, problem);
@@ -239,12 +239,12 @@ function readingsIn(survey: Survey): FactReading[] {
         readAt(each.datacenter, { list: true, wholeList: each.isWhole, gossip: each.isByGossip }),
       ),
     ...[...new Set(servers.map(({ cluster }) => cluster))].flatMap((name) =>
-      ofServers(leadershipOf(name, survey)),
+      serverFacts(leadershipOf(name, survey)),
     ),
   ];
 }
 
-function ofServers(servers: Leadership): FactReading[] {
+function serverFacts(servers: Leadership): FactReading[] {
   const { cluster, proof } = servers;
   return readAt(cluster, {
     leader: isLeaderRead(servers),

@@ -35,7 +35,7 @@ export function withReturns(
   const isReadable = symptoms.every((symptom) => !isOutage(symptom) && areRead(symptom.needs, report));
   const awaited = [...all.values()].slice(0, AWAITED_MAX).map((server) => ({
     ...server,
-    backSinceMs: isReadable && works(server, report) ? (server.backSinceMs ?? nowMs) : undefined,
+    backSinceMs: isReadable && isServerWorking(server, report) ? (server.backSinceMs ?? nowMs) : undefined,
   }));
   const back = awaited.filter(({ backSinceMs = nowMs }) => nowMs - backSinceMs >= GOOD_MS.trouble);
 
@@ -44,10 +44,10 @@ export function withReturns(
   const missed = symptoms
     .filter(({ goodSinceMs }) => goodSinceMs === undefined)
     .flatMap(serversIn)
-    .find((server) => !works(server, report));
+    .find((server) => !isServerWorking(server, report));
   if (back.length === 0 || missed === undefined) return { incident: { ...incident, awaited }, names: [] };
 
-  const rest = symptoms.flatMap((symptom) => without(back, symptom));
+  const rest = symptoms.flatMap((symptom) => withoutServers(back, symptom));
   const problem = report.problems.find(
     (each) => each.status === "error" && rest.some((known) => isOneTrouble(known, symptomOf(each))),
   );
@@ -64,7 +64,7 @@ export function withReturns(
 
 /** The incident's servers that work again, and whose return hasn't been announced. */
 export function serversBack({ awaited = [] }: Incident, report: Report): string[] {
-  return awaited.filter((server) => works(server, report)).map(({ name }) => name);
+  return awaited.filter((server) => isServerWorking(server, report)).map(({ name }) => name);
 }
 
 function serversIn({ names, subject, harms }: Tracked): AwaitedServer[] {
@@ -80,7 +80,7 @@ function harmOf({ place, name }: AwaitedServer): string {
  * Whether the server is alive, and no problem names it, apart from those that say that it has just returned or been
  * suspected.
  */
-function works({ name, place }: AwaitedServer, report: Report): boolean {
+function isServerWorking({ name, place }: AwaitedServer, report: Report): boolean {
   const troubles = [...report.problems, ...report.explained].filter(
     (each) => !isKind(each, "returned", "unsteady"),
   );
@@ -89,7 +89,7 @@ function works({ name, place }: AwaitedServer, report: Report): boolean {
 }
 
 /** The symptom without these servers; none if it was only about them. */
-function without(servers: readonly AwaitedServer[], symptom: Tracked): Tracked[] {
+function withoutServers(servers: readonly AwaitedServer[], symptom: Tracked): Tracked[] {
   const own = servers.filter((server) => symptom.harms.includes(harmOf(server)));
   const names = symptom.names.filter((name) => !own.some((server) => server.name === name));
   const harms = symptom.harms.filter((harm) => !own.map(harmOf).includes(harm));

@@ -179,7 +179,7 @@ function isWiderCut({ harms, subject }: Symptom, others: readonly Symptom[]): bo
 }
 
 /** Whether two symptoms describe the same problem: the same kind, place, members and harms. */
-export function isSame(a: Symptom, b: Symptom): boolean {
+export function isSameSymptom(a: Symptom, b: Symptom): boolean {
   const keyOf = (each: Symptom): string =>
     JSON.stringify([each.kind, whereIs(each.subject), each.names, each.harms]);
   return (
@@ -199,10 +199,10 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   if (known.topic !== next.topic && !(isOfMembers(known) && isOfMembers(next))) return false;
   // "Leftovers" (clients that failed long ago and are still listed) never share an incident with fresh trouble.
   if ((known.kind === "leftovers") !== (next.kind === "leftovers")) return false;
-  if (isPeering(known) || isPeering(next)) return isSame(known, next);
+  if (isPeering(known) || isPeering(next)) return isSameSymptom(known, next);
   // A watcher that has had no answer since its start doesn't know whose address it asks.
   if (known.kind === "silent" && next.kind === "silent" && whereIs(next.subject).length === 0) return true;
-  if (known.topic === "blind") return isSame(known, next) || isOneSource(known, next);
+  if (known.topic === "blind") return isSameSymptom(known, next) || isOneSource(known, next);
   if (known.topic === "merge") return isOneMerge(known, next);
 
   const { check } = PROBLEMS[known.kind];
@@ -214,10 +214,10 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
     return false;
 
   if ((known.topic === "servers" && next.topic === "servers") || known.kind === "leftovers") return true;
-  return shareNames(known, next) || isSame(known, next);
+  return shareNames(known, next) || isSameSymptom(known, next);
 }
 
-/** The servers' health is read through one address at a time, and a restart may change which of the spares that is. */
+/** The servers' health is read through one address at a time, and a restart may change which of the fallback addresses that is. */
 function isOneSource({ subject: a, harms }: Symptom, { subject: b, harms: next }: Symptom): boolean {
   if (a.kind !== "source" || b.kind !== "source") return false;
   return a.address === b.address || [harms, next].every((each) => each.join() === "unread/raft");

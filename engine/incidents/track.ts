@@ -1,7 +1,7 @@
 /**
  * Turns the successive health reports of one cluster into incidents, so that one trouble alerts once and not with every
- * report. Call `track` with each new report. It returns the next state, and the events from which pages (alerts to a
- * person), notifications and the output of `lanekeeper observe` are made:
+ * report. Call `track` with each new report. It returns the next state, and the events from which alerts,
+ * notifications and the output of `lanekeeper observe` are made:
  *
  *     the report says            event
  *     srv-1 of ams is down       opened
@@ -34,7 +34,15 @@ import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
 import { fateOf, hasFullSet, headcountOf, removedOf } from "./missing.ts";
 import { areRead, readingsBehind, recoveryOf } from "./recovery.ts";
 import { serversBack, withReturns } from "./returns.ts";
-import { isOneTrouble, isOutage, isSame, isWaveKind, isWorse, symptomOf, type Symptom } from "./symptom.ts";
+import {
+  isOneTrouble,
+  isOutage,
+  isSameSymptom,
+  isWaveKind,
+  isWorse,
+  symptomOf,
+  type Symptom,
+} from "./symptom.ts";
 import {
   followsRepair,
   GOOD_MS,
@@ -127,7 +135,7 @@ export function track(
   for (const problem of outagesFirst(report.problems.filter((each) => opens(each, before.rowsRead)))) {
     const symptom = symptomOf(problem);
     const incidents = [...open.values()];
-    if (incidents.some(({ symptoms }) => symptoms.some((known) => isSame(known, symptom)))) continue;
+    if (incidents.some(({ symptoms }) => symptoms.some((known) => isSameSymptom(known, symptom)))) continue;
 
     const earlier = before.pending.filter((each) => isOneTrouble(each, symptom));
     const sinceMs = Math.min(nowMs, ...earlier.map((each) => each.sinceMs));
@@ -155,9 +163,10 @@ export function track(
 
     const tracked = { ...symptom, ...headcountOf(symptom, report), needs: readingsBehind(problem, report) };
     const start = { id: `${watch} ${nowMs}-${open.size}`, watch, startedAtMs: sinceMs };
-    const event = joined === undefined ? begin(start, tracked, problem) : addTo(joined, tracked, problem);
+    const event =
+      joined === undefined ? openIncident(start, tracked, problem) : addSymptom(joined, tracked, problem);
     open.set(event.incident.id, event.incident);
-    // Announce an incident only once per report: two servers that fail together must not page twice.
+    // Announce an incident only once per report: two servers that fail together must not alert twice.
     const isTold = events.some(({ kind, incident }) => kind !== "changed" && incident.id === joined?.id);
     events.push(isTold ? { kind: "changed", incident: event.incident, problem } : event);
   }
@@ -201,19 +210,23 @@ function endRecovered(
 
   for (const known of open) {
     const { incident: eased, names } = withReturns(
-      afterOutage(afterSeparation(known, report), report),
+      downgradeOutage(afterSeparation(known, report), report),
       report,
       nowMs,
     );
     if (names.length > 0) ends.push({ kind: "eased", incident: eased, names });
 
     // A return is announced with a new label.
-    const incident = readAgain(names.length > 0 ? { ...eased, isOutageOver: false } : eased, report, nowMs);
+    const incident = dropRecoveredSymptoms(
+      names.length > 0 ? { ...eased, isOutageOver: false } : eased,
+      report,
+      nowMs,
+    );
     if (isGivenUp(known, merges, report, nowMs))
       ends.push({ kind: "ended", incident: known, endedAtMs: nowMs, isUnlisted: true });
     else if (incident.symptoms.length > 0) lasting.push(incident);
     else if (pending.some((each) => belongsTo(known, each))) lasting.push(known);
-    else ends.push(end(known, report, nowMs));
+    else ends.push(endIncident(known, report, nowMs));
 
     if (incident.unreadSinceMs !== undefined && known.unreadSinceMs === undefined)
       ends.push({ kind: "unread", incident });
@@ -243,7 +256,7 @@ export function areAccepted(symptoms: readonly Tracked[], report: Report): boole
   const accepted = report.accepted.flatMap(({ problems }) => problems).map(symptomOf);
   return symptoms.some(
     (known) =>
-      accepted.some((each) => isSame(known, each)) ||
+      accepted.some((each) => isSameSymptom(known, each)) ||
       (fateOf(known, report) === "accepted" && !(isOutage(known) && hasLeader(known, report))),
   );
 }
@@ -258,7 +271,7 @@ export function isUnlisted({ symptoms }: Incident, report: Report): boolean {
 }
 
 /** Takes over the incidents and merges of an earlier process, or of a source that has turned out to be of this cluster. */
-export function inherit(
+export function takeOverIncidents(
   tracking: Tracking,
   incidents: readonly Incident[],
   merges: readonly KnownMerge[] = [],
@@ -334,7 +347,7 @@ function incidentFor(
 }
 
 /**
- * The open incident that consists only of effects of `cause`. A lost source or an unhealthy hash ring often pages
+ * The open incident that consists only of effects of `cause`. A lost source or an unhealthy hash ring often alerts
  * before its cause is found. The cause then joins that incident instead of opening a second one.
  */
 function incidentOfEffect(
@@ -356,9 +369,9 @@ function incidentOfEffect(
 
   const isEffect = (known: Symptom): boolean =>
     known.topic === "blind"
-      ? effects.some((each) => isSame(known, symptomOf(each)))
+      ? effects.some((each) => isSameSymptom(known, symptomOf(each)))
       : ofRings.some((each) => isOneTrouble(known, each));
-  // A source that was lost long before has another cause. It would keep this trouble's page open after the repair.
+  // A source that was lost long before has another cause. It would keep this trouble's alert open after the repair.
   const isEarlier = ({ topic, startedAtMs }: Incident): boolean =>
     topic === "blind" && sinceMs - startedAtMs >= LOST_TOGETHER_MS;
   return incidents.find((incident) => !isEarlier(incident) && incident.symptoms.every(isEffect));
@@ -373,7 +386,7 @@ function isExplained({ explainedBy }: Problem, incidents: readonly Incident[]): 
   return incidents.some((each) => belongsTo(each, symptomOf(explainedBy)));
 }
 
-function begin(
+function openIncident(
   start: Pick<Incident, "id" | "watch" | "startedAtMs">,
   symptom: Tracked,
   problem: Problem,
@@ -383,7 +396,7 @@ function begin(
     topic: symptom.topic,
     label: problem.label,
     symptoms: [symptom],
-    pagedClients: clientsIn(symptom),
+    pagedClients: waveSize(symptom),
     failure: failureOf(problem),
   };
   return { kind: "opened", incident, problem };
@@ -393,8 +406,8 @@ function begin(
  * Adds a symptom to an open incident. The event is `worsened` if the symptom does new harm, if a mass failure of clients
  * has doubled since the last alert, or if the symptom explains a lost source. Otherwise it is `changed`.
  */
-function addTo(known: Incident, symptom: Tracked, problem: Problem): IncidentEvent {
-  const clients = clientsIn(symptom);
+function addSymptom(known: Incident, symptom: Tracked, problem: Problem): IncidentEvent {
+  const clients = waveSize(symptom);
   const hasDoubled = clients !== undefined && clients >= 2 * (known.pagedClients ?? clients);
   const pagedClients = hasDoubled ? clients : (known.pagedClients ?? clients);
 
@@ -411,7 +424,7 @@ function addTo(known: Incident, symptom: Tracked, problem: Problem): IncidentEve
   return { kind, incident: { ...known, topic, label, isOutageOver, symptoms, pagedClients }, problem };
 }
 
-function clientsIn({ kind, names }: Symptom): number | undefined {
+function waveSize({ kind, names }: Symptom): number | undefined {
   return isWaveKind(kind) ? names.length : undefined;
 }
 
@@ -420,7 +433,7 @@ function failureOf({ status, kind, cause }: Problem): string | undefined {
   return kind === "unreached" ? kind : (cause?.kind ?? "");
 }
 
-function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
+function endIncident(incident: Incident, report: Report, nowMs: number): IncidentEvent {
   const endedAtMs = Math.max(...incident.symptoms.map(({ goodSinceMs = nowMs }) => goodSinceMs));
   const { isOutageOver = false, outageLabel } = incident;
   const accepted = report.accepted
@@ -445,7 +458,7 @@ function end(incident: Incident, report: Report, nowMs: number): IncidentEvent {
  * Downgrades an outage to "Too few servers in ams" once ams has a leader again, but some of its servers have vanished
  * from the lists without coming back.
  */
-function afterOutage(incident: Incident, report: Report): Incident {
+function downgradeOutage(incident: Incident, report: Report): Incident {
   const placeOf = ({ subject }: Tracked): string => whereIs(subject).join();
   const outage = incident.symptoms.find(
     (each) =>
@@ -475,7 +488,7 @@ function afterOutage(incident: Incident, report: Report): Incident {
  * Checks an incident's symptoms against a new report, and drops those that have been gone for long enough (`GOOD_MS`).
  * A symptom that returns after that counts as new. One whose servers have vanished is dropped after `RETIRED_MS`.
  */
-function readAgain(incident: Incident, report: Report, nowMs: number): Incident {
+function dropRecoveredSymptoms(incident: Incident, report: Report, nowMs: number): Incident {
   const states = incident.symptoms.map((symptom) => recoveryOf(symptom, report));
   // Stop waiting for vanished members after 72 hours: by then Consul would have dropped them from its list anyway.
   const isExpired = (symptom: Tracked): boolean =>

@@ -25,10 +25,10 @@ const FLAGS_MAX = 3;
 export function incidentSentence(event: IncidentEvent, report: Report): Message {
   if (event.kind === "ended") return endSentence(event);
   if (event.kind === "eased") return easedSentence(event);
-  return event.kind === "unread" ? unreadSentence(event.incident) : withStep(event.problem, report);
+  return event.kind === "unread" ? unreadSentence(event.incident) : alertText(event.problem, report);
 }
 
-export function withStep(problem: Problem, report: Report): Message {
+export function alertText(problem: Problem, report: Report): Message {
   return joinMessages([sentenceOf(problem), lostBeyond(problem, report), stepOf(problem, report)]);
 }
 

@@ -21,7 +21,7 @@ import {
   UPDATE_EVERY_MS,
   type AttachRequest,
   type PoolQuestions,
-  type Way,
+  type ReachableAgent,
   type WorkerCommand,
   type WorkerReply,
 } from "../view/requests/poolProtocol.ts";
@@ -146,7 +146,7 @@ async function check({
 async function attach(request: AttachRequest): Promise<void> {
   await pool?.detach();
   const trace = request.isTraced === true ? (line: string) => reply({ kind: "traced", line }) : undefined;
-  movable = request.spares && { request };
+  movable = request.fallbacks && { request };
   const attached = await (movable ? attachAtAnyServer(request, noteMove) : attachPool(request, trace));
   if (attached.ok && movable) checkAgentLater();
 
@@ -159,8 +159,8 @@ async function attach(request: AttachRequest): Promise<void> {
   retryTimer = setTimeout(() => onCommand({ kind: "attach", request }), RETRY_MS);
 }
 
-function noteMove(way: Way): void {
-  movable &&= { request: { ...movable.request, ...way } };
+function noteMove(address: ReachableAgent): void {
+  movable &&= { request: { ...movable.request, ...address } };
 }
 
 function checkAgentLater(): void {
@@ -180,7 +180,7 @@ async function moveIfGone(): Promise<void> {
   if (moved === undefined) return;
 
   await pool.detach();
-  noteMove(moved.way);
+  noteMove(moved.address);
   // Its first list is no news.
   moved.reader.takeEvents();
   watch(ok(moved.reader));

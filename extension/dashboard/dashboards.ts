@@ -3,7 +3,7 @@
  * updates.
  */
 import * as vscode from "vscode";
-import { namedId } from "../../engine/index.ts";
+import { givenId } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, pageOf } from "../../webview/protocol.ts";
 import { PANEL_TYPE } from "../contributions.ts";
@@ -91,7 +91,7 @@ export class Dashboards implements vscode.Disposable {
   private leaveUnansweredPool(): void {
     const { poolId = "" } = this.inFront ?? {};
     const mainId = this.services.statuses.get(poolId)?.partOf;
-    if (mainId !== undefined && namedId(mainId) === poolId) void this.open(poolId, { keepsFocus: true });
+    if (mainId !== undefined && givenId(mainId) === poolId) void this.open(poolId, { keepsFocus: true });
   }
 
   private of(poolId: string): DashboardPanel[] {

@@ -123,7 +123,7 @@ function actionsAt(
 async function checkJoin({ sessions, program }: Services, address: unknown): Promise<void> {
   // A config in an untrusted workspace may name any address.
   requireNetwork();
-  const gossip = sessions.named().flatMap(({ pool }) => (pool.api === undefined ? [pool] : []));
+  const gossip = sessions.given().flatMap(({ pool }) => (pool.api === undefined ? [pool] : []));
   if (gossip.length === 0 && sessions.list().length > 0)
     throw noPool(t`This check needs a pool that is observed through its gossip port.`);
   const pool = await choosePool(gossip, undefined, sessions.inFront);

@@ -5,7 +5,7 @@
  */
 import { hostname } from "node:os";
 import * as vscode from "vscode";
-import { MEMBER_NAME, namedId, refusalOfPool, type JoinPlan } from "../../engine/index.ts";
+import { MEMBER_NAME, givenId, refusalOfPool, type JoinPlan } from "../../engine/index.ts";
 import { knownMergesIn } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS, SETTINGS } from "../contributions.ts";
@@ -30,7 +30,7 @@ export function registerJoin(services: Services): void {
 async function join(services: Services, row: PoolArgument | undefined): Promise<void> {
   const { sessions } = services;
   if (!readSettings().allowsMember) throw new Error(forbidden());
-  const observed = sessions.named().flatMap(({ role, pool }) => (role === "followed" ? [] : pool));
+  const observed = sessions.given().flatMap(({ role, pool }) => (role === "followed" ? [] : pool));
   const chosen = await chooseCluster(services, observed, row);
   if (chosen === undefined) return;
 
@@ -51,7 +51,7 @@ async function join(services: Services, row: PoolArgument | undefined): Promise<
 
 async function leave(services: Services, row: PoolArgument | undefined): Promise<void> {
   const { sessions } = services;
-  const observed = sessions.named().map(({ pool }) => pool);
+  const observed = sessions.given().map(({ pool }) => pool);
   const chosen = await chooseCluster(services, observed, row);
   const member = chosen && sessionsOf(services, chosen).find(({ role }) => role === "member");
   if (member === undefined || leaving.has(member)) return;
@@ -85,7 +85,7 @@ async function chooseLanPool(services: Services, wan: KnownPool): Promise<KnownP
   if (lans.length === 0) return addGossipAddress(sessions, wan);
 
   const lan = await chooseOne(lans, t`Which pool?`, ({ name }) => ({ label: name }));
-  if (lan === undefined || namedId(lan.id) === lan.id) return lan;
+  if (lan === undefined || givenId(lan.id) === lan.id) return lan;
 
   const way = { ...lan, id: poolId(lan) };
   const [key = []] = await sessions.keysOf(lan);

@@ -1,5 +1,5 @@
 /** *Check Pool Health…*: `lanekeeper check-pool` for the pools of a cluster, after the user has agreed. */
-import { namedId, byTone, memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
+import { givenId, byTone, memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { PageBlock, PingResult } from "../../engine/view/requests/checkResult.ts";
 import { listed } from "../../engine/view/text/formatting.ts";
@@ -30,12 +30,12 @@ export function registerCheckHealth(services: Services): void {
     const cluster = statuses.clusterOf(chosen.id);
     const all =
       cluster === undefined
-        ? sessions.waysOf(chosen.id)
+        ? sessions.poolsOfCluster(chosen.id)
         : [cluster.main, ...cluster.parts].map(({ pool }) => pool);
     const gossip = all.filter(({ api }) => api === undefined);
     const isPart =
       cluster !== undefined &&
-      chosen.id !== namedId(cluster.main.pool.id) &&
+      chosen.id !== givenId(cluster.main.pool.id) &&
       gossip.slice(1).includes(chosen);
     const wanted = isPart
       ? [chosen]

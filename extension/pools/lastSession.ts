@@ -27,7 +27,7 @@ export function registerLastSession({ sessions, workspaceState, log }: Services)
   const store = (): void => {
     // Closing the window detaches all pools, and Restricted Mode attaches none.
     if (sessions.isClosing || !vscode.workspace.isTrusted) return;
-    const attached = sessions.named().filter((each) => testClusterOf(each) === undefined && !each.hasEnded);
+    const attached = sessions.given().filter((each) => testClusterOf(each) === undefined && !each.hasEnded);
     const confirmed = attached.map(({ pool }) => [pool.id, pool.confirmedCidrs] as const);
     const kept = [...waiting].map(({ id }) => [id, ranges[id]] as const);
     const all: Ranges = Object.fromEntries([...kept, ...confirmed]);

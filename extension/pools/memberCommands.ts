@@ -1,6 +1,6 @@
 /** The commands for pools and members. From the palette they get no argument, and ask the user instead. */
 import * as vscode from "vscode";
-import { namedId, escapeControlChars, isNamed, keyFingerprint, memberRow } from "../../engine/index.ts";
+import { givenId, escapeControlChars, isGiven, keyFingerprint, memberRow } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, pageOf, PAGES, type Page } from "../../webview/protocol.ts";
 import { PAGE_TITLES } from "../../webview/words.ts";
@@ -35,7 +35,7 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
 
   onCommand(COMMANDS.forgetSecrets, async (row?: TreeRow) => {
     const pool = await chooseCluster(services, sessions.ownPools(), row);
-    for (const { id } of pool === undefined ? [] : sessions.waysOf(pool.id)) await secrets.forget(id);
+    for (const { id } of pool === undefined ? [] : sessions.poolsOfCluster(pool.id)) await secrets.forget(id);
   });
 
   onCommand(COMMANDS.copyAddress, (row?: TreeRow, rows?: readonly TreeRow[]) =>
@@ -57,12 +57,14 @@ async function detach(services: Services, row: TreeRow | undefined): Promise<voi
 
   const { main, parts } = cluster;
   const isPart =
-    pool.id !== namedId(main.pool.id) && (row?.contextValue !== undefined || main.role === "followed");
-  for (const { id } of isPart ? [pool] : [...parts, main].map((each) => each.pool).filter(isNamed))
+    pool.id !== givenId(main.pool.id) && (row?.contextValue !== undefined || main.role === "followed");
+  for (const { id } of isPart ? [pool] : [...parts, main].map((each) => each.pool).filter(isGiven))
     await detachPool(sessions, id);
 
   // A way that is still observed has another row, so it is no longer stored with this one.
-  await sessions.storeCluster(sessions.stored.waysOf(pool.id).filter((id) => sessions.get(id) === undefined));
+  await sessions.storeCluster(
+    sessions.stored.aliasesOf(pool.id).filter((id) => sessions.get(id) === undefined),
+  );
 }
 
 /** Alt+1 and so on pass the page; from the palette, the user picks one. */
@@ -83,7 +85,7 @@ async function choosePage(): Promise<Page | undefined> {
 }
 
 function attachedPools(sessions: Sessions): readonly KnownPool[] {
-  return sessions.named().map(({ pool }) => pool);
+  return sessions.given().map(({ pool }) => pool);
 }
 
 /**
@@ -96,7 +98,7 @@ async function setKey(services: Services, row: TreeRow | undefined): Promise<voi
   if (chosen === undefined) return;
 
   const pool = await chooseOne(
-    row === undefined ? sessions.waysOf(chosen.id) : [chosen],
+    row === undefined ? sessions.poolsOfCluster(chosen.id) : [chosen],
     t`Which secret?`,
     secretItem,
   );

@@ -3,7 +3,7 @@
  * one of a workspace. Their secrets are read from the entry's files at each attach, and are never stored. No VS Code here.
  */
 import { existsSync, unwatchFile, watchFile } from "node:fs";
-import { namedId, usualClustersFile, type AttachRequest } from "../../engine/index.ts";
+import { givenId, usualClustersFile, type AttachRequest } from "../../engine/index.ts";
 import { loadTools } from "../tools.ts";
 import { poolId, seedText, type EntryAccess, type KnownApi, type KnownPool } from "./pool.ts";
 
@@ -27,7 +27,7 @@ export class NamedPools {
 
   /** The entry's pool that this one is, or is read along with. */
   get(id: string): KnownPool | undefined {
-    return this.pools.find((pool) => pool.id === namedId(id));
+    return this.pools.find((pool) => pool.id === givenId(id));
   }
 
   /** Reads the file now, and again whenever it changes, until the result is called. Without one, the tools aren't loaded. */
@@ -72,13 +72,13 @@ export class NamedPools {
     const request = requests?.value.find((each) => poolOf(named.name, each).id === named.id);
     if (request === undefined) return { keys: [] };
 
-    const { api, keys, keyFile, spares, seedMember, asksServers } = request;
+    const { api, keys, keyFile, fallbacks, seedMember, asksServers } = request;
     const isThere = seedText(pool) === seedText(named);
     return {
       keys,
       ...(keyFile !== undefined && { keyFile }),
       ...(asksServers === false && { asksServers }),
-      ...(isThere && { spares, seedMember, ...(api && { api }) }),
+      ...(isThere && { fallbacks, seedMember, ...(api && { api }) }),
     };
   }
 }

@@ -1,5 +1,5 @@
 /** The command *Observe Pool…* and its aliases. It takes a new address, or a pool that this window knows. */
-import { namedId } from "../../engine/index.ts";
+import { givenId } from "../../engine/index.ts";
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS } from "../../webview/protocol.ts";
@@ -48,12 +48,12 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     { mayCoverFile = false } = {},
   ): Promise<string | undefined> => {
     if (observed === undefined) return undefined;
-    for (const { id } of sessions.waysOf(observed))
+    for (const { id } of sessions.poolsOfCluster(observed))
       if (sessions.get(id) === undefined) await observeAgain(id);
 
     const poolId = await mainPoolOf(services, observed);
     await shareRanges(services, poolId);
-    for (const { id } of sessions.waysOf(poolId)) if (id !== poolId) dashboards.close(id);
+    for (const { id } of sessions.poolsOfCluster(poolId)) if (id !== poolId) dashboards.close(id);
 
     // Revealing a row of a hidden view would open the side bar.
     if (tree.view.visible) void tree.reveal(poolId, { select: false });
@@ -66,14 +66,14 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
   onCommand(COMMANDS.observePool, async (about?: ObserveArgument) => {
     if (about?.adds !== undefined) {
       const mainId = statuses.clusterOf(about.poolId)?.main.pool.id ?? "";
-      const { pool, view } = sessions.get(namedId(mainId)) ?? {};
+      const { pool, view } = sessions.get(givenId(mainId)) ?? {};
       if (pool === undefined || view === undefined) throw new Error(t`This pool has not answered yet.`);
       const added = await addWay(services, { way: about.adds, pool, view });
       const title = t`Reading ${sessions.stored.nameOf(pool)} through the new address`;
       return added && withProgress(title, () => show(added, { mayCoverFile: true }));
     }
 
-    const unreached = about?.asksVia === true ? sessions.get(namedId(about.poolId)) : undefined;
+    const unreached = about?.asksVia === true ? sessions.get(givenId(about.poolId)) : undefined;
     if (unreached !== undefined)
       return show(await observeThroughBastion(services, unreached), { mayCoverFile: true });
     // VS Code passes the focused row to the button in the view's title, which always means a new pool.
@@ -81,7 +81,7 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     if (isNew) return show(await askAndObserve());
 
     const isResumed = about.wasDetached === true && sessions.get(about.poolId) !== undefined;
-    return show(isResumed ? about.poolId : await observeAgain(namedId(about.poolId)), { mayCoverFile: true });
+    return show(isResumed ? about.poolId : await observeAgain(givenId(about.poolId)), { mayCoverFile: true });
   });
   onCommand(INCLUDE_MEMBERS, (about: RangesArgument) => includeMembers(services, about));
 }
@@ -116,14 +116,14 @@ async function includeMembers(
 async function mainPoolOf({ sessions, statuses }: Services, poolId: string): Promise<string> {
   const session = sessions.get(poolId);
   if (session?.role !== "guest" || sessions.list().length === 1) return poolId;
-  for (const { id } of sessions.waysOf(poolId)) await sessions.get(id)?.settled();
+  for (const { id } of sessions.poolsOfCluster(poolId)) await sessions.get(id)?.settled();
   statuses.renew();
   return statuses.get(poolId)?.partOf ?? poolId;
 }
 
 /** The ranges that the user has allowed for one way hold for the cluster. With them, an API's watch outlives its agent. */
 function shareRanges({ sessions }: Services, poolId: string): Promise<void> | undefined {
-  const ways = sessions.waysOf(poolId).filter(({ id }) => sessions.get(id) !== undefined);
+  const ways = sessions.poolsOfCluster(poolId).filter(({ id }) => sessions.get(id) !== undefined);
   const ranges = ways.flatMap(({ confirmedCidrs }) => confirmedCidrs);
   return ways.length > 1 ? sessions.allow(poolId, ranges) : undefined;
 }

@@ -41,7 +41,7 @@ interface EditItem extends vscode.QuickPickItem {
 async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
   const name = sessions.stored.nameOf(pool);
   const environment = pool.environment ?? t`not set`;
-  const ways = sessions.waysOf(pool.id);
+  const ways = sessions.poolsOfCluster(pool.id);
   const fields: readonly EditItem[] = [
     { label: t`Name`, description: name, field: "name" },
     {
@@ -113,7 +113,7 @@ async function removePool(sessions: Sessions, secrets: PoolSecrets, pool: KnownP
   const chosen = await pickOne(items, { placeHolder: pool.id });
   if (chosen !== items[0]) return;
 
-  for (const { id } of sessions.waysOf(pool.id)) {
+  for (const { id } of sessions.poolsOfCluster(pool.id)) {
     if (sessions.get(id) !== undefined || sessions.originOf(id) !== undefined) continue;
     await secrets.forget(id);
     await sessions.forget(id);

@@ -1,5 +1,5 @@
 /** Chooses the pool for a command: the clicked row's, the focused one, the only one, or the user's pick. */
-import { isNamed, namedId } from "../../engine/index.ts";
+import { isGiven, givenId } from "../../engine/index.ts";
 import type * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
@@ -32,9 +32,9 @@ export async function choosePool(
   inFront?: string,
 ): Promise<KnownPool | undefined> {
   const find = (wanted = ""): KnownPool | undefined =>
-    pools.find(({ id }) => id === wanted) ?? pools.find(({ id }) => id === namedId(wanted));
+    pools.find(({ id }) => id === wanted) ?? pools.find(({ id }) => id === givenId(wanted));
   if (about !== undefined) return find(about.poolId);
-  const [only, ...more] = pools.filter(isNamed);
+  const [only, ...more] = pools.filter(isGiven);
   const evident = find(inFront) ?? (more.length === 0 ? only : undefined);
   if (evident !== undefined) return evident;
   if (pools.length === 0) throw noPool();
@@ -47,13 +47,13 @@ export async function chooseCluster(
   pools: readonly KnownPool[],
   about: PoolArgument | undefined,
 ): Promise<KnownPool | undefined> {
-  const isInFront = pools.some(({ id }) => id === namedId(sessions.inFront ?? ""));
+  const isInFront = pools.some(({ id }) => id === givenId(sessions.inFront ?? ""));
   if (about !== undefined || isInFront) return choosePool(pools, about, sessions.inFront);
 
   // A test cluster may hold pools that have nothing to do with each other.
   const isOfTest = (id: string): boolean => sessions.get(id)?.role === "followed";
   const rows = [...statuses.clusters.map(({ main }) => main.pool), ...sessions.detachedClusters()];
-  const offered = pools.filter(({ id }) => isOfTest(id) || rows.some((row) => namedId(row.id) === id));
+  const offered = pools.filter(({ id }) => isOfTest(id) || rows.some((row) => givenId(row.id) === id));
   if (offered.length === 0 && sessions.list().some(({ pool }) => isOfTest(pool.id)))
     throw noPool(t`This command is for real pools. A test cluster doesn't need it.`);
   if (offered.length === 0) throw noPool();

@@ -8,17 +8,17 @@ import { msg, t } from "../../webview/l10n.ts";
 import {
   byToneAndName,
   Monitor,
-  statementsFor,
-  topicOf,
+  choicesIn,
+  decisionKey,
   type ClusterEvent,
   type MonitoredCluster,
   type MonitorHost,
-  type Statement,
+  type Choice,
   isApiOf,
-  isNamed,
-  namedId,
+  isGiven,
+  givenId,
   poolStatus,
-  namedIn,
+  givenIn,
   testClusterOf,
   type ObservedCluster as ClusterOf,
   type PoolStatus,
@@ -115,10 +115,10 @@ export class PoolStatuses implements vscode.Disposable {
       if (!condition.ok) throw new Error(condition.error);
       return { kind: "condition", condition: condition.value } as const;
     });
-    const named = namedIn(this.requireCluster(poolId));
-    const topics = statements.map(topicOf);
+    const named = givenIn(this.requireCluster(poolId));
+    const topics = statements.map(decisionKey);
 
-    this.monitor.takeBack(named, (each) => topics.includes(topicOf(each)));
+    this.monitor.revoke(named, (each) => topics.includes(decisionKey(each)));
     this.say(named, isAccepted ? statements : []);
   }
 
@@ -129,7 +129,7 @@ export class PoolStatuses implements vscode.Disposable {
     const meant = isMeant ? meantFor(session.view, finding) : undefined;
     if (isMeant && meant === undefined) throw new Error(t`The pool has changed. Read the finding again.`);
 
-    this.monitor.takeBack(session, (each) => each.kind === "meant" && each.meant.finding === finding);
+    this.monitor.revoke(session, (each) => each.kind === "meant" && each.meant.finding === finding);
     this.say(session, meant === undefined ? [] : [{ kind: "meant", meant }]);
   }
 
@@ -141,7 +141,7 @@ export class PoolStatuses implements vscode.Disposable {
     if (session === undefined) throw new Error(t`Observe the pool again first.`);
 
     const cluster = this.requireCluster(poolId);
-    const changes = statementsFor(cluster.report).filter((each) => each.kind === "change");
+    const changes = choicesIn(cluster.report).filter((each) => each.kind === "change");
     const shown = changes.find((each) => each.change === change);
     // With no change left, this is the second half of a double click.
     if (shown === undefined && changes.length === 0) return;
@@ -153,12 +153,12 @@ export class PoolStatuses implements vscode.Disposable {
     // A merge of the accepted members is remembered too, and would outlast its finding.
     for (const { live, merge } of cluster.report.problems)
       if (merge !== undefined && live?.finding.change === change)
-        this.monitor.answer(namedIn(cluster), { kind: "merge", sinceMs: merge.sinceMs, isClean: false });
+        this.monitor.decide(givenIn(cluster), { kind: "merge", sinceMs: merge.sinceMs, isClean: false });
     this.say(session, [shown]);
   }
 
   endMerge(poolId: string, sinceMs: number, isClean: boolean): void {
-    this.say(namedIn(this.requireCluster(poolId)), [{ kind: "merge", sinceMs, isClean }]);
+    this.say(givenIn(this.requireCluster(poolId)), [{ kind: "merge", sinceMs, isClean }]);
   }
 
   dispose(): void {
@@ -173,11 +173,11 @@ export class PoolStatuses implements vscode.Disposable {
     for (const id of this.pings.keys()) if (this.sessions.get(id) === undefined) this.pings.delete(id);
     this.clusters = this.monitor.judge((cluster) => this.reportOn(cluster));
     for (const cluster of this.clusters.filter(({ main }) => testClusterOf(main) === undefined)) {
-      this.storeWays(cluster);
+      this.storeAliases(cluster);
       this.storeName(cluster);
     }
     const events = this.monitor.follow(this.clusters);
-    if (this.sessions.isClosing) this.monitor.memory.stories.flush();
+    if (this.sessions.isClosing) this.monitor.memory.journals.flush();
     else this.monitor.save();
     this.statuses = this.clusters
       .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
@@ -195,8 +195,8 @@ export class PoolStatuses implements vscode.Disposable {
     return makeReport({ ...readings, pings: this.pings.get(main.pool.id) }, hints);
   }
 
-  private say(session: PoolSession, statements: readonly Statement[]): void {
-    for (const statement of statements) this.monitor.answer(session, statement);
+  private say(session: PoolSession, statements: readonly Choice[]): void {
+    for (const statement of statements) this.monitor.decide(session, statement);
     this.renew();
   }
 
@@ -207,21 +207,21 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   /** Stores the APIs that were observed by themselves, and have proved to be ways into this cluster. */
-  private storeWays({ main, parts }: JudgedCluster): void {
+  private storeAliases({ main, parts }: JudgedCluster): void {
     for (const { pool, view } of parts)
-      if (isNamed(pool) && view && main.view && isApiOf(main.view, view))
+      if (isGiven(pool) && view && main.view && isApiOf(main.view, view))
         void this.sessions.stored.add(main.pool.id, pool.id);
   }
 
   private storeName({ main, whole }: JudgedCluster): void {
     if (whole?.pools.some(({ view }) => view.info.plane === "wan"))
-      void this.sessions.stored.setFederation(namedId(main.pool.id), federationName(whole));
+      void this.sessions.stored.setFederation(givenId(main.pool.id), federationName(whole));
   }
 
   private nameOf({ main, parts }: JudgedCluster): string {
     return (
       (parts.length > 0 ? testClusterOf(main) : undefined) ??
-      this.sessions.stored.nameOf(namedIn({ main, parts }).pool)
+      this.sessions.stored.nameOf(givenIn({ main, parts }).pool)
     );
   }
 
@@ -235,7 +235,7 @@ export class PoolStatuses implements vscode.Disposable {
       name: isNamesake ? `${name} (${seedText(main.pool)})` : name,
       address: seedText(session.pool),
       pings: this.pings.get(main.pool.id),
-      story: session === main ? this.monitor.memory.stories.entriesOf(namedIn(cluster).pool.id) : [],
+      story: session === main ? this.monitor.memory.journals.entriesOf(givenIn(cluster).pool.id) : [],
       incidents: this.monitor.incidentsOf(cluster),
     };
     return poolStatus(title, whole, this.shownReportOf(cluster));
@@ -247,12 +247,12 @@ function hostOf(sessions: Sessions, runbooks: RunbookSource): MonitorHost<PoolSe
     list: () => sessions.list(),
     raftReaders: () => runbooks.raftSessions(),
     areStoredAsOne: sessions.stored.areOne,
-    waysOf: (poolId) => sessions.stored.waysOf(poolId),
-    isKept: (poolId) => sessions.ownPools().some(({ id }) => id === poolId),
+    aliasesOf: (poolId) => sessions.stored.aliasesOf(poolId),
+    isStored: (poolId) => sessions.ownPools().some(({ id }) => id === poolId),
     runbooksOf: (ways) =>
       runbooks
         .list()
-        .filter(({ poolId }) => ways.includes(poolId) || ways.includes(namedId(poolId)))
+        .filter(({ poolId }) => ways.includes(poolId) || ways.includes(givenId(poolId)))
         .flatMap(({ merge }) => merge ?? []),
     wantsFederation: () => true,
     readsOtherDatacenters: true,

@@ -2,9 +2,9 @@
 import * as vscode from "vscode";
 import {
   escapeControlChars,
-  isNamed,
+  isGiven,
   Memory,
-  namedId,
+  givenId,
   type AttachRequest,
   type PoolEvent,
   type PoolProblem,
@@ -111,8 +111,8 @@ export class Sessions implements vscode.Disposable {
   }
 
   /** The attached pools that the user named, and those of test clusters. */
-  named(): readonly PoolSession[] {
-    return this.list().filter(({ pool }) => isNamed(pool));
+  given(): readonly PoolSession[] {
+    return this.list().filter(({ pool }) => isGiven(pool));
   }
 
   /** Pools of the settings and remembered ones that are not attached now. */
@@ -136,13 +136,13 @@ export class Sessions implements vscode.Disposable {
   }
 
   /** All ways into this pool's cluster, attached or not. */
-  waysOf(poolId: string): readonly KnownPool[] {
-    return this.ownPools().filter(({ id }) => this.stored.areOne(namedId(poolId), id));
+  poolsOfCluster(poolId: string): readonly KnownPool[] {
+    return this.ownPools().filter(({ id }) => this.stored.areOne(givenId(poolId), id));
   }
 
   /** The pools that can be checked, edited and reattached, attached ones first. Excludes built-in members. */
   ownPools(): readonly KnownPool[] {
-    const attached = this.named().filter(({ role }) => role !== "followed");
+    const attached = this.given().filter(({ role }) => role !== "followed");
     return [...attached.map(({ pool }) => pool), ...this.detachedPools()];
   }
 
@@ -270,7 +270,7 @@ export class Sessions implements vscode.Disposable {
 
   private startGuest(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {
     const hasGossip =
-      pool.testCluster !== undefined || this.waysOf(pool.id).some(({ api }) => api === undefined);
+      pool.testCluster !== undefined || this.poolsOfCluster(pool.id).some(({ api }) => api === undefined);
     const watch = hasGossip ? "besideGossip" : "alone";
     return this.startSession(
       pool,
@@ -297,7 +297,7 @@ export class Sessions implements vscode.Disposable {
 
   /** Adds a session without remembering its pool. */
   adopt(session: PoolSession): void {
-    session.meant = this.memory.answers.meantFor(session.pool.id, Date.now());
+    session.meant = this.memory.decisions.meantFor(session.pool.id, Date.now());
     session.onUpdate((update) => this.handle(session, update));
     this.attached.set(session.pool.id, session);
     this.continueEvents(session);
@@ -306,7 +306,7 @@ export class Sessions implements vscode.Disposable {
 
   /** When a pool gets a new session, so do those that are read along with it. All keep their timelines. */
   private continueEvents({ pool, mirror }: PoolSession): void {
-    const observation = this.attached.get(namedId(pool.id))?.observation;
+    const observation = this.attached.get(givenId(pool.id))?.observation;
     if (observation === undefined) return;
 
     const mirrors = (observation.mirrors ??= new Map<string, PoolSession["mirror"]>());
@@ -317,7 +317,7 @@ export class Sessions implements vscode.Disposable {
 
   /** The pool's present session stays on the screen until this one has an answer. */
   private async replaceWith(session: PoolSession): Promise<void> {
-    session.meant = this.memory.answers.meantFor(session.pool.id, Date.now());
+    session.meant = this.memory.decisions.meantFor(session.pool.id, Date.now());
     await session.settled();
     const before = this.attached.get(session.pool.id);
     if (before === undefined) return session.end();
@@ -385,7 +385,7 @@ export class Sessions implements vscode.Disposable {
 
   /** Allows more IP ranges on all observed ways into the cluster; resolves when they have answered, or failed to. */
   async allow(poolId: string, ranges: readonly string[]): Promise<void> {
-    const ways = this.waysOf(poolId).filter(({ id }) => this.attached.has(id));
+    const ways = this.poolsOfCluster(poolId).filter(({ id }) => this.attached.has(id));
     for (const way of ways) {
       const added = [...new Set(ranges)].filter((range) => !way.confirmedCidrs.includes(range));
       if (added.length > 0) await this.update({ ...way, confirmedCidrs: [...way.confirmedCidrs, ...added] });
@@ -454,7 +454,7 @@ export class Sessions implements vscode.Disposable {
 
   /** The gossip keys of a pool, wherever they are kept. */
   async keysOf(pool: KnownPool): Promise<readonly Uint8Array[]> {
-    return (await this.namedPools.accessOf(pool))?.keys ?? this.secrets.keys(namedId(pool.id));
+    return (await this.namedPools.accessOf(pool))?.keys ?? this.secrets.keys(givenId(pool.id));
   }
 
   private async secretsOf(pool: KnownPool): Promise<AttachSecrets> {
@@ -469,7 +469,7 @@ export class Sessions implements vscode.Disposable {
     if (ofEntry !== undefined)
       return { socket: this.logins.socketOf(pool), keys: ofEntry.keys, token: undefined, tls: {}, ofEntry };
 
-    const id = namedId(pool.id);
+    const id = givenId(pool.id);
     const inherited = await environmentAccess(pool);
     const isTokenInherited = hasToken(inherited) && (await this.secrets.prefersEnvironment(id));
     return {

@@ -18,14 +18,14 @@ export class StoredClusters {
   ) {}
 
   /** The ids of all ways into this pool's cluster, including its own. */
-  waysOf(poolId: string): readonly string[] {
+  aliasesOf(poolId: string): readonly string[] {
     return [...this.all(), ...this.named()].find((ways) => ways.includes(poolId)) ?? [poolId];
   }
 
-  readonly areOne = (a: string, b: string): boolean => this.waysOf(a).includes(b);
+  readonly areOne = (a: string, b: string): boolean => this.aliasesOf(a).includes(b);
 
   async add(poolId: string, way: string): Promise<void> {
-    if (!this.areOne(poolId, way)) await this.set([...this.waysOf(poolId), way]);
+    if (!this.areOne(poolId, way)) await this.set([...this.aliasesOf(poolId), way]);
   }
 
   /** Makes a cluster of exactly these ways, and takes them out of any other. */
@@ -39,13 +39,13 @@ export class StoredClusters {
 
   /** What this pool's cluster is called everywhere, observed or not. A name that the user chose is kept. */
   nameOf({ id, name }: Pick<KnownPool, "id" | "name">): string {
-    const federation = this.waysOf(id).flatMap((way) => this.federations()[way] ?? [])[0];
+    const federation = this.aliasesOf(id).flatMap((way) => this.federations()[way] ?? [])[0];
     return federation !== undefined && / [LW]AN$/.test(name) ? federation : name;
   }
 
   async setFederation(poolId: string, name: string | undefined): Promise<void> {
     const known = this.federations();
-    const changed = this.waysOf(poolId).filter((way) => known[way] !== name);
+    const changed = this.aliasesOf(poolId).filter((way) => known[way] !== name);
     const names = Object.fromEntries(changed.map((way) => [way, name]));
     if (changed.length > 0) await this.memento.update(FEDERATIONS, { ...known, ...names });
   }

@@ -1,8 +1,8 @@
 /** Keeps the monitor's memory in the workspace's state. No VS Code here. */
 import type { Memento } from "vscode";
 import { withMigratedKinds } from "../../engine/incidents/incident.ts";
-import type { Story } from "../../engine/incidents/journal.ts";
-import type { Answer, MeantPool, Statement, Store, StoredParts } from "../../engine/index.ts";
+import type { ClusterJournal } from "../../engine/incidents/journal.ts";
+import type { Decision, MeantPool, Choice, Store, StoredParts } from "../../engine/index.ts";
 import { renameFields } from "../../engine/view/kinds/publicNames.ts";
 import type { KnownMerge } from "../../engine/view/separation/knownMerge.ts";
 
@@ -50,8 +50,8 @@ export class WorkspaceStore implements Store {
 function earlierAnswers(
   stories: StoredParts["stories"],
   meant: Readonly<Record<string, readonly MeantPool[] | undefined>>,
-): Answer[] {
-  const about = (pool: string, statements: readonly Statement[]): Answer[] =>
+): Decision[] {
+  const about = (pool: string, statements: readonly Choice[]): Decision[] =>
     statements.map((statement) => ({ ...statement, pool, atMs: 0 }));
 
   const ofStories = Object.entries(stories).flatMap(([pool, { tracking }]) =>
@@ -75,17 +75,17 @@ function earlierAnswers(
 
 function eachStory(
   stories: StoredParts["stories"] = {},
-  change: (story: Story) => Story,
+  change: (story: ClusterJournal) => ClusterJournal,
 ): StoredParts["stories"] {
   return Object.fromEntries(Object.entries(stories).map(([id, story]) => [id, change(story)]));
 }
 
-function withKinds({ tracking, ...story }: Story): Story {
+function withKinds({ tracking, ...story }: ClusterJournal): ClusterJournal {
   return { ...story, tracking: { ...tracking, open: tracking.open.map(withMigratedKinds) } };
 }
 
 /** In the stored format, a merge's `plane` is called `poolType`. */
-function withMergeField(story: Story, from: string, to: string): Story {
+function withMergeField(story: ClusterJournal, from: string, to: string): ClusterJournal {
   const merges = story.tracking.merges?.map(
     (merge) => renameFields(merge, new Map([[from, to]])) as KnownMerge,
   );

@@ -9,7 +9,7 @@
  */
 import { clockText } from "../../engine/view/text/formatting.ts";
 import type { IncidentEvent } from "../../engine/incidents/incident.ts";
-import { isOutage, isSame, symptomOf } from "../../engine/incidents/symptom.ts";
+import { isOutage, isSameSymptom, symptomOf } from "../../engine/incidents/symptom.ts";
 import { hasNature } from "../../engine/view/kinds/problemKinds.ts";
 import { isCompared, placesOf } from "../../engine/view/report/places.ts";
 import type { Problem } from "../../engine/view/report/report.ts";
@@ -31,7 +31,7 @@ export function interruptionFor(event: IncidentEvent): "merge" | "nearMerge" | "
   // Notify only for the incident's first harmful symptom. When a likely merge later becomes certain, the first
   // notification is still on screen.
   const first = incident.symptoms.find(({ harms }) => harms.length > 0);
-  return first !== undefined && isSame(first, symptomOf(problem)) ? "merge" : undefined;
+  return first !== undefined && isSameSymptom(first, symptomOf(problem)) ? "merge" : undefined;
 }
 
 /**

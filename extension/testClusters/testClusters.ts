@@ -119,7 +119,7 @@ export class TestClusters implements vscode.Disposable {
   }
 
   private changed(): void {
-    for (const { pool } of this.sessions.named())
+    for (const { pool } of this.sessions.given())
       if (pool.testCluster && this.get(pool.testCluster.name)?.isRunning !== true)
         void this.sessions.detach(pool.id);
 

@@ -2,7 +2,7 @@
 import {
   distinctProblems,
   foreignDatacenters,
-  isNamed,
+  isGiven,
   isRingView,
   isTest,
   memberName,
@@ -120,7 +120,7 @@ function wayOf({ pool, view }: PoolFacts): PoolInfo["attach"] {
 
 /** A pool that is read along with another can't be edited or detached by itself. */
 function menuOf(facts: PoolFacts): string {
-  const way = isNamed(facts.pool) ? wayOf(facts) : "along";
+  const way = isGiven(facts.pool) ? wayOf(facts) : "along";
   const merge = facts.view?.findings.some(isMerge) === true ? ".merge" : "";
   return `pool.attached.${way}${merge}${facts.recording === undefined ? "" : ".recording"}`;
 }
@@ -300,7 +300,7 @@ function problemsOf({ view, problem }: PoolFacts): Omit<PoolProblem, "kind">[] {
 function connectionLines(facts: MainFacts): string[] {
   const pools = [facts, ...facts.parts];
   const lines = new Set([
-    ...pools.filter(({ pool }) => isNamed(pool)).map((way) => `${seedText(way.pool)}: ${WAYS[wayOf(way)]}`),
+    ...pools.filter(({ pool }) => isGiven(pool)).map((way) => `${seedText(way.pool)}: ${WAYS[wayOf(way)]}`),
     ...pools.flatMap(problemsOf).map(({ message, advice }) => t`${message} ${advice}`),
     ...pools.flatMap(({ status }) => status?.unread ?? []),
   ]);

@@ -71,7 +71,7 @@ export function poolsView(services: Services): PoolsView {
 function detachedRows({ sessions }: Services): TreeRow[] {
   const pools = sessions
     .detachedClusters()
-    .filter((pool) => sessions.waysOf(pool.id).every(({ id }) => sessions.get(id) === undefined))
+    .filter((pool) => sessions.poolsOfCluster(pool.id).every(({ id }) => sessions.get(id) === undefined))
     .map((pool) => ({ ...pool, name: sessions.stored.nameOf(pool) }));
   const hasNamesake = (name: string): boolean => pools.filter((each) => each.name === name).length > 1;
   return pools.map((pool) => detachedRow(pool, hasNamesake(pool.name)));

@@ -5,9 +5,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { msg } from "../../engine/base/message.ts";
 import { HistoryFolder } from "../../engine/service/state/historyFolder.ts";
-import { clustersFolder, keptCluster, type ClusterIndex } from "../../engine/service/state/folderIndex.ts";
+import {
+  clustersFolder,
+  findStoredCluster,
+  type ClusterIndex,
+} from "../../engine/service/state/folderIndex.ts";
 import { HISTORY_MS } from "../../engine/incidents/history.ts";
-import { startStory, type StoryEntry } from "../../engine/incidents/journal.ts";
+import { startJournal, type JournalEntry } from "../../engine/incidents/journal.ts";
 import { FolderStore } from "../../engine/io/files/stateFolder.ts";
 import { storeInRam } from "../../engine/observe/monitor/store.ts";
 import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../engine/view/pool/event.ts";
@@ -19,14 +23,14 @@ const RUNS = 5;
 const OPENS_MS_MAX = 1_000;
 
 const stateDir = mkdtempSync(path.join(tmpdir(), "lanekeeper-bench-"));
-const { folder } = keptCluster(clustersFolder(stateDir), "prod", []);
+const { folder } = findStoredCluster(clustersFolder(stateDir), "prod", []);
 const store = storeInRam();
 const history = new HistoryFolder(folder, store);
 
 // In each minute of the week: an incident, and 50 events.
 const nowMs = Date.now();
 for (let atMs = nowMs - HISTORY_MS; atMs < nowMs; atMs += MINUTE_MS) {
-  const story = { ...startStory("prod"), entries: [incidentAt(atMs)], readAtMs: atMs };
+  const story = { ...startJournal("prod"), entries: [incidentAt(atMs)], readAtMs: atMs };
   store.write("stories", { prod: story });
   history.add(eventsAt(atMs), atMs);
 }
@@ -48,7 +52,7 @@ for (const [what, ms] of Object.entries(opened)) {
   if (ms > OPENS_MS_MAX) process.exitCode = 1;
 }
 
-function incidentAt(fromMs: number): StoryEntry {
+function incidentAt(fromMs: number): JournalEntry {
   const label = msg`Server down: ${"srv-3"}`;
   const words = { label, sentence: msg`Server ${"srv-3"} (${"10.1.0.3"}) is down.` };
   const incident = `prod/${fromMs}`;

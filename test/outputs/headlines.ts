@@ -4,7 +4,7 @@ import { textOf } from "../../engine/base/message.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { ClusterSpec, FaultRequest } from "../../engine/view/testCluster/testCluster.ts";
 import { shownReport } from "../../engine/incidents/shownReport.ts";
-import { continueStory, incidentsIn, startStory } from "../../engine/incidents/journal.ts";
+import { continueJournal, incidentsIn, startJournal } from "../../engine/incidents/journal.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { WholeCluster } from "../../engine/view/cluster/wholeCluster.ts";
 import { startCluster } from "./testCluster.ts";
@@ -15,9 +15,9 @@ type Screen = (report: Report, nowMs: number) => Report;
 
 /** The editor and the dashboard, which know the incidents too. */
 export function pageScreen(): Screen {
-  let story = startStory("test");
+  let story = startJournal("test");
   return (report, nowMs) => {
-    story = continueStory(story, report, nowMs).story;
+    story = continueJournal(story, report, nowMs).journal;
     return shownReport(report, incidentsIn(story), nowMs);
   };
 }

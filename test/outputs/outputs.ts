@@ -7,8 +7,8 @@ import { jsonText } from "../../engine/base/json.ts";
 import { textOf } from "../../engine/base/message.ts";
 import { ok } from "../../engine/base/result.ts";
 import { runCheckPool } from "../../engine/cli/commands/checkPool/checkPool.ts";
-import type { Alarm } from "../../engine/service/alerts/formats.ts";
-import { Pager } from "../../engine/service/alerts/notifier.ts";
+import type { Alert } from "../../engine/service/alerts/formats.ts";
+import { Notifier } from "../../engine/service/alerts/notifier.ts";
 import { clusterJson, poolJson } from "../../engine/cli/poolOutput.ts";
 import { redirectedStreams } from "../../engine/io/log.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
@@ -134,10 +134,10 @@ function metrics(reported: readonly { view: PoolView; report: Report }[]): Outpu
 /** What is sent when the report lasts for half a minute. */
 async function alarms(report: Report): Promise<Outputs["alarms"]> {
   const events = new Playback().see(report, 30);
-  const pages = async (wantsTrouble: boolean): Promise<Alarm[]> => {
-    const sent: Alarm[] = [];
-    const send = (alarm: Alarm) => Promise.resolve(ok(void sent.push(alarm)));
-    const pager = new Pager(
+  const pages = async (wantsTrouble: boolean): Promise<Alert[]> => {
+    const sent: Alert[] = [];
+    const send = (alarm: Alert) => Promise.resolve(ok(void sent.push(alarm)));
+    const pager = new Notifier(
       { name: "", ends: "posted", wantsTrouble, send },
       () => undefined,
       () => 0,

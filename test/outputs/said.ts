@@ -1,5 +1,5 @@
 /** What the outputs say, as plain data. */
-import type { Alarm } from "../../engine/service/alerts/formats.ts";
+import type { Alert } from "../../engine/service/alerts/formats.ts";
 
 export interface Outputs {
   /** Undefined for two addresses, which `check-pool` takes to be of one cluster. */
@@ -15,8 +15,8 @@ export interface Outputs {
   }[];
   /** The webhook by `--alarm-on`, and the editor. */
   readonly alarms: {
-    readonly onMerge: readonly Alarm[];
-    readonly onTrouble: readonly Alarm[];
+    readonly onMerge: readonly Alert[];
+    readonly onTrouble: readonly Alert[];
     readonly notifications: readonly string[];
   };
   readonly page: Shown;

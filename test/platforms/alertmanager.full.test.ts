@@ -1,6 +1,6 @@
 /** A real Alertmanager gets the alarm for two Serf pools that merge, although it was down at that moment. */
 import { afterAll, describe, expect, it, vi } from "vitest";
-import { alarmReceivers } from "../../engine/service/alerts/receivers.ts";
+import { parseReceivers } from "../../engine/service/alerts/receivers.ts";
 import type { NamedFinding } from "../../engine/service/alerts/namedFinding.ts";
 import { printed, User } from "../promises/user.ts";
 import { findAgent, skip } from "../support/agents/agents.ts";
@@ -69,7 +69,7 @@ describe.skipIf(skip("platforms", isThere, "Alertmanager or Serf is missing"))("
   });
 
   it("keeps one alert for repeats, and resolves it at its end", async () => {
-    const receivers = alarmReceivers({ webhook: [URL], webhookFormat: ["alertmanager"] });
+    const receivers = parseReceivers({ webhook: [URL], webhookFormat: ["alertmanager"] });
     const startsAtMs = Date.now();
     const send = async (certainty: string, endsAtMs: number): Promise<void> => {
       const alarm = {

@@ -8,9 +8,9 @@ import { entryText } from "../../engine/incidents/journal.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { PoolSecrets } from "../../extension/pools/secrets.ts";
 import { backgroundOf } from "../../engine/incidents/track.ts";
-import { wordOf } from "../../engine/observe/monitor/decision.ts";
-import { Answers } from "../../engine/observe/monitor/decisions.ts";
-import { Stories } from "../../engine/observe/monitor/journals.ts";
+import { acceptArgument } from "../../engine/observe/monitor/decision.ts";
+import { Decisions } from "../../engine/observe/monitor/decisions.ts";
+import { Journals } from "../../engine/observe/monitor/journals.ts";
 import { WorkspaceStore } from "../../extension/pools/workspaceStore.ts";
 import { StoredState, TITLES } from "../../extension/workbench/storedState.ts";
 import { reportOn, wholeOf } from "../engine/view/judged.ts";
@@ -90,7 +90,7 @@ it("calls a federation by its name of before", async () => {
 });
 
 it("goes on with the story of before, and ends its open incident", () => {
-  const stories = new Stories(new WorkspaceStore(new Memento(federation)));
+  const stories = new Journals(new WorkspaceStore(new Memento(federation)));
   const servers = [
     { cluster: "dc1", size: 3, running: 3, leader: "dc1-s3", mayFail: 1, areFollowersRead: true },
   ];
@@ -107,7 +107,7 @@ it("goes on with the story of before, and ends its open incident", () => {
 });
 
 it("keeps a stored outage open until as many servers run as before", () => {
-  const stories = new Stories(new WorkspaceStore(new Memento(storedIn("vscode-outage.json"))));
+  const stories = new Journals(new WorkspaceStore(new Memento(storedIn("vscode-outage.json"))));
   const id = "api/lan/http://127.93.1.1:8500";
   let nowMs = Date.parse("2027-01-04T12:00:00Z");
   const watch = (count: number): number => {
@@ -146,7 +146,7 @@ it("goes on with the block of a stored merge", async () => {
 
 it("remembers a stored merge, although the other side is no longer listed", () => {
   const background = backgroundOf(
-    new Stories(new WorkspaceStore(new Memento(storedIn("vscode-merge.json")))).trackingOf([POOL]),
+    new Journals(new WorkspaceStore(new Memento(storedIn("vscode-merge.json")))).trackingOf([POOL]),
   );
   expect(background.merges?.map(({ plane }) => plane)).toEqual(["lan"]);
   const east = poolOf("lan", { east: "east-1 east-2 east-3" }, background.merges?.[0]?.sinceMs);
@@ -256,7 +256,9 @@ const everything = {
 
 it("keeps the answers that hold, and not one that has lapsed", () => {
   const state = new StoredState(new Memento(storedIn("vscode-answers.json")), expect.unreachable);
-  expect(new Answers(new WorkspaceStore(state)).holding(Date.now()).map(wordOf)).toEqual(["leftovers=20"]);
+  expect(new Decisions(new WorkspaceStore(state)).active(Date.now()).map(acceptArgument)).toEqual([
+    "leftovers=20",
+  ]);
 });
 
 it("has a sample of everything that the extension stores", () => {

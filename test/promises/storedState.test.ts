@@ -3,9 +3,9 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { afterEach, assert, beforeEach, expect, it, vi } from "vitest";
 import { ok } from "../../engine/base/result.ts";
-import type { Alarm } from "../../engine/service/alerts/formats.ts";
-import { Pager, type KeptPages } from "../../engine/service/alerts/notifier.ts";
-import { keptCluster } from "../../engine/service/state/folderIndex.ts";
+import type { Alert } from "../../engine/service/alerts/formats.ts";
+import { Notifier, type StoredAlerts } from "../../engine/service/alerts/notifier.ts";
+import { findStoredCluster } from "../../engine/service/state/folderIndex.ts";
 import { FolderStore } from "../../engine/io/files/stateFolder.ts";
 import { Memory } from "../../engine/observe/monitor/memory.ts";
 import type { StoredParts } from "../../engine/observe/monitor/store.ts";
@@ -16,7 +16,7 @@ import { STORED } from "./user.ts";
 
 const STATE = path.join(STORED, "watched");
 const POOL = "http://127.93.1.1:8500";
-const { folder } = keptCluster(path.join(STATE, "clusters"), "prod", []);
+const { folder } = findStoredCluster(path.join(STATE, "clusters"), "prod", []);
 const warn = (text: string): never => assert.fail(text);
 const store = new FolderStore<StoredParts & Record<string, unknown>>(folder, {
   mayWrite: () => false,
@@ -49,7 +49,7 @@ it("has the user's answer", async () => {
 });
 
 it("has the open incident, the cluster's ID, its servers, and the time of a failure", () => {
-  const { stories, clusters, pools, names } = new Memory(store);
+  const { journals: stories, clusters, pools, names } = new Memory(store);
 
   expect(stories.trackingOf([POOL]).open).toMatchObject([{ symptoms: [{ kind: "forwardingFails" }] }]);
   expect(clusters.knownAt([POOL])?.id).toEqual(["334e0739-240d-1be3-1e62-751b3f764ef1"]);
@@ -62,10 +62,10 @@ it("has the open incident, the cluster's ID, its servers, and the time of a fail
 
 it("doesn't send the open page again, and sends its end", async () => {
   const part = readdirSync(folder).find((name) => name.startsWith("pages-")) ?? "";
-  const kept = store.read(path.parse(part).name) as KeptPages;
+  const kept = store.read(path.parse(part).name) as StoredAlerts;
   const sent: string[] = [];
-  const send = ({ text }: Alarm) => Promise.resolve(ok(void sent.push(text)));
-  const pager = new Pager({ name: "the webhook", ends: "marked", send }, warn, Date.now, "prod", {
+  const send = ({ text }: Alert) => Promise.resolve(ok(void sent.push(text)));
+  const pager = new Notifier({ name: "the webhook", ends: "marked", send }, warn, Date.now, "prod", {
     kept,
   });
 

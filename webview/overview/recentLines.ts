@@ -10,7 +10,7 @@
  */
 import { groupBy } from "../../engine/base/collections.ts";
 import type { Lead } from "../../engine/incidents/lead.ts";
-import { entryText, type StoryEntry } from "../../engine/incidents/journal.ts";
+import { entryText, type JournalEntry } from "../../engine/incidents/journal.ts";
 import { endingText, RECENT_MS, type RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
 import { fullName } from "../../engine/view/kinds/subject.ts";
 import { shownDatacenter } from "../../engine/view/members/datacenters.ts";
@@ -49,7 +49,7 @@ interface Happenings {
   /** The cluster's combined member list. */
   readonly view: PoolView;
   readonly log: EventLog;
-  readonly story: readonly StoryEntry[];
+  readonly story: readonly JournalEntry[];
   readonly suspicions: readonly RecentSuspicion[];
   /** The members that the cut between the sides of a merge has suspected or failed. That is no news. */
   readonly excused?: ReadonlySet<string>;
@@ -106,12 +106,12 @@ export function mostUrgent(lines: readonly RecentLine[], count: number): RecentL
  * headline does so until the member lists have caught up with the repair. `lead` is the trouble that the headline is
  * about.
  */
-export function asInHeadline(entry: StoryEntry, lead: Lead | undefined): StoryEntry {
+export function asInHeadline(entry: JournalEntry, lead: Lead | undefined): JournalEntry {
   const isOwn = entry.kind === "incident" && entry.state === "over" && entry.incident === lead?.incident?.id;
   return isOwn && lead.state === "recovering" ? { ...entry, state: "recovering" } : entry;
 }
 
-function ofEntry(entry: StoryEntry, nowMs: number): RecentLine[] {
+function ofEntry(entry: JournalEntry, nowMs: number): RecentLine[] {
   if (entry.kind === "leader") return [];
   if (entry.kind === "unwatched" && entry.toMs - entry.fromMs < RELOAD_MS) return [];
 

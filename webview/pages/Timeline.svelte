@@ -5,7 +5,7 @@
   import type { PoolEvent } from "../../engine/view/pool/event.ts";
   import { idsByName, shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
-  import { withStory } from "../../engine/incidents/journal.ts";
+  import { withJournal } from "../../engine/incidents/journal.ts";
   import Button from "../controls/Button.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
@@ -22,7 +22,7 @@
     hasKnownState,
     isWithin,
     marksOf,
-    marksWithStory,
+    marksWithJournal,
     swimlanesOf,
     swimlanesWithin,
     withUnwatched,
@@ -55,7 +55,7 @@
   /** The moment at which all pages stand still; undefined while they are live. */
   const atMs = $derived(moment.atMs);
   const story = $derived(dashboard.story.filter(({ fromMs }) => fromMs >= dashboard.log.fromMs));
-  const log = $derived({ ...dashboard.log, events: withStory(dashboard.log.events, story) });
+  const log = $derived({ ...dashboard.log, events: withJournal(dashboard.log.events, story) });
   const all = $derived({ fromMs: log.fromMs, toMs: Math.max(pool.lastMs, log.events.at(-1)?.atMs ?? 0) });
   const shown = $derived(windowOf(zoom, all));
   const ids = $derived(idsByName(view));
@@ -71,7 +71,7 @@
   const within = $derived(swimlanesWithin(lanes, shown, lanesMax));
   const marks = $derived(
     (pool.playback === undefined
-      ? marksWithStory(dashboard.log.events, dashboard.story)
+      ? marksWithJournal(dashboard.log.events, dashboard.story)
       : marksOf(log.events)
     )
       .filter((mark) => mark.fromMs <= shown.toMs && (mark.toMs ?? all.toMs) >= shown.fromMs)

@@ -18,7 +18,7 @@
   let most = $state(10);
   const { story, nowMs } = $derived(dashboard);
   const entries = $derived(
-    (history === null ? story : withStory(history)).filter(({ kind }) => kind !== "leader"),
+    (history === null ? story : withJournal(history)).filter(({ kind }) => kind !== "leader"),
   );
   const latest = $derived(
     new Set(
@@ -30,7 +30,7 @@
   const shown = $derived(entries.filter((entry) => isOpen(entry) || latest.has(entry)).reverse());
 
   /** The history was read when the page opened, and the story goes on. */
-  function withStory({ entries: kept, toMs }: ClusterHistory) {
+  function withJournal({ entries: kept, toMs }: ClusterHistory) {
     const isNews = ({ kind, fromMs }: (typeof story)[number]) => kind === "incident" || fromMs >= toMs;
     return distinctEntries([...kept.filter((entry) => !isOpen(entry)), ...story.filter(isNews)]);
   }

@@ -5,7 +5,7 @@
 import { stateAfter, type EventLog, type PoolEvent } from "../../engine/view/pool/event.ts";
 import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { clockText, durationText } from "../../engine/view/text/formatting.ts";
-import { entryText, type StoryEntry } from "../../engine/incidents/journal.ts";
+import { entryText, type JournalEntry } from "../../engine/incidents/journal.ts";
 import { t, textOf } from "../l10n.ts";
 import { cellOfSheet } from "../members/copies.ts";
 import { STATE_WORDS } from "../words.ts";
@@ -66,7 +66,7 @@ export function swimlanesOf(log: EventLog, nowMs: number, titleOf = (member: str
 }
 
 /** Nothing is known of the times in which nobody watched, whatever the events before and after them say. */
-export function withUnwatched(lane: Swimlane, story: readonly StoryEntry[]): Swimlane {
+export function withUnwatched(lane: Swimlane, story: readonly JournalEntry[]): Swimlane {
   const gaps = story.filter((entry) => entry.kind === "unwatched");
   return {
     ...lane,
@@ -141,7 +141,10 @@ export function marksOf(events: readonly PoolEvent[]): TimelineMark[] {
 }
 
 /** The story has a few words where the events of a finding have whole sentences. Those stay in the table. */
-export function marksWithStory(events: readonly PoolEvent[], story: readonly StoryEntry[]): TimelineMark[] {
+export function marksWithJournal(
+  events: readonly PoolEvent[],
+  story: readonly JournalEntry[],
+): TimelineMark[] {
   const others = events.filter(({ kind }) => kind !== "healthFound" && kind !== "healthEnded");
   const told = story.map((entry): TimelineMark => ({
     kind: entry.kind === "unwatched" ? "unwatched" : "note",
@@ -153,7 +156,7 @@ export function marksWithStory(events: readonly PoolEvent[], story: readonly Sto
 }
 
 /** Undefined while it lasts. */
-export function endOf(entry: StoryEntry): number | undefined {
+export function endOf(entry: JournalEntry): number | undefined {
   if (entry.kind === "leader") return entry.fromMs;
   return entry.kind === "incident" && ["lasting", "unread"].includes(entry.state) ? undefined : entry.toMs;
 }

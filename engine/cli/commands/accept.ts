@@ -13,13 +13,13 @@ import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { closestName } from "../../lint/config/ruleNames.ts";
 import {
-  ANSWER_WORDS,
-  topicOf,
-  wordOf,
-  type Answer,
-  type Statement,
+  DECISION_WORDS,
+  decisionKey,
+  acceptArgument,
+  type Decision,
+  type Choice,
 } from "../../observe/monitor/decision.ts";
-import { Answers } from "../../observe/monitor/decisions.ts";
+import { Decisions } from "../../observe/monitor/decisions.ts";
 import { withShortNames } from "../../observe/monitor/knownNames.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { parseCondition, type Condition } from "../../view/report/background.ts";
@@ -37,11 +37,11 @@ interface AcceptOptions extends KeptOptions {
 }
 
 const NOTHING_TO_ANSWER: Readonly<Record<string, string>> = {
-  [ANSWER_WORDS.onePool]:
+  [DECISION_WORDS.onePool]:
     "the watcher has no doubt about this pool that one-pool would settle. A merge that is certain must be separated",
-  [ANSWER_WORDS.bothClean]:
+  [DECISION_WORDS.bothClean]:
     "the watcher has no merge whose sides may be clean. If an agent still lists the other side, force-leave those members first",
-  [ANSWER_WORDS.newId]:
+  [DECISION_WORDS.newId]:
     "the watcher has seen no new ID. If a single check has, use the command that it prints",
 };
 
@@ -85,7 +85,7 @@ async function accept(
   if (condition === undefined) {
     if ((options.for ?? options.why ?? options.undo) !== undefined)
       return fail(t`name the condition after the cluster, as in \`lanekeeper accept ${cluster} web-7\``);
-    const lines = linesOf(new Answers(store).holding(Date.now()));
+    const lines = linesOf(new Decisions(store).active(Date.now()));
     return ok(lines.length === 0 ? [t`Nothing is accepted for ${cluster}.`] : lines);
   }
 
@@ -106,7 +106,7 @@ async function accept(
 }
 
 function give(words: readonly string[], store: Folder, options: AcceptOptions): Result<string[], string> {
-  const statements: Statement[] = [];
+  const statements: Choice[] = [];
   for (const word of words) {
     const meant = statementsOf(word, store);
     if (!meant.ok) return meant;
@@ -126,16 +126,16 @@ function give(words: readonly string[], store: Folder, options: AcceptOptions): 
     atMs,
   }));
 
-  const answers = new Answers(store);
+  const answers = new Decisions(store);
   for (const answer of given) answers.add(answer, true);
   return ok(linesOf(given).map((line) => t`Accepted: ${line}`));
 }
 
 function takeBack(words: readonly string[], store: Folder): Result<string[], string> {
-  const answers = new Answers(store);
-  const isNamed = (answer: Answer, word: string): boolean =>
-    word === wordOf(answer) || word === topicOf(answer);
-  const holding = answers.holding(Date.now());
+  const answers = new Decisions(store);
+  const isNamed = (answer: Decision, word: string): boolean =>
+    word === acceptArgument(answer) || word === decisionKey(answer);
+  const holding = answers.active(Date.now());
   const unknown = words.find((word) => !holding.some((answer) => isNamed(answer, word)));
   if (unknown !== undefined)
     return fail(t`${unknown} isn't accepted. To see what is accepted, leave out the condition and --undo`);
@@ -145,14 +145,14 @@ function takeBack(words: readonly string[], store: Folder): Result<string[], str
 }
 
 /** An answer about a merge or an ID covers what the watcher has last reported, and nothing that comes later. */
-function statementsOf(word: string, store: Folder): Result<Statement[], string> {
+function statementsOf(word: string, store: Folder): Result<Choice[], string> {
   if (Object.hasOwn(NOTHING_TO_ANSWER, word)) {
-    const fitting = (store.read("questions") ?? []).filter((each) => wordOf(each) === word);
+    const fitting = (store.read("questions") ?? []).filter((each) => acceptArgument(each) === word);
     return fitting.length > 0 ? ok(fitting) : fail(NOTHING_TO_ANSWER[word] ?? "");
   }
 
-  if (word.startsWith(`${ANSWER_WORDS.newId}=`)) {
-    const id = word.slice(ANSWER_WORDS.newId.length + 1).toLowerCase();
+  if (word.startsWith(`${DECISION_WORDS.newId}=`)) {
+    const id = word.slice(DECISION_WORDS.newId.length + 1).toLowerCase();
     return /^[\da-f]{8}[\da-f-]*$/.test(id)
       ? ok([{ kind: "newId", id }])
       : fail(t`give at least the first eight characters of the ID, as in new-id=77b0d412`);
@@ -177,18 +177,18 @@ function mistakeIn(condition: Condition, names: readonly string[]): string | und
   // The first wins a tie, and `fra3` is rather fra-3 than fra.
   const guess = closestName(
     unknown,
-    [...known, ...Object.values(ANSWER_WORDS)].sort((a, b) => b.length - a.length),
+    [...known, ...Object.values(DECISION_WORDS)].sort((a, b) => b.length - a.length),
   );
   const hint = guess === undefined ? t`Write the name as its report does.` : t`Did you mean ${guess}?`;
   return t`nothing was accepted: the watcher knows no member or datacenter named ${unknown}. ${hint}`;
 }
 
 /** One line for each condition, such as `web-2, by kim, until …: disk swap`. */
-function linesOf(answers: readonly Answer[]): string[] {
+function linesOf(answers: readonly Decision[]): string[] {
   const lines = answers.map(({ by, why, atMs, untilMs, ...statement }) => {
     const sides = statement.kind === "meant" && statement.meant.sides.length > 0 ? statement.meant.sides : [];
     const parts = [
-      sides.length === 0 ? wordOf(statement) : t`${wordOf(statement)} (${listed(sides)})`,
+      sides.length === 0 ? acceptArgument(statement) : t`${acceptArgument(statement)} (${listed(sides)})`,
       t`by ${by ?? ""} at ${utcText(atMs)}`,
       ...(untilMs === undefined ? [] : [t`until ${utcText(untilMs)}`]),
     ];

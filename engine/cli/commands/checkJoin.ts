@@ -15,7 +15,7 @@ import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../dia
 import { withoutCredentials } from "../../io/network/access/logins.ts";
 import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import { readJoinSide, type JoinAccess } from "../input/joinSide.ts";
-import { oneCluster, withoutSpares } from "../../service/watch/namedClusters.ts";
+import { oneCluster, withoutFallbacks } from "../../service/watch/namedClusters.ts";
 import {
   clustersFileOption,
   keyFileOption,
@@ -127,7 +127,7 @@ async function sideOf(
   const [place] = cluster.value.addresses;
   return place === undefined
     ? fail(t`${word} is read through kubectl. Give the address of one of its agents`)
-    : ok({ place, access: { ...withoutSpares(cluster.value.options), cidr: [] } });
+    : ok({ place, access: { ...withoutFallbacks(cluster.value.options), cidr: [] } });
 }
 
 /** Adds the port that `consul join` and its relatives assume: the gossip port of the joining agent. */

@@ -7,7 +7,7 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { jsonText } from "../../base/json.ts";
 import { t, textOf } from "../../base/message.ts";
 import { HISTORY_MS, historySentence, historyText, type ClusterHistory } from "../../incidents/history.ts";
-import type { StoryEntry } from "../../incidents/journal.ts";
+import type { JournalEntry } from "../../incidents/journal.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { eventSentence } from "../../view/text/eventWords.ts";
@@ -98,7 +98,7 @@ function historyJson(history: ClusterHistory, hasEvents: boolean): object {
   };
 }
 
-function entryJson(entry: StoryEntry): object {
+function entryJson(entry: JournalEntry): object {
   const common = { kind: entry.kind, from: isoText(entry.fromMs), text: textOf(historyText(entry)) };
   if (entry.kind === "leader") return common;
   if (entry.kind === "unwatched") return { ...common, to: isoText(entry.toMs) };

@@ -10,7 +10,7 @@ import {
   withLeadersOf,
 } from "../../remediate/runbook/lostQuorum/lostQuorum.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
-import { withoutSpares } from "../../service/watch/namedClusters.ts";
+import { withoutFallbacks } from "../../service/watch/namedClusters.ts";
 import { readRoster, withNamedSource, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 import {
@@ -42,7 +42,7 @@ export function addCommand(program: Command): void {
     .addOption(clustersFileOption())
     .action(async (sources: string[], options: RosterOptions) => {
       process.exitCode = await withNamedSource(await withSources(sources, options), (given) =>
-        printRecovery({ ...withoutSpares(given), askServers: true }),
+        printRecovery({ ...withoutFallbacks(given), askServers: true }),
       );
     });
 }
@@ -74,13 +74,13 @@ async function printRecovery(options: RosterOptions): Promise<number> {
 /** In an outage of a secured cluster, only gossip may have the members, and only an API the peers. */
 async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], string>> {
   const cluster = await WatchedCluster.open(await withTestServers(access));
-  const parts = cluster.named.flatMap((named) => cluster.partsOf(named));
+  const parts = cluster.given.flatMap((named) => cluster.partsOf(named));
   const apis = [...parts, ...cluster.raftReaders()].flatMap(({ view }) => view ?? []);
   await cluster.end();
   for (const note of cluster.notes) warn(note);
 
   const views: PoolView[] = [];
-  for (const session of cluster.named) {
+  for (const session of cluster.given) {
     const { view, problem = view?.reporters[0]?.problem } = session;
     // Its guest has its answers.
     if (parts.includes(session) && view?.count === 0) continue;
@@ -92,7 +92,7 @@ async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], s
 
 /** Every running server must be read. In a test cluster they are known, so any agent stands for those of its datacenter. */
 async function withTestServers(access: ClusterAccess): Promise<ClusterAccess> {
-  const { testCluster, seed } = access.ways[0] ?? {};
+  const { testCluster, seed } = access.targets[0] ?? {};
   const named = testCluster?.real?.agents.find(
     ({ ports }) => ports.http === seed?.port || ports.lan === seed?.port,
   );

@@ -2,7 +2,7 @@
 import { ok, type Result } from "../../base/result.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { attachOrSpare } from "../../service/watch/failover.ts";
+import { attachOrFallBack } from "../../service/watch/failover.ts";
 
 /** What one address has answered, or why it hasn't. */
 export interface AddressAnswer {
@@ -12,7 +12,7 @@ export interface AddressAnswer {
 }
 
 export async function askOnce(request: AttachRequest): Promise<Result<PoolView, PoolProblem>> {
-  const attached = await attachOrSpare(request);
+  const attached = await attachOrFallBack(request);
   if (!attached.ok) return attached;
 
   const view = attached.value.snapshot();

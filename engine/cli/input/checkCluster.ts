@@ -9,7 +9,7 @@ import {
   type PoolAccess,
 } from "../../io/network/access/clusterAccess.ts";
 import type { CheckRequest } from "../../io/network/checkPool.ts";
-import { addressOfWay } from "../../io/network/fallbackAddresses.ts";
+import { addressText } from "../../io/network/fallbackAddresses.ts";
 import { makeReport, type Readings } from "../../judge/makeReport.ts";
 import { checkJson } from "../../observe/check/checkJson.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
@@ -31,7 +31,7 @@ import { checkLinks } from "./checkLinks.ts";
 import { ClusterFolder, type StateOptions } from "../../service/state/clusterFolder.ts";
 import type { LocalSession } from "../../service/watch/localSession.ts";
 import { otherDatacenters } from "../../service/watch/otherDatacenters.ts";
-import { attachOrSpare } from "../../service/watch/failover.ts";
+import { attachOrFallBack } from "../../service/watch/failover.ts";
 import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 
@@ -75,7 +75,7 @@ export async function checkCluster(
     { run, readings }: CheckedCluster,
     wanAddresses?: readonly Address[],
   ): Promise<CheckedCluster> => {
-    const host = (pings?.seeds[0] ?? access.value.ways[0]?.seed)?.host ?? "";
+    const host = (pings?.seeds[0] ?? access.value.targets[0]?.seed)?.host ?? "";
     const spentMs = Date.now() - startedAtMs;
     const links = await checkLinks(
       { host, options, gossip: pings, cluster: readings.cluster, wanAddresses, spentMs },
@@ -90,14 +90,14 @@ export async function checkCluster(
     const background = reading?.readings.background ?? { ...NO_BACKGROUND, accepted: options.accept ?? [] };
     for (const note of notesOn(cluster, reading?.whole)) warn(note);
 
-    const current = addresses.map((address, at) => cluster.named[at]?.movedAddress ?? address);
+    const current = addresses.map((address, at) => cluster.given[at]?.movedAddress ?? address);
 
     // There is no gossip address, or none answers.
     if (reading?.whole?.own.info.attach === "api") {
       const { whole, readings } = reading;
       const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
-      const answering = current.filter((_, at) => isReadIn(whole, cluster.named[at]));
-      return ok({ ...checked, answering, sessions: cluster.named.filter((each) => isReadIn(whole, each)) });
+      const answering = current.filter((_, at) => isReadIn(whole, cluster.given[at]));
+      return ok({ ...checked, answering, sessions: cluster.given.filter((each) => isReadIn(whole, each)) });
     }
     if (pings === undefined || (reading === undefined && options.named))
       return fail(await failureWithHint(cluster));
@@ -116,7 +116,7 @@ export async function checkCluster(
       readings: { ...readSessions(cluster)?.readings, background, examined: run.value.examined },
     };
     const all = pings.plane === "wan" ? checked : await withLinks(checked, run.value.wanAddresses);
-    return ok({ ...all, answering: current, sessions: cluster.named });
+    return ok({ ...all, answering: current, sessions: cluster.given });
   } finally {
     await cluster.end();
   }
@@ -146,13 +146,13 @@ function knownFrom(cluster: WatchedCluster, whole: WholeCluster | undefined) {
     seeds: gossipSeeds(cluster),
     missingServers: missingIn(whole),
     observers: whole?.own.observers?.map(({ name }) => name),
-    refusingClusters: cluster.named.flatMap(({ reader }) => reader?.refusingClusters?.() ?? []),
+    refusingClusters: cluster.given.flatMap(({ reader }) => reader?.refusingClusters?.() ?? []),
     readRaft: () => raftIn(cluster),
   };
 }
 
-function gossipSeeds({ named }: WatchedCluster): AttachRequest["seed"][] {
-  return named.filter(({ pool }) => !pool.api).map(({ request, movedTo }) => (movedTo ?? request).seed);
+function gossipSeeds({ given }: WatchedCluster): AttachRequest["seed"][] {
+  return given.filter(({ pool }) => !pool.api).map(({ request, movedTo }) => (movedTo ?? request).seed);
 }
 
 function isReadIn({ pools }: WholeCluster, session: LocalSession | undefined): boolean {
@@ -174,12 +174,12 @@ export function openCluster(
     isOneLook: true,
     // A guest reads only the list at its address, and leaves the other members to the pings.
     attach: (request, onMove) =>
-      attachOrSpare(request.api === undefined ? { ...request, confirmedCidrs: [] } : request, onMove),
+      attachOrFallBack(request.api === undefined ? { ...request, confirmedCidrs: [] } : request, onMove),
   });
 }
 
 /** What the cluster's sessions show now. Undefined if none has answered. */
-export function readSessions({ watch, named }: WatchedCluster): ObservedCluster<LocalSession> | undefined {
+export function readSessions({ watch, given }: WatchedCluster): ObservedCluster<LocalSession> | undefined {
   const answering = watch.clusters().filter(({ whole }) => whole !== undefined);
   const guests = answering.filter(({ main }) => main.pool.api === undefined);
   const found = guests.find(({ parts }) => parts.length > 0) ?? guests[0] ?? answering[0];
@@ -187,14 +187,14 @@ export function readSessions({ watch, named }: WatchedCluster): ObservedCluster<
 
   // If any gossip address answers, the pings report on all of them.
   const isPinged = ({ pool }: LocalSession): boolean => guests.length > 0 && pool.api === undefined;
-  const unanswered = named.filter((session) => session.view === undefined && !isPinged(session));
+  const unanswered = given.filter((session) => session.view === undefined && !isPinged(session));
   const strangers = answering
     .map(({ main }) => main)
     .filter((main) => main !== found.main && !isPinged(main));
   return watch.read({
     main: found.main,
     parts: [
-      ...new Set([...found.parts.filter((part) => !isPinged(part) || !named.includes(part)), ...unanswered]),
+      ...new Set([...found.parts.filter((part) => !isPinged(part) || !given.includes(part)), ...unanswered]),
     ],
     strangers,
   });
@@ -215,8 +215,8 @@ function raftIn(cluster: WatchedCluster): readonly RaftAnswer[] | undefined {
 }
 
 /** Why the addresses that the user gave didn't answer. The command for one API that got no token serves the others too. */
-export function failureText({ named }: WatchedCluster): string {
-  const problems = named.flatMap(({ problem }) => problem ?? []);
+export function failureText({ given }: WatchedCluster): string {
+  const problems = given.flatMap(({ problem }) => problem ?? []);
   const unproved = problems.filter(({ unprovedApi }) => unprovedApi?.isHomeUnread);
   return (unproved.length > 0 ? unproved.slice(0, 1) : problems).map(problemText).join(" ");
 }
@@ -226,12 +226,12 @@ async function failureWithHint(cluster: WatchedCluster): Promise<string> {
   const way = await cluster.findOtherServer();
   return way === undefined
     ? text
-    : t`${text} Another server of this cluster answers, so replace that address with ${addressOfWay(way)}`;
+    : t`${text} Another server of this cluster answers, so replace that address with ${addressText(way)}`;
 }
 
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
-function notesOn({ named, notes, state, watch }: WatchedCluster, whole: WholeCluster | undefined): string[] {
-  const views = named.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
+function notesOn({ given, notes, state, watch }: WatchedCluster, whole: WholeCluster | undefined): string[] {
+  const views = given.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
   const problems = views.flatMap((view) => {
     if (isRaftOnly(view) && whole?.own.info.attach !== "api") return [];
     return view.problems.filter(
@@ -242,7 +242,7 @@ function notesOn({ named, notes, state, watch }: WatchedCluster, whole: WholeClu
   return [
     ...(state?.taken === undefined ? [] : [textOf(state.taken)]),
     ...notes,
-    ...named
+    ...given
       .flatMap((session) => (session.pool.api ? [] : watch.unreadOf(session)))
       .map(({ sentence }) => sentence),
     ...problems.map(problemText),

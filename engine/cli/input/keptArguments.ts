@@ -9,12 +9,12 @@ import { entryRequests, withoutFiles } from "../../io/network/access/clusterEntr
 import { readClustersFile } from "../../io/network/access/clustersFile.ts";
 import {
   clustersFolder,
-  keptCluster,
-  keptForEntry,
-  keptNames,
+  findStoredCluster,
+  findStoredEntry,
+  storedNames,
   placeOf,
   placesOf,
-  type KeptCluster,
+  type StoredCluster,
 } from "../../service/state/folderIndex.ts";
 
 /** As Go writes a duration, or with days. In ms. */
@@ -31,9 +31,12 @@ export interface KeptOptions {
 }
 
 /** A name of `clusters.yaml` that no watcher has used yet gets a folder without an index. */
-export async function findKept(cluster: string, options: KeptOptions): Promise<Result<KeptCluster, string>> {
+export async function findKept(
+  cluster: string,
+  options: KeptOptions,
+): Promise<Result<StoredCluster, string>> {
   const root = clustersFolder(options.stateDir);
-  const named = keptCluster(root, cluster, []);
+  const named = findStoredCluster(root, cluster, []);
   if (named.index !== undefined) return ok(named);
 
   const file = await readClustersFile(options.clustersFile);
@@ -42,12 +45,12 @@ export async function findKept(cluster: string, options: KeptOptions): Promise<R
   if (entry !== undefined) {
     const requests = entry.ok ? await entryRequests(cluster, withoutFiles(entry.value)) : entry;
     return requests.ok
-      ? ok(keptForEntry(root, cluster, requests.value.flatMap(placesOf), "anyMember"))
+      ? ok(findStoredEntry(root, cluster, requests.value.flatMap(placesOf), "anyMember"))
       : requests;
   }
 
   const request = await attachRequest(cluster, { plane: "lan", cidr: [] }, {});
-  const byPlace = keptCluster(
+  const byPlace = findStoredCluster(
     root,
     undefined,
     [cluster, ...(request.ok ? [placeOf(request.value)] : [])],
@@ -57,7 +60,7 @@ export async function findKept(cluster: string, options: KeptOptions): Promise<R
 
   if (!file.ok) return file;
 
-  const names = [...new Set([...(entries?.keys() ?? []), ...keptNames(root)])];
+  const names = [...new Set([...(entries?.keys() ?? []), ...storedNames(root)])];
   const others = names.length === 0 ? "" : t` It has ${listed(names, 10)}.`;
   return fail(
     t`${path.dirname(root)} has no cluster ${cluster}.${others} For a watcher with another folder, add its --state-dir, and run this as its user or as root.`,

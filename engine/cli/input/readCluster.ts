@@ -44,13 +44,13 @@ export async function readCluster(
     wantsFederation: () => true,
   });
   try {
-    const ring = asksMembers ? await withDeadInstances(cluster.named) : undefined;
+    const ring = asksMembers ? await withDeadInstances(cluster.given) : undefined;
     if (ring !== undefined) {
       const alone = new WholeCluster({ view: ring }, []);
       return ok({ whole: alone, report: makeReport({ cluster: alone }) });
     }
 
-    const failures = cluster.named.flatMap(({ view, problem }) =>
+    const failures = cluster.given.flatMap(({ view, problem }) =>
       view === undefined ? (problem ?? []) : [],
     );
     const found = cluster.watch.clusters();

@@ -13,11 +13,11 @@ import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isSameId } from "../../view/pool/clusterIds.ts";
 import { isAnswering, lastAnswerMs } from "../../view/members/poolFacts.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
-import type { AttachRequest, Way } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { attachPool } from "./attach.ts";
 import { readTlsAgain } from "./rotatedSecrets.ts";
-import { addressOfWay, provedSpares } from "./fallbackAddresses.ts";
+import { addressText, provedFallbacks } from "./fallbackAddresses.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 
 /** Longer than a quick restart, and shorter than the silence that pages. */
@@ -32,25 +32,27 @@ export function isAgentGone(view: PoolView, nowMs: number): boolean {
 
 export async function attachAtAnyServer(
   request: AttachRequest,
-  onMove?: (way: Way) => void,
+  onMove?: (address: ReachableAgent) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
   const attached = await attachPool(request);
   const asked = attached.ok ? attached.value.snapshot().reporters[0] : undefined;
   // A guest goes on with a remembered member by itself, and that may be a spare.
-  const found = request.spares?.ways.slice(1).find((way) => !way.api && addressOfWay(way) === asked?.address);
+  const found = request.fallbacks?.addresses
+    .slice(1)
+    .find((address) => !address.api && addressText(address) === asked?.address);
   if (found !== undefined) onMove?.(found);
 
   const problem = attached.ok ? asked?.problem : attached.error;
   const moved = problem !== undefined && isTransient(problem) ? await attachElsewhere(request) : undefined;
-  if (moved === undefined) return attached.ok ? attached : fail(withSilentSpares(attached.error, request));
+  if (moved === undefined) return attached.ok ? attached : fail(withSilentFallbacks(attached.error, request));
 
   if (attached.ok) await attached.value.detach();
-  onMove?.(moved.way);
+  onMove?.(moved.address);
   return ok(moved.reader);
 }
 
-function withSilentSpares(problem: PoolProblem, { spares }: AttachRequest): PoolProblem {
-  if (spares === undefined || !isTransient(problem)) return problem;
+function withSilentFallbacks(problem: PoolProblem, { fallbacks }: AttachRequest): PoolProblem {
+  if (fallbacks === undefined || !isTransient(problem)) return problem;
   const more = t`No spare address answers and proves to be of this cluster.`;
   return { ...problem, message: textOf(joinMessages([problem.message, more])) };
 }
@@ -58,18 +60,18 @@ function withSilentSpares(problem: PoolProblem, { spares }: AttachRequest): Pool
 /** Undefined if no other address proves to be of the cluster, and gives its members. */
 export async function attachElsewhere(
   request: AttachRequest,
-): Promise<{ way: Way; reader: PoolSource } | undefined> {
-  for (const findWays of [provedSpares, provedServers])
-    for (const way of await findWays(request)) {
-      const attached = await attachPool({ ...request, ...way });
-      if (attached.ok && attached.value.snapshot().count > 0) return { way, reader: attached.value };
+): Promise<{ address: ReachableAgent; reader: PoolSource } | undefined> {
+  for (const findWays of [provedFallbacks, provedServers])
+    for (const address of await findWays(request)) {
+      const attached = await attachPool({ ...request, ...address });
+      if (attached.ok && attached.value.snapshot().count > 0) return { address, reader: attached.value };
       if (attached.ok) await attached.value.detach();
     }
   return undefined;
 }
 
 /** None unless the URL is a server's. The other servers list it as failed, whereas nothing would miss a proxy or a client. */
-export async function provedServers(request: AttachRequest): Promise<Way[]> {
+export async function provedServers(request: AttachRequest): Promise<ReachableAgent[]> {
   const { api, seed, memory, confirmedCidrs, asksServers } = request;
   const { peerIps = [], cluster, listedIp } = memory ?? {};
   if (api?.kind !== "consulHttp" || asksServers === false) return [];

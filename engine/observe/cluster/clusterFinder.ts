@@ -9,9 +9,9 @@ import { missingRanges } from "../client/connection/ranges.ts";
 import { PeerGroups } from "./peerGroups.ts";
 import { PoolComparison } from "./poolComparison.ts";
 import {
-  isNamed,
+  isGiven,
   mayBeOne,
-  namedId,
+  givenId,
   testClusterOf,
   type PoolAddress,
   type Session,
@@ -29,7 +29,7 @@ export class ClusterFinder {
   private readonly peers: PeerGroups;
 
   constructor(
-    private readonly host: Pick<SessionHost<Session>, "areStoredAsOne" | "namedAs" | "wereApart"> = {},
+    private readonly host: Pick<SessionHost<Session>, "areStoredAsOne" | "givenAs" | "wereApart"> = {},
   ) {
     this.peers = new PeerGroups(host);
   }
@@ -69,7 +69,7 @@ export class ClusterFinder {
     if (testClusterOf(session) !== undefined) return true;
     if (pools.some((other) => this.isStoredWith(session, other) || this.peers.areOne(session, other)))
       return true;
-    if (pools.some(({ pool }) => namedId(pool.id) === namedId(session.pool.id))) return true;
+    if (pools.some(({ pool }) => givenId(pool.id) === givenId(session.pool.id))) return true;
     if (session.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
     if (pools.some((other) => this.addsTo(session, other) || isWanOf(session, other))) return true;
     // A second pool of one datacenter may be another cluster that has merged with it.
@@ -106,7 +106,7 @@ function isOfLostRegion(view: PoolView, api: PoolView): boolean {
  */
 function precedence({ pool, view, role }: Session): number {
   if (view === undefined && role !== "followed") return pool.api === undefined ? 6 : 7;
-  if (!isNamed(pool)) return pool.plane === "wan" ? 4 : 5;
+  if (!isGiven(pool)) return pool.plane === "wan" ? 4 : 5;
   return (pool.plane === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
 }
 
@@ -134,8 +134,8 @@ const leftOut = new WeakMap<PoolAddress, { readonly count: number; readonly rang
 
 /** The IP ranges that a guest may not contact, in its own pool and in the pools observed along with it. */
 export function rangesLeftOut({ pool, view }: Session, parts: readonly Session[]): readonly string[] {
-  if (view?.info.attach !== "shadow" || !isNamed(pool)) return [];
-  const observedAlong = parts.filter((part) => !isNamed(part.pool) && namedId(part.pool.id) === pool.id);
+  if (view?.info.attach !== "shadow" || !isGiven(pool)) return [];
+  const observedAlong = parts.filter((part) => !isGiven(part.pool) && givenId(part.pool.id) === pool.id);
   const views = [view, ...observedAlong.flatMap((part) => part.view ?? [])];
   const count = views.reduce((sum, each) => sum + each.count, 0);
   const before = leftOut.get(pool);

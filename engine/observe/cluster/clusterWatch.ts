@@ -23,10 +23,10 @@ import { ClusterFinder, meantIn, rangesLeftOut } from "./clusterFinder.ts";
 import { FederatedPools, type UnreadPool } from "./federatedPools.ts";
 import { KnownClusters, type SeenPool } from "./knownClusters.ts";
 import {
-  isNamed,
+  isGiven,
   isReachedAlike,
-  namedId,
-  namedIn,
+  givenId,
+  givenIn,
   type Session,
   type SessionGroup,
   type SessionHost,
@@ -45,7 +45,7 @@ export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> 
 export interface WatchMemory<Own extends Session> {
   readonly clusters: KnownClusters;
   /** What is accepted for the cluster of this pool, and which of its waves and merges are open. */
-  backgroundOf?(named: Own): Background;
+  backgroundOf?(given: Own): Background;
   /** Whether the user has said that this change is right. */
   acceptsChange?(session: Own, surprise: Surprise): boolean;
 }
@@ -109,13 +109,13 @@ export class ClusterWatch<Own extends Session> {
       })),
     ]);
     const gaps = [...(readings.gaps ?? []), ...strangers.map((session) => inAnotherCluster(session, main))];
-    const background = this.past.backgroundOf?.(namedIn(group));
+    const background = this.past.backgroundOf?.(givenIn(group));
     return { ...group, readings: { ...readings, gaps, background }, whole: readings.cluster };
   }
 
   /** The pools of this cluster that aren't read. */
-  unreadOf(named: Own): UnreadPool[] {
-    return this.federatedPools.unreadOf(named);
+  unreadOf(given: Own): UnreadPool[] {
+    return this.federatedPools.unreadOf(given);
   }
 
   /** What a dashboard has to know of a pool besides its view. */
@@ -150,19 +150,19 @@ export class ClusterWatch<Own extends Session> {
     if (view === undefined) return NOTHING_SHARED;
     const sessions = [...this.host.list(), ...this.host.raftReaders()];
     const apis = sessions
-      .filter((api) => !api.hasEnded && isNamed(api.pool) && isReachedAlike(api.pool, pool))
+      .filter((api) => !api.hasEnded && isGiven(api.pool) && isReachedAlike(api.pool, pool))
       .flatMap((api) => api.view ?? []);
     const own = isByGossip(view)
       ? raftFor(view, apis)
       : { ...NOTHING_SHARED, answers: leadersFor(view, apis) };
     if (own.answers.length > 0) return own;
-    if (isNamed(pool)) {
+    if (isGiven(pool)) {
       const unshown = apis.filter((api) => this.host.raftReaders().some((reader) => reader.view === api));
       return { ...own, answers: unshown.flatMap((api) => failureFor(view, api)) };
     }
 
-    const named = sessions.find((each) => each.pool.id === namedId(pool.id))?.view;
-    const api = named && apis.find((each) => isApiOf(named, each));
+    const given = sessions.find((each) => each.pool.id === givenId(pool.id))?.view;
+    const api = given && apis.find((each) => isApiOf(given, each));
     return api === undefined ? own : { configurations: [], answers: forwardedFor(view, api) };
   }
 
@@ -213,7 +213,7 @@ export class ClusterWatch<Own extends Session> {
     const isOwnName = !/ [LW]AN$/.test(pool.name) && !pool.name.includes(pool.host);
     return {
       poolId: pool.id,
-      savedId: isNamed(pool) ? this.host.savedId : undefined,
+      savedId: isGiven(pool) ? this.host.savedId : undefined,
       view: this.host.isOnePool === true ? asOnePool(view) : { ...view, ...withoutMeant(view, meant) },
       nameFor: (datacenter) => (isOwnName ? pool.name : t`${datacenter} at ${address}`),
     };
@@ -253,7 +253,7 @@ export function dependenceOf(
   { pool, view }: Session,
   main?: Session,
 ): { sentence: string; ranges: string[] } | undefined {
-  if (view === undefined || pool.api?.kind !== "consulHttp" || !isNamed(pool)) return undefined;
+  if (view === undefined || pool.api?.kind !== "consulHttp" || !isGiven(pool)) return undefined;
 
   // A guest asks servers without TLS by itself.
   if (main?.view?.raftAnswers?.some(isFromRpcPort)) return undefined;

@@ -14,7 +14,7 @@ import { waitsForUser } from "../client/connection/problems.ts";
 import { askableServers, listedIpOfGuest } from "../client/connection/listedServers.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import {
-  isNamed,
+  isGiven,
   isReachedAlike,
   lanPoolOf,
   wanPoolOf,
@@ -37,7 +37,7 @@ interface Wanted {
 }
 
 interface Search<Own> {
-  named: Own;
+  given: Own;
   wanted: Wanted;
   tries: number;
   /** When to try next. Infinity while a request is pending, and after a problem that only the user can fix. */
@@ -71,12 +71,12 @@ export class FederatedPools<Own extends Session> {
   async renew(): Promise<boolean> {
     const all = this.sessions.list();
     const wanted = all
-      .filter(({ pool, role, hasEnded }) => isNamed(pool) && role !== "followed" && !hasEnded)
-      .filter((named) => this.sessions.wantsFederation(named))
-      .flatMap((named) => this.wantedBy(named).map((each) => ({ named, wanted: each })));
+      .filter(({ pool, role, hasEnded }) => isGiven(pool) && role !== "followed" && !hasEnded)
+      .filter((given) => this.sessions.wantsFederation(given))
+      .flatMap((given) => this.wantedBy(given).map((each) => ({ given, wanted: each })));
 
     for (const [id, search] of [...this.searches])
-      this.handOver(search, wanted.find((each) => each.wanted.pool.id === id)?.named);
+      this.handOver(search, wanted.find((each) => each.wanted.pool.id === id)?.given);
 
     const tries: Promise<void>[] = [];
     for (const each of wanted) {
@@ -86,7 +86,7 @@ export class FederatedPools<Own extends Session> {
 
       if (search.session?.hasEnded === true) this.tryLater(search);
       // An API that gives no list is reported by itself. Its WAN list would fail alike, and that failure would outlast it.
-      if (each.named.view !== undefined && isRaftOnly(each.named.view)) {
+      if (each.given.view !== undefined && isRaftOnly(each.given.view)) {
         if (search.dueAtMs < Infinity) Object.assign(search, { tries: 0, dueAtMs: 0, problem: undefined });
         continue;
       }
@@ -97,21 +97,21 @@ export class FederatedPools<Own extends Session> {
   }
 
   /** Passes a search to the session that wants its pool now, or ends it. */
-  private handOver(search: Search<Own>, named: Own | undefined): void {
-    const { wanted, named: before } = search;
+  private handOver(search: Search<Own>, given: Own | undefined): void {
+    const { wanted, given: before } = search;
     const { id } = wanted.pool;
     const readers = this.readersOf(wanted);
     const isBetterReader = ({ pool }: Own): boolean =>
-      isNamed(pool) || (pool.api === undefined && before.pool.api !== undefined);
+      isGiven(pool) || (pool.api === undefined && before.pool.api !== undefined);
 
-    if (named === undefined || !continues(before, named) || readers.some(isBetterReader)) {
+    if (given === undefined || !continues(before, given) || readers.some(isBetterReader)) {
       this.searches.delete(id);
       void search.session?.end();
       void search.former?.end();
-    } else if (named.pool === before.pool) search.named = named;
+    } else if (given.pool === before.pool) search.given = given;
     else {
       const former = readers.find(({ pool }) => pool.id === id);
-      this.searches.set(id, { named, wanted, former, tries: 0, dueAtMs: 0 });
+      this.searches.set(id, { given, wanted, former, tries: 0, dueAtMs: 0 });
     }
   }
 
@@ -120,8 +120,8 @@ export class FederatedPools<Own extends Session> {
   }
 
   /** The pools that are wanted along with this one, and that no session reads. */
-  missingSourcesOf(named: Own): UnreadSource[] {
-    return this.withoutReader(named).flatMap((search): UnreadSource | [] => {
+  missingSourcesOf(given: Own): UnreadSource[] {
+    return this.withoutReader(given).flatMap((search): UnreadSource | [] => {
       const { pool, fits } = search.wanted;
       const why = this.whyUnread(search);
       if (why === undefined) return search.tries > 0 ? { state: "awaited", pool } : [];
@@ -134,13 +134,13 @@ export class FederatedPools<Own extends Session> {
   }
 
   /** Skips datacenters outside the allowed IP ranges: the verdict says that only their servers are seen. */
-  unreadOf(named: Own): UnreadPool[] {
-    return this.withoutReader(named).flatMap((search) => this.whyUnread(search) ?? []);
+  unreadOf(given: Own): UnreadPool[] {
+    return this.withoutReader(given).flatMap((search) => this.whyUnread(search) ?? []);
   }
 
-  private withoutReader(named: Own): Search<Own>[] {
+  private withoutReader(given: Own): Search<Own>[] {
     return [...this.searches.values()]
-      .filter((search) => search.named === named && this.readersOf(search.wanted).length === 0)
+      .filter((search) => search.given === given && this.readersOf(search.wanted).length === 0)
       .filter(
         (search) => this.whyUnread(search)?.cause !== "notOffered" || !this.sessions.readsOtherDatacenters,
       );
@@ -208,7 +208,7 @@ export class FederatedPools<Own extends Session> {
   }
 
   private seedsOf({
-    named: { view },
+    given: { view },
     wanted: { pool, addresses },
   }: Search<Own>): Pick<PoolAddress, "host" | "port">[] {
     if (pool.api !== undefined) {
@@ -238,7 +238,7 @@ export class FederatedPools<Own extends Session> {
     search.tries += 1;
     search.dueAtMs = Infinity;
 
-    const session = await this.sessions.observeUnlisted(pool, search.named.pool.id).catch(() => undefined);
+    const session = await this.sessions.observeUnlisted(pool, search.given.pool.id).catch(() => undefined);
     search.session = session;
     await session?.settled();
 

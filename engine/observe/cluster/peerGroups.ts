@@ -7,7 +7,7 @@ import { runningPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
 import { looksMerged } from "../../view/members/poolFacts.ts";
 import { isRingView, productIn } from "../../view/members/ringRoles.ts";
 import { showSamePool } from "../../view/cluster/sameCluster.ts";
-import { isNamed, mayBeOne, type Session, type SessionHost } from "./session.ts";
+import { isGiven, mayBeOne, type Session, type SessionHost } from "./session.ts";
 
 type Observation = Session["observation"];
 
@@ -17,7 +17,7 @@ export class PeerGroups {
   /** The same for sources without an answer, which are taken for peers until they give one. */
   private readonly presumed = new WeakMap<Observation, Observation | undefined>();
 
-  constructor(private readonly host: Pick<SessionHost<Session>, "namedAs" | "wereApart">) {}
+  constructor(private readonly host: Pick<SessionHost<Session>, "givenAs" | "wereApart">) {}
 
   update(all: readonly Session[]): void {
     const answered = all.filter(
@@ -29,9 +29,9 @@ export class PeerGroups {
         this.firsts.set(session.observation, this.groupFor(session, answered));
 
     const groups = new Set(answered.map((session) => this.groupOf(session)));
-    const { namedAs } = this.host;
+    const { givenAs } = this.host;
     const isOneCluster =
-      groups.size === 1 && (namedAs === "oneCluster" || (namedAs === "oneCommand" && answered.length > 1));
+      groups.size === 1 && (givenAs === "oneCluster" || (givenAs === "oneCommand" && answered.length > 1));
     const hasRaft = answered.some(({ view }) => view?.named === undefined);
     for (const silent of all.filter(({ view }) => view === undefined)) {
       const isAlike = !hasRaft || this.isTypedGossip(silent);
@@ -40,7 +40,7 @@ export class PeerGroups {
   }
 
   private isTypedGossip({ pool }: Session): boolean {
-    return this.host.namedAs !== undefined && pool.api === undefined && isNamed(pool);
+    return this.host.givenAs !== undefined && pool.api === undefined && isGiven(pool);
   }
 
   areOne(a: Session, b: Session): boolean {
@@ -69,12 +69,12 @@ export class PeerGroups {
 
   private arePeers(a: Session, b: Session, answered: readonly Session[]): boolean {
     if (a.view === undefined || b.view === undefined || !mayBeOne(a.pool, b.pool)) return false;
-    if (this.host.namedAs === "oneCluster" && a.view.named !== undefined)
+    if (this.host.givenAs === "oneCluster" && a.view.named !== undefined)
       return showSamePool(a.view, b.view) || productIn(a.view) === productIn(b.view);
     if (!showSamePool(a.view, b.view) || looksMerged(a.view)) return false;
     if (a.pool.api !== undefined || b.pool.api !== undefined) return true;
 
-    if (this.host.namedAs !== undefined) {
+    if (this.host.givenAs !== undefined) {
       const isInDoubt = looksMerged(b.view) || a.view.census?.leftOfTwoSets !== undefined;
       return !isInDoubt && this.host.wereApart?.(a.pool.id, b.pool.id) !== true;
     }

@@ -67,7 +67,7 @@ export interface SessionHost<Own extends Session> {
   /** APIs that are read for their Raft alone, and aren't shown. */
   raftReaders(): readonly Own[];
   /** Whether to read the WAN pool and the other datacenters along with a pool that the user named. */
-  wantsFederation(named: Own): boolean;
+  wantsFederation(given: Own): boolean;
   /**
    * Set if the user hasn't asked for the federation. By gossip, only the WAN pool's list is read then, and it is no problem
    * of the cluster if that can't be done.
@@ -82,11 +82,11 @@ export interface SessionHost<Own extends Session> {
   /** The user has declared all members to be one pool. */
   readonly isOnePool?: boolean;
   /** Whether the addresses were typed in one command, or even as one cluster. In the editor, they are unrelated. */
-  readonly namedAs?: "oneCommand" | "oneCluster";
+  readonly givenAs?: "oneCommand" | "oneCluster";
   /** The ID in the entry of a named cluster. It counts until another is remembered. */
   readonly savedId?: ClusterId | undefined;
   /** The APIs that should have been `raftReaders` for this pool, but have failed. */
-  failedReadersOf?(named: Own): readonly Pick<Session, "pool" | "problem">[];
+  failedReadersOf?(given: Own): readonly Pick<Session, "pool" | "problem">[];
   /** Starts a session that isn't listed yet, with the secrets of the named pool. */
   observeUnlisted(pool: Own["pool"], namedId: string): Promise<Own>;
   adopt(session: Own): void;
@@ -104,18 +104,18 @@ export function wanPoolOf<Pool extends PoolAddress>(lan: Pool): Pool {
 }
 
 /** Like `wanPoolOf`, for the LAN pool of another datacenter. */
-export function lanPoolOf<Pool extends PoolAddress>(named: Pool, datacenter: string): Pool {
-  const id = `lan-of/${encodeURIComponent(datacenter)}/${named.id}`;
-  return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", plane: "lan", datacenter };
+export function lanPoolOf<Pool extends PoolAddress>(given: Pool, datacenter: string): Pool {
+  const id = `lan-of/${encodeURIComponent(datacenter)}/${given.id}`;
+  return { ...given, id, name: t`${datacenter} LAN`, kind: "consul", plane: "lan", datacenter };
 }
 
 /** Maps an id from `wanPoolOf` or `lanPoolOf` back to the pool that the user named. Other ids are unchanged. */
-export function namedId(id: string): string {
+export function givenId(id: string): string {
   return id.replace(/^(wan-of|lan-of\/[^/]*)\//, "");
 }
 
-export function isNamed({ id }: PoolAddress): boolean {
-  return namedId(id) === id;
+export function isGiven({ id }: PoolAddress): boolean {
+  return givenId(id) === id;
 }
 
 /** Whether both pools have the same `via`. Behind different bastions, one address may mean different hosts. */
@@ -140,8 +140,8 @@ export interface SessionGroup<Own extends Session> {
 }
 
 /** The pool under which a cluster is stored. It is the main pool, unless only the other datacenters have answered. */
-export function namedIn<Own extends Session>({ main, parts }: SessionGroup<Own>): Own {
-  return parts.find(({ pool }) => pool.id === namedId(main.pool.id)) ?? main;
+export function givenIn<Own extends Session>({ main, parts }: SessionGroup<Own>): Own {
+  return parts.find(({ pool }) => pool.id === givenId(main.pool.id)) ?? main;
 }
 
 /** The name of the pool's test cluster. With built-in members, it is the first part of the pool's id. */

@@ -11,7 +11,7 @@ import type { Check } from "../../view/kinds/reportParts.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import { WholeCluster, type ObservedPool } from "../../view/cluster/wholeCluster.ts";
 import { isTransient } from "../client/connection/problems.ts";
-import { isNamed, type PoolAddress, type Session } from "./session.ts";
+import { isGiven, type PoolAddress, type Session } from "./session.ts";
 
 /** A source that has answered once stays `read`. Its view then says how old that answer is. */
 export type ClusterSource = ({ readonly state: "read" } & ObservedPool) | UnreadSource;
@@ -89,7 +89,7 @@ function gapOf(source: UnreadSource, cluster: WholeCluster): Gap {
 
 function nameOf(pool: PoolAddress): Message {
   if (isWanAlong(pool)) return msg`The WAN pool`;
-  if (!isNamed(pool)) return pool.name;
+  if (!isGiven(pool)) return pool.name;
   return pool.api === undefined ? msg`Gossip at ${pool.host}` : msg`The API at ${pool.host}`;
 }
 
@@ -101,11 +101,11 @@ function rowOf(source: UnreadSource, { own }: WholeCluster): Check {
 
   const hasServers = hasRaft(own.info.kind) || Boolean(own.servers?.length);
   // Another source has the members of a datacenter that the user has named twice.
-  const isSecondWay = isNamed(pool) && (pool.api !== undefined || own.info.attach === "api");
+  const isSecondWay = isGiven(pool) && (pool.api !== undefined || own.info.attach === "api");
   return isSecondWay && hasServers ? "servers" : "members";
 }
 
 /** Whether it is the WAN pool that is read along with a pool that the user has named. */
 function isWanAlong(pool: PoolAddress): boolean {
-  return pool.plane === "wan" && !isNamed(pool);
+  return pool.plane === "wan" && !isGiven(pool);
 }

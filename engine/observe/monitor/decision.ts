@@ -10,7 +10,7 @@ import { mayBeOnePool, meantFor, type MeantPool } from "../../view/separation/de
 import { mayBeClean } from "../../view/separation/knownMerge.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 
-export type Statement =
+export type Choice =
   | { readonly kind: "condition"; readonly condition: Condition }
   /** The groups of a doubtful merge, or of a question, are one pool. */
   | { readonly kind: "meant"; readonly meant: MeantPool }
@@ -21,7 +21,7 @@ export type Statement =
   /** The ID that begins so is right, whether or not a watcher has seen it. */
   | { readonly kind: "newId"; readonly id: string };
 
-export type Answer = Statement & {
+export type Decision = Choice & {
   /** The id of the pool that it is about. If absent, it is about all pools of its store. */
   readonly pool?: string;
   /** It holds only while the cluster has this ID. */
@@ -32,28 +32,28 @@ export type Answer = Statement & {
   readonly untilMs?: number;
 };
 
-/** What `lanekeeper accept` calls the statements that aren't conditions. */
-export const ANSWER_WORDS = { onePool: "one-pool", bothClean: "both-clean", newId: "new-id" } as const;
+/** What `lanekeeper accept` calls the choices that aren't conditions. */
+export const DECISION_WORDS = { onePool: "one-pool", bothClean: "both-clean", newId: "new-id" } as const;
 
-export function wordOf(statement: Statement): string {
-  if (statement.kind === "condition") return conditionText(statement.condition);
-  if (statement.kind === "newId") return `${ANSWER_WORDS.newId}=${statement.id}`;
-  if (statement.kind === "merge" && statement.isClean) return ANSWER_WORDS.bothClean;
-  return statement.kind === "change" && statement.isNewId ? ANSWER_WORDS.newId : ANSWER_WORDS.onePool;
+export function acceptArgument(choice: Choice): string {
+  if (choice.kind === "condition") return conditionText(choice.condition);
+  if (choice.kind === "newId") return `${DECISION_WORDS.newId}=${choice.id}`;
+  if (choice.kind === "merge" && choice.isClean) return DECISION_WORDS.bothClean;
+  return choice.kind === "change" && choice.isNewId ? DECISION_WORDS.newId : DECISION_WORDS.onePool;
 }
 
-/** Two answers with the same topic are about the same thing, so the later replaces the earlier. A key, so it stays English. */
-export function topicOf(statement: Statement): string {
-  if (statement.kind === "meant") return `meant ${statement.meant.finding}`;
-  if (statement.kind === "merge") return `merge ${statement.sinceMs}`;
-  if (statement.kind === "change") return `change ${statement.change}`;
-  if (statement.kind === "newId") return wordOf(statement);
+/** Two decisions with the same key are about the same thing, so the later replaces the earlier. A key, so it stays English. */
+export function decisionKey(choice: Choice): string {
+  if (choice.kind === "meant") return `meant ${choice.meant.finding}`;
+  if (choice.kind === "merge") return `merge ${choice.sinceMs}`;
+  if (choice.kind === "change") return `change ${choice.change}`;
+  if (choice.kind === "newId") return acceptArgument(choice);
   // There is only one limit for leftovers.
-  return statement.condition.kind === "leftovers" ? "leftovers" : `condition ${wordOf(statement)}`;
+  return choice.condition.kind === "leftovers" ? "leftovers" : `condition ${acceptArgument(choice)}`;
 }
 
 /** What the user could say to the merges, questions and changed IDs in this report. */
-export function statementsFor(report: Report): Statement[] {
+export function choicesIn(report: Report): Choice[] {
   const findings = report.problems.flatMap(({ live }) => live?.finding ?? []);
   const meant = (report.whole?.pools ?? []).flatMap(({ view }) =>
     [...view.findings, view.census?.question ?? []].flat().flatMap(({ id }) => meantFor(view, id) ?? []),

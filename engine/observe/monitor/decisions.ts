@@ -1,39 +1,39 @@
-/** The one list of the user's answers. Only the user adds to it. Which of them have lapsed is noted beside it. */
+/** The one list of the user's decisions. Only the user adds to it. Which of them have lapsed is noted beside it. */
 import type { MeantPool } from "../../view/separation/declaredPools.ts";
-import { topicOf, type Answer } from "./decision.ts";
+import { decisionKey, type Decision } from "./decision.ts";
 import type { Store } from "./store.ts";
 
-export class Answers {
+export class Decisions {
   private lapsed: readonly string[];
 
-  /** `passing` are answers that aren't stored: those of the command's options, and those about a test cluster. */
+  /** `unsaved` are decisions that aren't stored: those of the command's options, and those about a test cluster. */
   constructor(
     private readonly store: Store,
-    private passing: readonly Answer[] = [],
+    private unsaved: readonly Decision[] = [],
   ) {
     this.lapsed = store.read("lapsed") ?? [];
   }
 
-  holding(nowMs: number): Answer[] {
-    return holdingAmong([...this.stored(), ...this.passing], this.lapsed, nowMs);
+  active(nowMs: number): Decision[] {
+    return activeDecisions([...this.stored(), ...this.unsaved], this.lapsed, nowMs);
   }
 
   /** The groups of this pool that are meant to be one. */
   meantFor(poolId: string, nowMs: number): MeantPool[] {
-    return this.holding(nowMs).flatMap((each) =>
+    return this.active(nowMs).flatMap((each) =>
       each.kind === "meant" && (each.pool ?? poolId) === poolId ? each.meant : [],
     );
   }
 
-  add(answer: Answer, isKept: boolean): void {
-    this.remove((each) => each.pool === answer.pool && topicOf(each) === topicOf(answer));
-    if (isKept)
-      this.store.write("answers", [...holdingAmong(this.stored(), this.lapsed, answer.atMs), answer]);
-    else this.passing = [...this.passing, answer];
+  add(decision: Decision, isStored: boolean): void {
+    this.remove((each) => each.pool === decision.pool && decisionKey(each) === decisionKey(decision));
+    if (isStored)
+      this.store.write("answers", [...activeDecisions(this.stored(), this.lapsed, decision.atMs), decision]);
+    else this.unsaved = [...this.unsaved, decision];
   }
 
-  remove(isGone: (answer: Answer) => boolean): void {
-    this.passing = this.passing.filter((each) => !isGone(each));
+  remove(isGone: (decision: Decision) => boolean): void {
+    this.unsaved = this.unsaved.filter((each) => !isGone(each));
     const stored = this.stored();
     if (stored.some(isGone))
       this.store.write(
@@ -43,18 +43,18 @@ export class Answers {
   }
 
   /**
-   * Drops the passing answers about pools that aren't observed, since a later test cluster may have the same ids. An
+   * Drops the unsaved decisions about pools that aren't observed, since a later test cluster may have the same ids. An
    * option that was left out for one run applies anew in the next.
    */
-  keep(observed: readonly string[]): void {
-    this.passing = this.passing.filter(({ pool }) => pool === undefined || observed.includes(pool));
-    const keys = [...this.stored(), ...this.passing].map(keyOf);
+  prune(observed: readonly string[]): void {
+    this.unsaved = this.unsaved.filter(({ pool }) => pool === undefined || observed.includes(pool));
+    const keys = [...this.stored(), ...this.unsaved].map(keyOf);
     if (!this.lapsed.every((key) => keys.includes(key)))
       this.setLapsed(this.lapsed.filter((key) => keys.includes(key)));
   }
 
-  lapse(answer: Answer): void {
-    this.setLapsed([...this.lapsed, keyOf(answer)]);
+  lapse(decision: Decision): void {
+    this.setLapsed([...this.lapsed, keyOf(decision)]);
   }
 
   private setLapsed(keys: readonly string[]): void {
@@ -62,16 +62,20 @@ export class Answers {
     this.store.write("lapsed", keys);
   }
 
-  private stored(): readonly Answer[] {
+  private stored(): readonly Decision[] {
     return this.store.read("answers") ?? [];
   }
 }
 
-function keyOf(answer: Answer): string {
-  return `${answer.atMs} ${answer.pool ?? ""} ${topicOf(answer)}`;
+function keyOf(decision: Decision): string {
+  return `${decision.atMs} ${decision.pool ?? ""} ${decisionKey(decision)}`;
 }
 
-/** The answers that have neither lapsed nor run out. */
-export function holdingAmong(answers: readonly Answer[], lapsed: readonly string[], nowMs: number): Answer[] {
-  return answers.filter((each) => nowMs < (each.untilMs ?? Infinity) && !lapsed.includes(keyOf(each)));
+/** The decisions that have neither lapsed nor run out. */
+export function activeDecisions(
+  decisions: readonly Decision[],
+  lapsed: readonly string[],
+  nowMs: number,
+): Decision[] {
+  return decisions.filter((each) => nowMs < (each.untilMs ?? Infinity) && !lapsed.includes(keyOf(each)));
 }

@@ -1,11 +1,11 @@
-/** The story of each cluster: its incidents and merges, by the id of its main pool. */
+/** The journal of each cluster: its incidents and merges, by the id of its main pool. */
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import {
-  continueStory,
+  continueJournal,
   incidentsIn,
-  startStory,
-  type Story,
-  type StoryEntry,
+  startJournal,
+  type ClusterJournal,
+  type JournalEntry,
 } from "../../incidents/journal.ts";
 import type { Tracking } from "../../incidents/track.ts";
 import type { Report } from "../../view/report/report.ts";
@@ -14,44 +14,44 @@ import type { Store, StoredParts } from "./store.ts";
 /** Without news, the time up to which a cluster was watched is stored this often. */
 const STORE_MS = 15_000;
 
-export class Stories {
-  private readonly stories: Map<string, Story>;
-  /** The stories that this process has continued. */
+export class Journals {
+  private readonly journals: Map<string, ClusterJournal>;
+  /** The journals that this process has continued. */
   private readonly watched = new Set<string>();
   private stored = { atMs: -Infinity, news: "" };
   private unstored: StoredParts["stories"] | undefined;
 
   constructor(private readonly store: Store) {
-    this.stories = new Map(Object.entries(store.read("stories") ?? {}));
+    this.journals = new Map(Object.entries(store.read("stories") ?? {}));
   }
 
-  entriesOf(mainId: string): readonly StoryEntry[] {
-    return this.stories.get(mainId)?.entries ?? [];
+  entriesOf(mainId: string): readonly JournalEntry[] {
+    return this.journals.get(mainId)?.entries ?? [];
   }
 
   /** The open incidents, and those that have just ended. */
   incidentsOf(mainId: string): readonly Incident[] {
-    const story = this.stories.get(mainId);
-    return story === undefined ? [] : incidentsIn(story);
+    const journal = this.journals.get(mainId);
+    return journal === undefined ? [] : incidentsIn(journal);
   }
 
-  /** When the cluster with these ways was last read. */
-  readAtMs(ways: readonly string[]): number {
-    return Math.max(...ways.map((id) => this.stories.get(id)?.readAtMs ?? -Infinity));
+  /** When the cluster with these aliases was last read. */
+  readAtMs(aliases: readonly string[]): number {
+    return Math.max(...aliases.map((id) => this.journals.get(id)?.readAtMs ?? -Infinity));
   }
 
   isWatched(mainId: string): boolean {
     return this.watched.has(mainId);
   }
 
-  /** `ways` are the ids of all ways into one cluster. Its story is with whichever was the main one last. */
-  trackingOf(ways: readonly string[]): Tracking {
-    const stories = [...new Set(ways)].flatMap((id) => this.stories.get(id) ?? []);
-    return (stories.length === 1 && stories[0] ? stories[0] : startStory("", stories)).tracking;
+  /** `aliases` are the ids of all pools of one cluster. Its journal is with whichever was the main one last. */
+  trackingOf(aliases: readonly string[]): Tracking {
+    const journals = [...new Set(aliases)].flatMap((id) => this.journals.get(id) ?? []);
+    return (journals.length === 1 && journals[0] ? journals[0] : startJournal("", journals)).tracking;
   }
 
   /**
-   * Continues a cluster's story with its new report. The stories of `partIds` become part of it, as when an API that was
+   * Continues a cluster's journal with its new report. The journals of `partIds` become part of it, as when an API that was
    * observed first turns out to be of a guest's cluster. `prepare` adds what is known from elsewhere.
    */
   follow(
@@ -61,29 +61,29 @@ export class Stories {
     nowMs: number,
     prepare = (tracking: Tracking): Tracking => tracking,
   ): IncidentEvent[] {
-    const own = this.stories.get(mainId);
-    const ofParts = partIds.flatMap((id) => this.stories.get(id) ?? []);
-    for (const id of partIds) this.stories.delete(id);
+    const own = this.journals.get(mainId);
+    const ofParts = partIds.flatMap((id) => this.journals.get(id) ?? []);
+    for (const id of partIds) this.journals.delete(id);
 
     const goesOn = own !== undefined && this.watched.has(mainId) && ofParts.length === 0;
-    const before = goesOn ? own : startStory(mainId, [own ?? [], ofParts].flat());
+    const before = goesOn ? own : startJournal(mainId, [own ?? [], ofParts].flat());
     const prepared = { ...before, tracking: prepare(before.tracking) };
-    const { story, events } = continueStory(prepared, report, nowMs);
-    this.stories.set(mainId, story);
+    const { journal, events } = continueJournal(prepared, report, nowMs);
+    this.journals.set(mainId, journal);
     this.watched.add(mainId);
     return events;
   }
 
-  /** Stores the stories that are `isKept`, and drops those that aren't `observed` either. */
-  keep(observed: readonly string[], isKept: (mainId: string) => boolean, nowMs: number): void {
-    for (const id of [...this.stories.keys()].filter((each) => !observed.includes(each))) {
+  /** Stores the journals that are `isStored`, and drops those that aren't `observed` either. */
+  save(observed: readonly string[], isStored: (mainId: string) => boolean, nowMs: number): void {
+    for (const id of [...this.journals.keys()].filter((each) => !observed.includes(each))) {
       this.watched.delete(id);
-      if (!isKept(id)) this.stories.delete(id);
+      if (!isStored(id)) this.journals.delete(id);
     }
 
-    const kept = [...this.stories]
-      .filter(([id]) => isKept(id))
-      .map(([id, { ended: _ended, ...story }]) => [id, story] as const);
+    const kept = [...this.journals]
+      .filter(([id]) => isStored(id))
+      .map(([id, { ended: _ended, ...journal }]) => [id, journal] as const);
     const news = JSON.stringify(
       kept.map(([id, { entries, tracking }]) => [id, entries, tracking.open, tracking.merges]),
     );
@@ -93,7 +93,7 @@ export class Stories {
     this.flush();
   }
 
-  /** Stores what the last `keep` has put off. The next process then knows to the second how long it has missed. */
+  /** Stores what the last `save` has put off. The next process then knows to the second how long it has missed. */
   flush(): void {
     if (this.unstored !== undefined) this.store.write("stories", this.unstored);
     this.unstored = undefined;

@@ -2,7 +2,7 @@
 import type { PoolView } from "../../view/pool/poolView.ts";
 import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
 import { memoryOf, memoryOfApi } from "../client/connection/poolMemory.ts";
-import { namedId, type Session } from "../cluster/session.ts";
+import { givenId, type Session } from "../cluster/session.ts";
 import type { Store } from "./store.ts";
 
 const POOLS_MAX = 200;
@@ -22,7 +22,7 @@ export class PoolMemories {
   }
 
   poolIds(): string[] {
-    return [...this.all.keys()].map(namedId);
+    return [...this.all.keys()].map(givenId);
   }
 
   update(session: Session, nowMs: number): void {
@@ -46,7 +46,7 @@ export class PoolMemories {
 
   /** Forgets the pool, and the pools that were observed along with it. */
   forget(poolId: string): void {
-    this.replace([...this.all].filter(([id]) => namedId(id) !== poolId));
+    this.replace([...this.all].filter(([id]) => givenId(id) !== poolId));
   }
 
   private replace(latestFirst: readonly (readonly [string, PoolMemory])[]): void {

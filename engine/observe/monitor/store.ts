@@ -1,8 +1,8 @@
 /** Where a monitor keeps its memory: a folder, the state of a workspace, or a map. All of it is plain JSON. */
-import type { Story } from "../../incidents/journal.ts";
+import type { ClusterJournal } from "../../incidents/journal.ts";
 import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { KnownCluster } from "../cluster/knownClusters.ts";
-import type { Answer, Statement } from "./decision.ts";
+import type { Decision, Choice } from "./decision.ts";
 
 export interface StoredNames {
   readonly all: readonly string[];
@@ -12,16 +12,16 @@ export interface StoredNames {
 
 export interface StoredParts {
   /** Incidents and merges, by the id of each cluster's main pool. */
-  readonly stories: Readonly<Record<string, Story>>;
+  readonly stories: Readonly<Record<string, ClusterJournal>>;
   /** By pool id, the latest first. */
   readonly pools: readonly (readonly [string, PoolMemory])[];
   readonly clusters: readonly KnownCluster[];
   /** Read again in each round, since another process may add to it. */
-  readonly answers: readonly Answer[];
-  /** The keys of the answers that no longer hold. */
+  readonly answers: readonly Decision[];
+  /** The keys of the decisions that no longer hold. */
   readonly lapsed: readonly string[];
-  /** What the user could answer to the latest reports. */
-  readonly questions: readonly Statement[];
+  /** What the user could decide about the latest reports. */
+  readonly questions: readonly Choice[];
   /** What the user could accept by name. */
   readonly names: StoredNames;
 }

@@ -5,7 +5,7 @@ import { msg, t, type Message } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import { eventSentence } from "../../view/text/eventWords.ts";
-import { entryText, withStory, type StoryEntry } from "../../incidents/journal.ts";
+import { entryText, withJournal, type JournalEntry } from "../../incidents/journal.ts";
 import type { Report } from "../../view/report/report.ts";
 import { reportDocument } from "../../view/report/reportDocument.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
@@ -16,7 +16,7 @@ export interface ClusterState {
   readonly atMs: number;
   readonly views: readonly PoolView[];
   readonly report: Report;
-  readonly story: readonly StoryEntry[];
+  readonly story: readonly JournalEntry[];
   readonly events: readonly PoolEvent[];
 }
 
@@ -32,7 +32,7 @@ function summaryOf({ atMs, report, story, events }: ClusterState): string {
   const incidents = story.flatMap((entry) =>
     entry.kind === "incident" ? msg`${utcText(entry.fromMs)} ${entryText(entry)}. ${entry.sentence}` : [],
   );
-  const timeline = withStory(events.slice(-EVENTS_MAX), story);
+  const timeline = withJournal(events.slice(-EVENTS_MAX), story);
 
   return toMarkdown([
     ...reportDocument(report),

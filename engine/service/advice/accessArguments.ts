@@ -19,7 +19,7 @@ import { ipOf, looksLikeIp } from "../../base/hostPort.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { Hints } from "../../view/report/inputs.ts";
-import { addressOfWay } from "../../io/network/fallbackAddresses.ts";
+import { addressText } from "../../io/network/fallbackAddresses.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
 import type { LocalSession } from "../watch/localSession.ts";
 
@@ -153,7 +153,7 @@ export class PoolWords {
 
     const answering = sessions.filter(({ view }) => view !== undefined && isAnswering(view));
     const addresses = (answering.length > 0 ? answering : sessions).map(({ movedTo, request }) =>
-      addressOfWay(movedTo ?? request),
+      addressText(movedTo ?? request),
     );
     const gossip = addresses.find((each) => apiOf(each) === undefined);
     const api = addresses.find((each) => apiOf(each) !== undefined);
@@ -240,14 +240,16 @@ export class PoolWords {
     const { place, access } = this;
     if (access.named === undefined) return undefined;
 
-    const { words, spares, plane } = access.named;
+    const { words, fallbacks, plane } = access.named;
     if (place === undefined) return plane === access.plane ? words : joined(words, this.plane);
-    return [...spares].flat(2).includes(place) ? words : undefined;
+    return [...fallbacks].flat(2).includes(place) ? words : undefined;
   }
 
   private get hasGossipEntry(): boolean {
     const { named, plane } = this.access;
-    return named?.plane === plane && [...named.spares.keys()].some((address) => apiOf(address) === undefined);
+    return (
+      named?.plane === plane && [...named.fallbacks.keys()].some((address) => apiOf(address) === undefined)
+    );
   }
 
   private get plane(): string {

@@ -27,7 +27,7 @@ export interface AlertOwner {
 
 const MARKS_MAX = 16;
 
-export class ClusterIdentity {
+export class ClusterLabel {
   private ofMesh: string | undefined;
   /** From the first member list. It stays, whoever is replaced. */
   private ofMember: string | undefined;

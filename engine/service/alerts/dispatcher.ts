@@ -3,30 +3,30 @@ import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import type { Store } from "../../observe/monitor/store.ts";
 import type { Report } from "../../view/report/report.ts";
 import { warn } from "../../io/log.ts";
-import type { Alarm } from "./formats.ts";
-import type { AlarmReceiver } from "./receivers.ts";
+import type { Alert } from "./formats.ts";
+import type { Receiver } from "./receivers.ts";
 import { parseEarlierAlerts, type EarlierAlert } from "./earlierAlerts.ts";
-import { isSameAlert, Pager, type EventOrigin, type KeptPages } from "./notifier.ts";
+import { isSameAlert, Notifier, type EventOrigin, type StoredAlerts } from "./notifier.ts";
 
 /** Between two attempts to read the earlier alerts. */
 const LIST_AGAIN_MS = 60_000;
 
-export class Webhooks {
+export class Dispatcher {
   private readonly startedAtMs = Date.now();
-  private readonly pagers: readonly Pager[];
+  private readonly notifiers: readonly Notifier[];
   /** All earlier alerts that any receiver has listed, and those of them that no cluster has taken over. */
   private readonly listed: EarlierAlert[] = [];
   private unclaimed: readonly EarlierAlert[] = [];
 
   constructor(
-    receivers: readonly AlarmReceiver[],
+    receivers: readonly Receiver[],
     clusterName: string | undefined,
     store?: Store<Record<string, unknown>>,
   ) {
-    this.pagers = receivers.map((receiver) => {
+    this.notifiers = receivers.map((receiver) => {
       const part = `pages-${receiver.id}`;
-      return new Pager(receiver, warn, Date.now, clusterName, {
-        kept: store?.read(part) as KeptPages | undefined,
+      return new Notifier(receiver, warn, Date.now, clusterName, {
+        kept: store?.read(part) as StoredAlerts | undefined,
         save: (kept) => store?.write(part, kept),
       });
     });
@@ -34,29 +34,29 @@ export class Webhooks {
   }
 
   handle(event: IncidentEvent, report: Report, origin: EventOrigin): void {
-    for (const pager of this.pagers) pager.handle(event, report, origin);
+    for (const notifier of this.notifiers) notifier.handle(event, report, origin);
   }
 
-  announce(alarm: Alarm): void {
-    for (const pager of this.pagers) pager.announce(alarm);
+  announce(alarm: Alert): void {
+    for (const notifier of this.notifiers) notifier.announce(alarm);
   }
 
   /** Keeps each receiver up to date on an open incident. */
   remind(incident: Incident, report: Report, origin: EventOrigin): void {
-    for (const pager of this.pagers) {
-      pager.catchUp(incident, report, origin);
-      pager.reword(incident, report, origin.owner);
+    for (const notifier of this.notifiers) {
+      notifier.catchUp(incident, report, origin);
+      notifier.reword(incident, report, origin.owner);
     }
   }
 
   /** Goes on with the pages that are kept for a cluster, and returns their incidents. */
   restore(isOwn: (incident: Incident) => boolean): Incident[] {
-    const incidents = this.pagers.flatMap((pager) => pager.restore(isOwn));
+    const incidents = this.notifiers.flatMap((notifier) => notifier.restore(isOwn));
     return [...new Map(incidents.map((incident) => [incident.id, incident])).values()];
   }
 
   flush(): void {
-    for (const pager of this.pagers) void pager.flush();
+    for (const notifier of this.notifiers) void notifier.flush();
   }
 
   /** Takes over the alerts that an earlier process has left for a cluster, and returns their incidents. */
@@ -64,12 +64,12 @@ export class Webhooks {
     const own = this.unclaimed.filter(isOwn);
     this.unclaimed = this.unclaimed.filter((alert) => !own.includes(alert));
 
-    const unknown = own.filter(({ labels }) => !this.pagers.some((pager) => pager.has(labels)));
-    for (const pager of this.pagers) for (const alert of unknown) pager.inherit(alert);
+    const unknown = own.filter(({ labels }) => !this.notifiers.some((notifier) => notifier.has(labels)));
+    for (const notifier of this.notifiers) for (const alert of unknown) notifier.inherit(alert);
     return [...new Map(unknown.map(({ incident }) => [incident.id, incident])).values()];
   }
 
-  private async readEarlier(receiver: AlarmReceiver, isFirstTry: boolean): Promise<void> {
+  private async readEarlier(receiver: Receiver, isFirstTry: boolean): Promise<void> {
     const answer = await receiver.list();
     if (answer.ok) return this.addEarlier(answer.value);
 

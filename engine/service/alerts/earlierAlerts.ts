@@ -5,10 +5,10 @@ import { subject } from "../../observe/recording/lineSchemas.ts";
 import { withMigratedKinds, type Incident } from "../../incidents/incident.ts";
 import { FACTS } from "../../incidents/recovery.ts";
 import { TOPICS } from "../../incidents/symptom.ts";
-import { ALERT_NAMES, type Alarm } from "./formats.ts";
+import { ALERT_NAMES, type Alert } from "./formats.ts";
 import type { AlertOwner } from "./clusterLabel.ts";
 
-export interface EarlierAlert extends Alarm {
+export interface EarlierAlert extends Alert {
   readonly incident: Incident;
   readonly owner: AlertOwner;
 }

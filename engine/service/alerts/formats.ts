@@ -12,7 +12,7 @@ import type { Problem, Report } from "../../view/report/report.ts";
 import { namedFinding, type NamedFinding } from "./namedFinding.ts";
 import type { AlertOwner } from "./clusterLabel.ts";
 
-export interface Alarm {
+export interface Alert {
   readonly pool: string;
   readonly text: string;
   /** Undefined in a test message, and in an alert that an earlier process has raised. */
@@ -39,8 +39,8 @@ export interface AcceptanceNotice {
   readonly untilMs?: number;
 }
 
-export interface AlarmFormat {
-  body(alarm: Alarm): unknown;
+export interface AlertFormat {
+  body(alarm: Alert): unknown;
   /**
    * `resolved`: the receiver keeps an alarm until it ends. `posted`: an end is one more message, and so is each step towards
    * it. `marked`: a program gets only the end, in a message that says so.
@@ -50,7 +50,7 @@ export interface AlarmFormat {
   readonly path?: string;
 }
 
-export const ALARM_FORMATS = {
+export const ALERT_FORMATS = {
   json: {
     ends: "marked",
     body: ({ text, pool, labels, finding, incident, isEnd, acceptance, link }) => {
@@ -110,7 +110,7 @@ export const ALARM_FORMATS = {
       ],
     }),
   },
-} as const satisfies Readonly<Record<string, AlarmFormat>>;
+} as const satisfies Readonly<Record<string, AlertFormat>>;
 
 const STORED_NAMES_MAX = 30;
 
@@ -131,7 +131,7 @@ function shortened(symptom: Tracked): Tracked {
 
 export const ALERT_NAMES = { merge: "GossipPoolsMixed", trouble: "GossipPoolTrouble" } as const;
 
-export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFinding): Alarm["labels"] {
+export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFinding): Alert["labels"] {
   const alertname = isMerge({ kind: fromPublicKind(kind) }) ? ALERT_NAMES.merge : ALERT_NAMES.trouble;
   return { alertname, severity: "critical", cluster, pool, finding: id };
 }
@@ -139,12 +139,12 @@ export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFindi
 /** Long enough for Alertmanager to notify, and too short for it to repeat that. */
 const ACCEPTANCE_LASTS_MS = 15 * 60_000;
 
-export function acceptanceAlarm(
+export function acceptanceAlert(
   acceptance: AcceptanceNotice,
   cluster: string,
   pool: string,
   nowMs: number,
-): Alarm {
+): Alert {
   const { conditions, why = "", untilMs } = acceptance;
   const what = listed(conditions, 10);
   return {
@@ -182,7 +182,7 @@ function alertKind({ kind, status, finding }: Problem): string {
 }
 
 /** Receivers and scripts expect a finding with every alarm. */
-export function alarmFinding(problem: Problem, report: Report, sinceMs: number): NamedFinding {
+export function alertFinding(problem: Problem, report: Report, sinceMs: number): NamedFinding {
   const { live, subject, names } = problem;
   if (live !== undefined) return namedFinding(live.view, live.finding);
 

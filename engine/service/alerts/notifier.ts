@@ -3,12 +3,12 @@ import { joinMessages, msg, t, type Message } from "../../base/message.ts";
 import type { WebhookFailure } from "../../io/network/http/webhook.ts";
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import { problemOf } from "../../incidents/track.ts";
-import { isSame, symptomOf } from "../../incidents/symptom.ts";
-import { easedSentence, endSentence, unreadSentence, whatEnds, withStep } from "../../incidents/words.ts";
+import { isSameSymptom, symptomOf } from "../../incidents/symptom.ts";
+import { easedSentence, endSentence, unreadSentence, whatEnds, alertText } from "../../incidents/words.ts";
 import type { Report } from "../../view/report/report.ts";
 import { isUpToUser } from "../../view/separation/knownMerge.ts";
-import { alarmFinding, labelsOf, type Alarm } from "./formats.ts";
-import type { AlarmReceiver } from "./receivers.ts";
+import { alertFinding, labelsOf, type Alert } from "./formats.ts";
+import type { Receiver } from "./receivers.ts";
 import type { AlertOwner } from "./clusterLabel.ts";
 import type { EarlierAlert } from "./earlierAlerts.ts";
 
@@ -39,7 +39,7 @@ export interface EventOrigin {
 }
 
 interface Page {
-  alarm: Alarm;
+  alarm: Alert;
   dueAtMs: number;
   isAccepted: boolean;
   /** The members that no earlier page of the incident has named, without those that are back. */
@@ -48,32 +48,35 @@ interface Page {
 }
 
 interface End {
-  readonly alarm: Alarm;
+  readonly alarm: Alert;
   dueAtMs: number;
   repeatsLeft: number;
 }
 
 /** What a pager keeps across a restart. */
-export interface KeptPages {
+export interface StoredAlerts {
   readonly pages: readonly Omit<Page, "dueAtMs">[];
   readonly ends: readonly End[];
 }
 
-export class Pager {
+export class Notifier {
   /** By the id of their incident: one for its start, and one for each worsening. */
   private readonly pages = new Map<string, Page[]>();
   private ends: End[] = [];
   /** The pages of an earlier process that no cluster has taken back yet. */
-  private unclaimed: KeptPages["pages"] = [];
+  private unclaimed: StoredAlerts["pages"] = [];
   private isSending = false;
   private failures = { count: 0, reason: "", untilMs: 0 };
 
   constructor(
-    private readonly receiver: Omit<AlarmReceiver, "list">,
+    private readonly receiver: Omit<Receiver, "list">,
     private readonly warn: (message: string) => void,
     private readonly clock: () => number,
     private readonly clusterName?: string,
-    private readonly store: { readonly kept?: KeptPages | undefined; save?(kept: KeptPages): void } = {},
+    private readonly store: {
+      readonly kept?: StoredAlerts | undefined;
+      save?(kept: StoredAlerts): void;
+    } = {},
   ) {
     this.unclaimed = store.kept?.pages ?? [];
     this.ends = [...(store.kept?.ends ?? [])];
@@ -97,7 +100,7 @@ export class Pager {
   catchUp(incident: Incident, report: Report, origin: EventOrigin): void {
     if (this.pages.has(incident.id)) return;
     const problem = problemOf(incident, report);
-    const isKnown = problem && incident.symptoms.some((known) => isSame(known, symptomOf(problem)));
+    const isKnown = problem && incident.symptoms.some((known) => isSameSymptom(known, symptomOf(problem)));
     if (problem && isKnown) this.handle({ kind: "opened", incident, problem }, report, origin);
   }
 
@@ -110,9 +113,9 @@ export class Pager {
     const isOfMerge = incident.topic === "merge" || event.problem.kind === "replacedData";
     if (!isOfMerge && !this.receiver.wantsTrouble) return;
 
-    const finding = alarmFinding(event.problem, report, incident.startedAtMs);
+    const finding = alertFinding(event.problem, report, incident.startedAtMs);
     const labels = this.unusedLabels(labelsOf(owner.label, pool, finding), incident, atMs);
-    const text = this.textAbout(pool, withStep(event.problem, report));
+    const text = this.textAbout(pool, alertText(event.problem, report));
     const alarm = { pool, text, finding, labels, owner, incident, startsAtMs: atMs, endsAtMs: 0 };
 
     const others = this.pagesOf(incident).filter((page) => !isSameAlert(page.alarm.labels, labels));
@@ -125,7 +128,7 @@ export class Pager {
   }
 
   /** Sends a message that belongs to no incident, once. */
-  announce(alarm: Alarm): void {
+  announce(alarm: Alert): void {
     if (!this.receiver.wantsTrouble) return;
     this.ends = [...this.ends, { alarm, dueAtMs: 0, repeatsLeft: 0 }].slice(-ENDS_MAX);
     this.save();
@@ -139,7 +142,7 @@ export class Pager {
   }
 
   /** Whether an open incident has this alert. */
-  has(labels: Alarm["labels"]): boolean {
+  has(labels: Alert["labels"]): boolean {
     return [...this.pages.values(), this.unclaimed]
       .flat()
       .some(({ alarm }) => isSameAlert(alarm.labels, labels));
@@ -153,11 +156,11 @@ export class Pager {
       this.tellOfWait(incident, unread);
     const problem = problemOf(incident, report);
     if (problem?.merge && isUpToUser(problem.merge.separation))
-      this.tellOfWait(incident, withStep(problem, report));
+      this.tellOfWait(incident, alertText(problem, report));
 
     for (const page of this.pagesOf(incident).filter(({ isAccepted }) => isAccepted)) {
       const { pool } = page.alarm;
-      const last = problem === undefined ? page.alarm.text : this.textAbout(pool, withStep(problem, report));
+      const last = problem === undefined ? page.alarm.text : this.textAbout(pool, alertText(problem, report));
       const text = incident.unreadSinceMs === undefined ? last : this.textAbout(pool, unread);
       if (text !== page.alarm.text && this.receiver.ends === "resolved")
         page.dueAtMs = Math.min(page.dueAtMs, this.clock() + REWORD_MS);
@@ -182,7 +185,7 @@ export class Pager {
   }
 
   /** Alertmanager notifies only for new labels. A merge that becomes certain stays one alert, as it was released. */
-  private unusedLabels(labels: Alarm["labels"], incident: Incident, atMs: number): Alarm["labels"] {
+  private unusedLabels(labels: Alert["labels"], incident: Incident, atMs: number): Alert["labels"] {
     const isOwn = this.pagesOf(incident).some(({ alarm }) => isSameAlert(alarm.labels, labels));
     if (!this.has(labels) || (isOwn && incident.topic === "merge")) return labels;
     return { ...labels, finding: `${labels["finding"]}@${atMs}` };
@@ -282,7 +285,7 @@ export class Pager {
     return true;
   }
 
-  private async send(alarm: Alarm): Promise<boolean> {
+  private async send(alarm: Alert): Promise<boolean> {
     const sent = await this.receiver.send(alarm);
     if (!sent.ok) {
       this.pause(alarm.pool, sent.error);
@@ -306,6 +309,6 @@ export class Pager {
   }
 }
 
-export function isSameAlert(a: Alarm["labels"], b: Alarm["labels"]): boolean {
+export function isSameAlert(a: Alert["labels"], b: Alert["labels"]): boolean {
   return ["cluster", "pool", "finding"].every((name) => a[name] === b[name]);
 }

@@ -1,33 +1,29 @@
 /** Where a watcher sends what it finds: its webhooks, and the server for metrics. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { warn } from "../../io/log.ts";
-import { alarmReceivers, type AlarmReceiver, type WebhookOptions } from "./receivers.ts";
+import { parseReceivers, type Receiver, type WebhookOptions } from "./receivers.ts";
 import { parseMetricsAddress, PoolMetrics } from "./poolMetrics.ts";
 
-export interface ReceiverOptions extends WebhookOptions {
+export interface OutputOptions extends WebhookOptions {
   /** Address to serve metrics at, as `parseMetricsAddress` reads it. */
   readonly metrics?: string;
   /** Whether to serve series for each member too. */
   readonly metricsMembers?: boolean;
 }
 
-export interface Receivers {
+export interface Outputs {
   readonly metrics: PoolMetrics | undefined;
-  readonly webhooks: readonly AlarmReceiver[];
+  readonly webhooks: readonly Receiver[];
 }
 
-export function wrongReceivers({
-  metrics,
-  metricsMembers,
-  clusterName,
-}: ReceiverOptions): string | undefined {
+export function wrongOutputs({ metrics, metricsMembers, clusterName }: OutputOptions): string | undefined {
   if (metricsMembers === true && metrics === undefined) return "--metrics-members needs --metrics";
   return clusterName?.trim() === "" ? "--cluster-name is empty" : undefined;
 }
 
 /** The caller must end the metrics. */
-export async function openReceivers(options: ReceiverOptions): Promise<Result<Receivers, string>> {
-  const webhooks = alarmReceivers(options);
+export async function openOutputs(options: OutputOptions): Promise<Result<Outputs, string>> {
+  const webhooks = parseReceivers(options);
   if (!webhooks.ok) return webhooks;
   if (options.metrics === undefined) return ok({ metrics: undefined, webhooks: webhooks.value });
 

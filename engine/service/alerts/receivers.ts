@@ -9,9 +9,9 @@ import {
   type WebhookFailure,
 } from "../../io/network/http/webhook.ts";
 import { hashOf } from "../../io/files/stateFolder.ts";
-import { ALARM_FORMATS, ALERT_NAMES, type Alarm, type AlarmFormat } from "./formats.ts";
+import { ALERT_FORMATS, ALERT_NAMES, type Alert, type AlertFormat } from "./formats.ts";
 
-type FormatName = keyof typeof ALARM_FORMATS;
+type FormatName = keyof typeof ALERT_FORMATS;
 
 export interface WebhookOptions {
   /** The addresses that get alarms; `true` takes them from the environment. */
@@ -24,25 +24,25 @@ export interface WebhookOptions {
   readonly alarmOn?: "merge" | "trouble";
 }
 
-export interface AlarmReceiver {
+export interface Receiver {
   /** `the webhook`, or `webhook 2`. Any part of its address may be a secret. */
   readonly name: string;
   /** Tells it from other receivers after a restart, without giving away its address. */
   readonly id?: string;
-  readonly ends: AlarmFormat["ends"];
+  readonly ends: AlertFormat["ends"];
   /** Whether it gets all troubles, and not only merges. */
   readonly wantsTrouble?: boolean;
-  send(alarm: Alarm): Promise<Result<void, WebhookFailure>>;
+  send(alarm: Alert): Promise<Result<void, WebhookFailure>>;
   /** The alerts that Alertmanager has under our names. */
   list(): Promise<Result<unknown, WebhookFailure>>;
 }
 
 /** Empty if the options name none. */
-export function alarmReceivers({
+export function parseReceivers({
   webhook,
   webhookFormat: formats = [],
   alarmOn,
-}: WebhookOptions): Result<AlarmReceiver[], string> {
+}: WebhookOptions): Result<Receiver[], string> {
   if (webhook === undefined) return formats.length === 0 ? ok([]) : fail("--webhook-format needs --webhook");
 
   const addresses = webhook === true ? splitUrls(process.env["LANEKEEPER_WEBHOOK"] ?? "") : webhook;
@@ -53,14 +53,14 @@ export function alarmReceivers({
   if (!isPaired && formats.length > 1 && addresses.length > 1)
     return fail("give one --webhook-format for all webhooks, or one for each, in the same order");
 
-  const receivers: AlarmReceiver[] = [];
+  const receivers: Receiver[] = [];
   for (const [at, address] of addresses.entries()) {
     const parsed = parseWebhook(address);
     if (!parsed.ok) return parsed;
     if (addresses.indexOf(address) < at) continue;
 
     receivers.push({
-      ...inFormat(parsed.value, ALARM_FORMATS[formats.at(isPaired ? at : -1) ?? "json"]),
+      ...inFormat(parsed.value, ALERT_FORMATS[formats.at(isPaired ? at : -1) ?? "json"]),
       name: addresses.length === 1 ? "the webhook" : `webhook ${at + 1}`,
       wantsTrouble: alarmOn !== "merge",
     });
@@ -68,7 +68,7 @@ export function alarmReceivers({
   return ok(receivers);
 }
 
-function inFormat(webhook: Webhook, format: AlarmFormat): Omit<AlarmReceiver, "name"> {
+function inFormat(webhook: Webhook, format: AlertFormat): Omit<Receiver, "name"> {
   const { url } = webhook;
   const path = url.pathname.replace(/\/$/, "");
   if (format.path !== undefined) url.pathname = path.endsWith(format.path) ? path : `${path}${format.path}`;

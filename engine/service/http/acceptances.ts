@@ -6,8 +6,8 @@ import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
 import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
-import { wordOf, type Answer } from "../../observe/monitor/decision.ts";
-import { Answers } from "../../observe/monitor/decisions.ts";
+import { acceptArgument, type Decision } from "../../observe/monitor/decision.ts";
+import { Decisions } from "../../observe/monitor/decisions.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { conditionText } from "../../view/report/background.ts";
 import { ACCEPTED_MS_MAX, type Params } from "../../../webview/protocol.ts";
@@ -20,15 +20,15 @@ export async function acceptInBrowser(
   { watch: { cluster, run }, judged: { main, report } }: ClusterOnPage,
   { conditions, isAccepted, why: typed = "", forMs = 0 }: Params<"accept">,
 ): Promise<void> {
-  const isNamed = (answer: Answer): boolean =>
-    answer.kind === "condition" && conditions.includes(wordOf(answer));
+  const isNamed = (answer: Decision): boolean =>
+    answer.kind === "condition" && conditions.includes(acceptArgument(answer));
   if (!isAccepted) {
-    const held = cluster.monitor.memory.answers.holding(Date.now()).filter(isNamed);
+    const held = cluster.monitor.memory.decisions.active(Date.now()).filter(isNamed);
     if (held.length === 0) return;
-    await changeAnswers(cluster, (answers) => answers.remove(isNamed));
+    await changeDecisions(cluster, (answers) => answers.remove(isNamed));
     // Those of `--accept` are in no file.
-    cluster.monitor.memory.answers.remove(isNamed);
-    return run.incidents?.announce(main, { conditions: held.map(wordOf) });
+    cluster.monitor.memory.decisions.remove(isNamed);
+    return run.incidents?.announce(main, { conditions: held.map(acceptArgument) });
   }
 
   const why = escapeControlChars(hideSecrets(typed.trim()));
@@ -46,7 +46,7 @@ export async function acceptInBrowser(
   const untilMs = atMs + forMs;
   const clusterId = cluster.monitor.memory.clusters.knownAt([
     main.pool.id,
-    ...cluster.waysOf(main.pool.id),
+    ...cluster.aliasesOf(main.pool.id),
   ])?.id;
   const about = {
     kind: "condition",
@@ -56,24 +56,26 @@ export async function acceptInBrowser(
     untilMs,
     ...(clusterId && { clusterId }),
   } as const;
-  await changeAnswers(cluster, (answers, isKept) => {
+  await changeDecisions(cluster, (answers, isKept) => {
     for (const condition of chosen) answers.add({ ...about, condition }, isKept);
   });
   run.incidents?.announce(main, { conditions, why, untilMs });
 }
 
 /** Writes as `lanekeeper accept` does. Where nothing can be kept, the change lasts for this run. */
-async function changeAnswers(
+async function changeDecisions(
   { state, monitor }: WatchedCluster,
-  change: (answers: Answers, isKept: boolean) => void,
+  change: (answers: Decisions, isKept: boolean) => void,
 ): Promise<void> {
   if (state?.acceptCommand !== undefined) {
     const { folder } = state.store;
     // In its first second, a watcher has written nothing yet. If this fails, so does the lock.
     await mkdir(folder, { recursive: true, mode: 0o700 }).catch(() => undefined);
     const store = new FolderStore<StoredParts>(folder, { mayWrite: () => true, warn });
-    const locked = await withLock(path.join(folder, "answers.lock"), () => change(new Answers(store), true));
+    const locked = await withLock(path.join(folder, "answers.lock"), () =>
+      change(new Decisions(store), true),
+    );
     if (locked.ok && store.failure === undefined) return;
   }
-  change(monitor.memory.answers, false);
+  change(monitor.memory.decisions, false);
 }

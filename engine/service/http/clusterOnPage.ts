@@ -7,10 +7,10 @@ import type { Incident } from "../../incidents/incident.ts";
 import { leadOf } from "../../incidents/lead.ts";
 import { byTone, poolStatus, type PoolStatus } from "../../incidents/poolStatus.ts";
 import { shownReport } from "../../incidents/shownReport.ts";
-import { startOf, type StoryEntry } from "../../incidents/journal.ts";
+import { startOf, type JournalEntry } from "../../incidents/journal.ts";
 import { preflightReport } from "../../io/network/attach.ts";
-import { namedIn } from "../../observe/cluster/session.ts";
-import { wordOf } from "../../observe/monitor/decision.ts";
+import { givenIn } from "../../observe/cluster/session.ts";
+import { acceptArgument } from "../../observe/monitor/decision.ts";
 import type { MonitoredCluster } from "../../observe/monitor/monitor.ts";
 import { federationName } from "../../view/cluster/clusterDatacenters.ts";
 import type { PoolInfo, PoolView } from "../../view/pool/poolView.ts";
@@ -25,7 +25,7 @@ export class ClusterOnPage {
   readonly atMs = Date.now();
   readonly judged: MonitoredCluster<LocalSession>;
   private readonly incidents: readonly Incident[];
-  private readonly story: readonly StoryEntry[];
+  private readonly story: readonly JournalEntry[];
   private madeStatuses: PoolStatus[] | undefined;
   private madeCommands: Push | undefined;
 
@@ -43,14 +43,14 @@ export class ClusterOnPage {
       first,
     );
     this.incidents = paged.flatMap((each) => monitor.incidentsOf(each));
-    this.story = paged.flatMap((each) => monitor.memory.stories.entriesOf(namedIn(each).pool.id));
+    this.story = paged.flatMap((each) => monitor.memory.journals.entriesOf(givenIn(each).pool.id));
   }
 
   /** Why there is no member list; "" if there is one. */
   get failure(): string {
     const problems = this.judged.whole
       ? []
-      : this.watch.cluster.named.flatMap(({ problem }) => problem ?? []);
+      : this.watch.cluster.given.flatMap(({ problem }) => problem ?? []);
     return [...new Set(problems.map(problemText))].join(" ");
   }
 
@@ -119,9 +119,11 @@ export class ClusterOnPage {
 
 /** Those of `--accept` have no author, and aren't among them. */
 function acceptedIn({ monitor }: Watch["cluster"]): AcceptedBy[] {
-  return monitor.memory.answers.holding(Date.now()).flatMap((answer) => {
+  return monitor.memory.decisions.active(Date.now()).flatMap((answer) => {
     const { kind, by, why, untilMs } = answer;
-    return kind === "condition" && by !== undefined ? { condition: wordOf(answer), by, why, untilMs } : [];
+    return kind === "condition" && by !== undefined
+      ? { condition: acceptArgument(answer), by, why, untilMs }
+      : [];
   });
 }
 

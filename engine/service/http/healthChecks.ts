@@ -3,7 +3,7 @@ import { formatAddress } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { checkBlocks, pingHints } from "../../observe/check/reportText.ts";
-import { isNamed } from "../../observe/cluster/session.ts";
+import { isGiven } from "../../observe/cluster/session.ts";
 import type { EarlierPings } from "../../view/report/inputs.ts";
 import type { ShownResult } from "../../../webview/protocol.ts";
 import { checkCluster } from "../../cli/input/checkCluster.ts";
@@ -22,7 +22,7 @@ export class HealthChecks {
   /** Returns at once, since a proxy wouldn't wait for the result. That comes with the page's updates. */
   start(watch: Watch, session: LocalSession, feed: ClusterFeed): void {
     // The cluster's own check covers the WAN pool too.
-    const other = isNamed(session.pool) || session.pool.plane === "wan" ? undefined : session;
+    const other = isGiven(session.pool) || session.pool.plane === "wan" ? undefined : session;
     const key = other ?? watch;
     const check =
       this.running.get(key) ??

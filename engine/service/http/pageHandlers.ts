@@ -27,7 +27,7 @@ export function pageHandlers(
   const { main, parts, whole, report } = judged;
   /** Of the addresses that the user gave, the first that can answer a question does. */
   const readerOf = (question: keyof PoolSource) =>
-    [main, ...watch.cluster.named].find(({ reader }) => reader && question in reader)?.reader;
+    [main, ...watch.cluster.given].find(({ reader }) => reader && question in reader)?.reader;
 
   return {
     history: () => {

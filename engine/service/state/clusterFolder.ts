@@ -7,8 +7,8 @@ import { HISTORY_MS, type ClusterHistory } from "../../incidents/history.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { WriterLock } from "../../io/files/writerLock.ts";
 import type { NamedAccess } from "../../io/network/access/clusterAccess.ts";
-import { wordOf } from "../../observe/monitor/decision.ts";
-import { holdingAmong } from "../../observe/monitor/decisions.ts";
+import { acceptArgument } from "../../observe/monitor/decision.ts";
+import { activeDecisions } from "../../observe/monitor/decisions.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
@@ -23,16 +23,16 @@ import {
   clustersFolder,
   isDevAgent,
   isLasting,
-  keptCluster,
-  keptForEntry,
+  findStoredCluster,
+  findStoredEntry,
   memberPlacesOf,
   placeOf,
   placesOf,
   removeExpired,
   warnOnce,
   type ClusterIndex,
-  type KeptCluster,
-  type KeptWay,
+  type StoredCluster,
+  type StoredAddress,
 } from "./folderIndex.ts";
 import type { LocalSession } from "../watch/localSession.ts";
 
@@ -51,7 +51,7 @@ const WAYS_MAX = 50;
 export class ClusterFolder {
   readonly store: FolderStore<StoredParts & { index: ClusterIndex }>;
   /** Has each webhook's pages. Those have no single writer, since they belong to whoever has that webhook. */
-  readonly pages: FolderStore<Record<string, unknown>>;
+  readonly alerts: FolderStore<Record<string, unknown>>;
   private readonly history: HistoryFolder;
   private readonly lock: WriterLock | undefined;
   private readonly earlier: ClusterIndex | undefined;
@@ -73,8 +73,8 @@ export class ClusterFolder {
     const reach = role === "check" ? "anyMember" : "watched";
     const kept =
       options.named === undefined
-        ? keptCluster(root, options.clusterName, requests.map(placeOf), reach)
-        : keptForEntry(root, options.clusterName ?? options.named.name, requests.flatMap(placesOf), reach);
+        ? findStoredCluster(root, options.clusterName, requests.map(placeOf), reach)
+        : findStoredEntry(root, options.clusterName ?? options.named.name, requests.flatMap(placesOf), reach);
     return role === "check" && (kept.index ?? options.named) === undefined
       ? undefined
       : new ClusterFolder(requests, role, options, kept);
@@ -84,7 +84,7 @@ export class ClusterFolder {
     private readonly requests: readonly AttachRequest[],
     role: "watcher" | "check",
     private readonly options: StateOptions,
-    { folder, index }: KeptCluster,
+    { folder, index }: StoredCluster,
   ) {
     this.earlier = index;
     this.isKept = (index ?? options.clusterName) !== undefined;
@@ -94,24 +94,26 @@ export class ClusterFolder {
       warn: warnOnce,
       shared: ["answers"],
     });
-    this.pages = new FolderStore(folder, { mayWrite: () => this.isKept, warn: warnOnce });
+    this.alerts = new FolderStore(folder, { mayWrite: () => this.isKept, warn: warnOnce });
     this.history = new HistoryFolder(folder, this.store);
     this.taken = role === "check" ? this.whatIsKept() : undefined;
     this.adviseOnAnswers();
   }
 
   /** The ids under which earlier watchers knew this pool's cluster. A name takes them all along to a new address. */
-  waysOf(poolId: string): string[] {
+  aliasesOf(poolId: string): string[] {
     const request = this.requests.find((each) => each.poolId === poolId);
     if (request === undefined) return [];
 
     const clusters = this.earlier?.ways ?? [];
     const memberPlaces = this.isWatcher ? undefined : this.earlier?.memberPlaces;
-    const isAt = (each: AttachRequest) => (ways: readonly KeptWay[]) =>
-      ways.some((way) => isWayOf(way, each) || memberPlaces?.[way.poolId]?.includes(placeOf(each)));
+    const isAt = (each: AttachRequest) => (ways: readonly StoredAddress[]) =>
+      ways.some(
+        (address) => isAddressOf(address, each) || memberPlaces?.[address.poolId]?.includes(placeOf(each)),
+      );
     const isMoved =
       this.options.clusterName !== undefined && !this.requests.some((each) => clusters.some(isAt(each)));
-    return (isMoved ? clusters : clusters.filter(isAt(request))).flat().map((way) => way.poolId);
+    return (isMoved ? clusters : clusters.filter(isAt(request))).flat().map((address) => address.poolId);
   }
 
   wereApart(...poolIds: [string, string]): boolean {
@@ -135,7 +137,7 @@ export class ClusterFolder {
 
     const before = this.store.read("index");
     const isRead = sessions.some(({ view }) => view && isAnswering(view));
-    const ways = this.waysToKeep(clusters);
+    const ways = this.addressesToStore(clusters);
     const isDue = isRead && Date.now() - (before?.readAtMs ?? 0) >= INDEX_MS;
     if (isDue || JSON.stringify(ways) !== JSON.stringify(before?.ways)) {
       const readAtMs = isRead ? Date.now() : (before?.readAtMs ?? Date.now());
@@ -182,12 +184,12 @@ export class ClusterFolder {
     if (earlier === undefined) return undefined;
 
     const trackings = Object.values(store.read("stories") ?? {}).map(({ tracking }) => tracking);
-    const answers = holdingAmong(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());
+    const answers = activeDecisions(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());
     const parts = [
       store.read("clusters")?.length ? msg`the cluster's ID` : [],
       trackings.some(({ merges = [] }) => merges.length > 0) ? msg`a merge` : [],
       store.read("pools")?.length ? msg`members` : [],
-      answers.length > 0 ? msg`your answers (${listed([...new Set(answers.map(wordOf))])})` : [],
+      answers.length > 0 ? msg`your answers (${listed([...new Set(answers.map(acceptArgument))])})` : [],
     ].flat();
     const age = durationText(Date.now() - earlier.readAtMs);
     if (parts.length === 0) return undefined;
@@ -208,8 +210,8 @@ export class ClusterFolder {
 
   private flush(): void {
     this.isWriter();
-    for (const store of [this.store, this.pages]) store.flush();
-    const failure = this.store.failure ?? this.pages.failure ?? this.history.failure;
+    for (const store of [this.store, this.alerts]) store.flush();
+    const failure = this.store.failure ?? this.alerts.failure ?? this.history.failure;
     if (failure !== undefined)
       warnOnce(
         t`cannot write ${this.store.folder}: ${failure}. Lanekeeper goes on, but will forget this cluster when it restarts. --state-dir names another folder.`,
@@ -218,16 +220,18 @@ export class ClusterFolder {
   }
 
   /** The clusters that are read now, and those of earlier watchers that have nothing to do with them. */
-  private waysToKeep(clusters: readonly (readonly LocalSession[])[]): ClusterIndex["ways"] {
+  private addressesToStore(clusters: readonly (readonly LocalSession[])[]): ClusterIndex["ways"] {
     const earlier = this.earlier?.ways ?? [];
-    const inherited = this.requests.flatMap(({ poolId }) => this.waysOf(poolId));
+    const inherited = this.requests.flatMap(({ poolId }) => this.aliasesOf(poolId));
     const current = clusters.map((sessions) => {
       const ways = sessions.map((session) => ({ poolId: session.pool.id, place: this.placeToKeep(session) }));
       // A watcher of fewer addresses leaves the others in the list.
       const alike = earlier.filter((each) =>
-        each.some((way) => sessions.some(({ request }) => isWayOf(way, request))),
+        each.some((address) => sessions.some(({ request }) => isAddressOf(address, request))),
       );
-      const unused = alike.flat().filter((way) => !this.requests.some((request) => isWayOf(way, request)));
+      const unused = alike
+        .flat()
+        .filter((address) => !this.requests.some((request) => isAddressOf(address, request)));
       return [...ways, ...unused].slice(0, WAYS_MAX);
     });
     return [...current, ...earlier.filter((ways) => !ways.some(({ poolId }) => inherited.includes(poolId)))];
@@ -259,7 +263,7 @@ export class ClusterFolder {
     // A watch moves only from a listed server's own address, and its view is then another server's.
     if (movedTo !== undefined) return place;
 
-    const wasKept = this.earlier?.ways.flat().some((way) => way.place === place) === true;
+    const wasKept = this.earlier?.ways.flat().some((address) => address.place === place) === true;
     const isUnread = view?.reporters[0]?.member === undefined;
     return isLasting(request, view) || (isUnread && wasKept) ? place : undefined;
   }
@@ -270,6 +274,6 @@ export class ClusterFolder {
   }
 }
 
-function isWayOf({ poolId, place }: KeptWay, request: AttachRequest): boolean {
+function isAddressOf({ poolId, place }: StoredAddress, request: AttachRequest): boolean {
   return place === undefined ? poolId === request.poolId : place === placeOf(request);
 }

@@ -15,7 +15,7 @@ import { allIds, memberRow, stateCode, type PoolView } from "../../view/pool/poo
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { warn } from "../../io/log.ts";
 
-export interface KeptWay {
+export interface StoredAddress {
   readonly poolId: string;
   /** As `placeOf` writes it. Absent for an address that may lead elsewhere tomorrow. */
   readonly place?: string | undefined;
@@ -24,13 +24,13 @@ export interface KeptWay {
 export interface ClusterIndex {
   readonly name?: string | undefined;
   /** One list for each cluster. A command may watch several. */
-  readonly ways: readonly (readonly KeptWay[])[];
+  readonly ways: readonly (readonly StoredAddress[])[];
   /** By pool id: where the other members of that pool answer in the same way. */
   readonly memberPlaces?: Readonly<Record<string, readonly string[]>>;
   readonly readAtMs: number;
 }
 
-export interface KeptCluster {
+export interface StoredCluster {
   readonly folder: string;
   /** Undefined for a folder that doesn't exist yet. */
   readonly index: ClusterIndex | undefined;
@@ -63,12 +63,12 @@ export function areKeptApart(root: string, a: string, b: string): boolean {
  * The folder of the cluster with this name. Without a name, that of the latest watcher of one of these places, or else,
  * with `anyMember`, of a pool that has a member there.
  */
-export function keptCluster(
+export function findStoredCluster(
   root: string,
   name: string | undefined,
   places: readonly string[],
   reach: "watched" | "anyMember" = "watched",
-): KeptCluster {
+): StoredCluster {
   const isWatched = ({ ways }: ClusterIndex): boolean =>
     ways.flat().some(({ place = "" }) => places.includes(place));
   const hasMember = ({ memberPlaces = {} }: ClusterIndex): boolean =>
@@ -89,22 +89,22 @@ export function keptCluster(
  * The folder of a cluster in `clusters.yaml`. What was learned at its addresses before it had that name still holds. A
  * watcher takes over only a folder that has no other name.
  */
-export function keptForEntry(
+export function findStoredEntry(
   root: string,
   name: string,
   places: readonly string[],
   reach: "watched" | "anyMember",
-): KeptCluster {
-  const own = keptCluster(root, name, places);
+): StoredCluster {
+  const own = findStoredCluster(root, name, places);
   if (own.index !== undefined) return own;
 
-  const earlier = keptCluster(root, undefined, places, reach);
+  const earlier = findStoredCluster(root, undefined, places, reach);
   const isFree = earlier.index !== undefined && (reach === "anyMember" || earlier.index.name === undefined);
   return isFree ? earlier : own;
 }
 
 /** The names of the clusters that are kept, and the first address of each that has no name. */
-export function keptNames(root: string, isWanted = (_folder: string) => true): string[] {
+export function storedNames(root: string, isWanted = (_folder: string) => true): string[] {
   const kept = allIn(root).filter(({ folder, index }) => !isExpired(index) && isWanted(folder));
   return kept.flatMap(({ index }) => index.name ?? index.ways[0]?.[0]?.place ?? []);
 }
@@ -130,7 +130,7 @@ export function placeOf({ api, seed, via }: Pick<AttachRequest, "api" | "seed" |
 
 /** With those of its spares. */
 export function placesOf(request: AttachRequest): string[] {
-  return (request.spares?.ways ?? [request]).map((way) => placeOf({ ...request, ...way }));
+  return (request.fallbacks?.addresses ?? [request]).map((address) => placeOf({ ...request, ...address }));
 }
 
 /** Where the pool's members answer, the servers first: by gossip, and at the port of this request's API. */

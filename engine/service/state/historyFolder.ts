@@ -3,7 +3,7 @@ import path from "node:path";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { entriesSince, entryKey, HISTORY_MS, type ClusterHistory } from "../../incidents/history.ts";
-import { isOpen, type StoryEntry } from "../../incidents/journal.ts";
+import { isOpen, type JournalEntry } from "../../incidents/journal.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
 import { RollingLog } from "../../io/files/rollingLog.ts";
 import type { Store, StoredParts } from "../../observe/monitor/store.ts";
@@ -16,7 +16,7 @@ const LAST_ENTRIES = 1_000;
 
 export class HistoryFolder {
   private readonly folder: string;
-  private readonly entries: RollingLog<StoryEntry>;
+  private readonly entries: RollingLog<JournalEntry>;
   private readonly events: RollingLog<PoolEvent>;
   /** The stories whose ended entries are in the log, and the keys of those entries. */
   private logged:

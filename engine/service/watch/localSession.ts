@@ -1,13 +1,13 @@
 /** One pool that a command reads, in the command's own thread. */
 import type { Result } from "../../base/result.ts";
-import { addressOfWay } from "../../io/network/fallbackAddresses.ts";
+import { addressText } from "../../io/network/fallbackAddresses.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import type { PoolAddress } from "../../observe/cluster/session.ts";
 import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import { PoolMirror } from "../../view/pool/poolMirror.ts";
-import type { AttachRequest, Way } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { MonitoredSession } from "../../observe/monitor/monitor.ts";
@@ -17,7 +17,7 @@ import { withTypedCommand } from "../advice/typedCommand.ts";
 /** `onMove` is told if another server is read in place of the requested one. */
 export type Attacher = (
   request: AttachRequest,
-  onMove: (way: Way) => void,
+  onMove: (address: ReachableAgent) => void,
 ) => Promise<Result<PoolSource, PoolProblem>>;
 
 /** Between two attempts to reach a pool that is down, ms. */
@@ -25,8 +25,8 @@ export const RETRY_MS = 30_000;
 
 export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachRequest): PoolAddress {
   const { kind, plane, environment, confirmedCidrs, api, via } = request;
-  const way = { ...(api && { api: { kind: api.kind } }), ...(via && { via }) };
-  return { id: poolId, name: poolName, kind, plane, environment, confirmedCidrs, ...seed, ...way };
+  const address = { ...(api && { api: { kind: api.kind } }), ...(via && { via }) };
+  return { id: poolId, name: poolName, kind, plane, environment, confirmedCidrs, ...seed, ...address };
 }
 
 export class LocalSession implements MonitoredSession {
@@ -43,7 +43,7 @@ export class LocalSession implements MonitoredSession {
   onEvents: ((events: readonly PoolEvent[]) => void) | undefined;
 
   /** Set once another server is read in place of the one in `request`. */
-  movedTo: Way | undefined;
+  movedTo: ReachableAgent | undefined;
   /** For questions. Only this session may take its snapshots and deltas. */
   reader: PoolSource | undefined;
   readonly mirror = new PoolMirror(() => this.source?.snapshot());
@@ -62,7 +62,7 @@ export class LocalSession implements MonitoredSession {
 
   /** The address that is read in place of the requested one. */
   get movedAddress(): string | undefined {
-    return this.movedTo && addressOfWay(this.movedTo);
+    return this.movedTo && addressText(this.movedTo);
   }
 
   get view(): PoolView | undefined {
@@ -97,10 +97,10 @@ export class LocalSession implements MonitoredSession {
   }
 
   /** Goes on with another server's reader. The subscribers get its view, and then its changes. */
-  async moveTo(way: Way, reader: PoolSource): Promise<void> {
+  async moveTo(address: ReachableAgent, reader: PoolSource): Promise<void> {
     if (this.hasEnded) return reader.detach();
     await this.reader?.detach();
-    this.movedTo = way;
+    this.movedTo = address;
     this.follow(reader);
     this.onChange();
   }
@@ -113,7 +113,7 @@ export class LocalSession implements MonitoredSession {
   }
 
   private async tryToAttach(): Promise<void> {
-    const attached = await this.attach(this.request, (way) => (this.movedTo = way));
+    const attached = await this.attach(this.request, (address) => (this.movedTo = address));
     if (this.hasEnded) return attached.ok ? attached.value.detach() : undefined;
 
     this.tries += 1;

@@ -86,10 +86,10 @@ export async function oneCluster<Options extends NameOptions>(
 }
 
 /** For a command that must not read another agent than the one that it says: it gets the first addresses alone. */
-export function withoutSpares<Options extends NameOptions>(options: Options): Options {
+export function withoutFallbacks<Options extends NameOptions>(options: Options): Options {
   return options.named === undefined
     ? options
-    : { ...options, named: { ...options.named, spares: new Map() } };
+    : { ...options, named: { ...options.named, fallbacks: new Map() } };
 }
 
 /** The names in the file, also those of bad entries. None if it can't be read. */

@@ -3,8 +3,8 @@ import type { ClusterAccess } from "../../io/network/access/clusterAccess.ts";
 import type { WatchOptions } from "./watchedCluster.ts";
 
 /** Their servers are always read. `withClients` is `--federation`. */
-export function otherDatacenters({ ways }: ClusterAccess, withClients = false): WatchOptions {
-  const hasGuest = ways.some(({ api }) => api === undefined);
+export function otherDatacenters({ targets }: ClusterAccess, withClients = false): WatchOptions {
+  const hasGuest = targets.some(({ api }) => api === undefined);
   return {
     otherClients: withClients ? "counted" : "named",
     readsOnlyWanList: !withClients,

@@ -4,13 +4,13 @@ import { t } from "../../base/message.ts";
 import {
   NAME_THE_API,
   requestsOf,
-  spareRequest,
+  raftApiRequest,
   type ClusterAccess,
 } from "../../io/network/access/clusterAccess.ts";
 import type { NameComparison } from "../../observe/cluster/nameComparison.ts";
 import { provedServers } from "../../io/network/rememberedServers.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
-import { isNamed, type PoolAddress } from "../../observe/cluster/session.ts";
+import { isGiven, type PoolAddress } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productThatMayNeedTls } from "../../observe/cluster/raftApi.ts";
 import { Memory } from "../../observe/monitor/memory.ts";
 import { Monitor, type MonitorHost } from "../../observe/monitor/monitor.ts";
@@ -20,11 +20,11 @@ import { isAnswering, isTokenRefused } from "../../view/members/poolFacts.ts";
 import type { ClusterId } from "../../view/pool/clusterIds.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { Condition } from "../../view/report/background.ts";
-import type { AttachRequest, PoolMemory, Way } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, PoolMemory, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import type { FindingRow, PoolProblem } from "../../view/pool/poolView.ts";
 import type { ClusterFolder } from "../state/clusterFolder.ts";
 import { addressOfRequest, LocalSession, type Attacher } from "./localSession.ts";
-import { attachAnywhere, ServerMover, sparesNotes } from "./failover.ts";
+import { attachAnywhere, ServerMover, samePoolNotes } from "./failover.ts";
 
 export interface WatchOptions
   extends
@@ -52,20 +52,20 @@ const WAN_LIST_MS_MAX = 5_000;
 
 export class WatchedCluster implements MonitorHost<LocalSession> {
   readonly areStoredAsOne = (...ids: string[]): boolean =>
-    this.options.isOneCluster === true && ids.every((id) => this.named.some(({ pool }) => pool.id === id));
+    this.options.isOneCluster === true && ids.every((id) => this.given.some(({ pool }) => pool.id === id));
   readonly wereApart = (a: string, b: string): boolean => this.state?.wereApart(a, b) === true;
   readonly monitor: Monitor<LocalSession>;
   /** One for each address of the `ClusterAccess`, in its order. */
-  readonly named: readonly LocalSession[];
+  readonly given: readonly LocalSession[];
   /** Why an API that the variables name couldn't tell who leads, unless the report says so. */
   readonly notes: string[] = [];
   /** Called when sessions have changed, or were added. */
   onChange = (): void => undefined;
 
   private adopted: readonly LocalSession[] = [];
-  private readonly spares: LocalSession[] = [];
+  private readonly raftApis: LocalSession[] = [];
   /** The spare APIs that have failed, although they are at a server of the pool that `guest` reads. */
-  private readonly failedSpares: { guest: LocalSession; pool: PoolAddress; problem: PoolProblem }[] = [];
+  private readonly failedRaftApis: { guest: LocalSession; pool: PoolAddress; problem: PoolProblem }[] = [];
   private readonly mover = new ServerMover((session) => this.memoryToStart(session.request, session.pool.id));
   private started: readonly LocalSession[] = [];
   private readonly unlogged: { session: LocalSession; events: readonly PoolEvent[] }[] = [];
@@ -75,10 +75,10 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   /** Resolves when every way has answered or failed. The caller must `end` it. */
   static async open(access: ClusterAccess, options: WatchOptions = {}): Promise<WatchedCluster> {
     const cluster = new WatchedCluster(access, options);
-    await Promise.all(cluster.named.map((session) => session.settled()));
-    await cluster.addSpareApi();
+    await Promise.all(cluster.given.map((session) => session.settled()));
+    await cluster.addRaftApi();
     await cluster.readFurtherPools();
-    if (access.named === undefined) cluster.notes.push(...sparesNotes(cluster.watch.clusters()));
+    if (access.named === undefined) cluster.notes.push(...samePoolNotes(cluster.watch.clusters()));
 
     cluster.phase = "open";
     return cluster;
@@ -95,8 +95,8 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     );
     this.monitor = new Monitor(this, new Memory(options.state?.store ?? storeInRam(), accepted), Date.now);
 
-    const watch = access.ways.some(({ api }) => api === undefined) ? "besideGossip" : "alone";
-    this.named = requestsOf(access).map((request) =>
+    const watch = access.targets.some(({ api }) => api === undefined) ? "besideGossip" : "alone";
+    this.given = requestsOf(access).map((request) =>
       this.start(
         addressOfRequest(request),
         { ...request, watch, otherClients: options.otherClients, isOneLook: options.isOneLook },
@@ -108,7 +108,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     if (named !== undefined)
       options.names?.add(named.name, () => {
         const { view } =
-          this.named.find((each) => each.view && isAnswering(each.view)) ?? this.named[0] ?? {};
+          this.given.find((each) => each.view && isAnswering(each.view)) ?? this.given[0] ?? {};
         return view && { view, source: `--from ${named.words}` };
       });
   }
@@ -139,28 +139,28 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     if (this.list().length === 1) return [];
     const { parts = [] } = this.watch.clusters().find(({ main }) => main === named) ?? {};
     return parts.filter(
-      ({ pool }) => !isNamed(pool) || (pool.api !== undefined && named.pool.api === undefined),
+      ({ pool }) => !isGiven(pool) || (pool.api !== undefined && named.pool.api === undefined),
     );
   }
 
   async end(): Promise<void> {
     this.phase = "ended";
     clearTimeout(this.timer);
-    this.monitor.memory.stories.flush();
+    this.monitor.memory.journals.flush();
     this.state?.end();
     await Promise.all(this.started.map((session) => session.end()));
   }
 
   list(): readonly LocalSession[] {
-    return [...this.named, ...this.adopted.filter(({ hasEnded }) => !hasEnded)];
+    return [...this.given, ...this.adopted.filter(({ hasEnded }) => !hasEnded)];
   }
 
   raftReaders(): readonly LocalSession[] {
-    return this.spares;
+    return this.raftApis;
   }
 
-  waysOf(poolId: string): readonly string[] {
-    return this.state?.waysOf(poolId) ?? [];
+  aliasesOf(poolId: string): readonly string[] {
+    return this.state?.aliasesOf(poolId) ?? [];
   }
 
   /** What comparing this named cluster with the others of its command has shown. */
@@ -169,18 +169,18 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     return (named && this.options.names?.findingsOf(named.name, Date.now())) ?? [];
   }
 
-  isKept(): boolean {
+  isStored(): boolean {
     return true;
   }
 
   failedReadersOf(named: LocalSession): Pick<LocalSession, "pool" | "problem">[] {
-    const refusing = this.spares.flatMap(({ pool, view }) => {
+    const refusing = this.raftApis.flatMap(({ pool, view }) => {
       const problem = view?.reporters[0]?.problem;
       return isTokenRefused(problem) && view && named.view && isApiOf(named.view, view)
         ? { pool, problem }
         : [];
     });
-    return [...this.failedSpares.filter(({ guest }) => guest === named), ...refusing];
+    return [...this.failedRaftApis.filter(({ guest }) => guest === named), ...refusing];
   }
 
   get savedId(): ClusterId | undefined {
@@ -207,7 +207,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
     return this.options.isOnePool === true;
   }
 
-  get namedAs(): "oneCommand" | "oneCluster" {
+  get givenAs(): "oneCommand" | "oneCluster" {
     const { isOneCluster, arePeers, isOnePool } = this.options;
     return isOneCluster || arePeers || isOnePool ? "oneCluster" : "oneCommand";
   }
@@ -217,16 +217,16 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   }
 
   observeUnlisted(pool: PoolAddress, namedId: string): Promise<LocalSession> {
-    const named = this.named.find((session) => session.pool.id === namedId);
+    const named = this.given.find((session) => session.pool.id === namedId);
     if (named === undefined) return Promise.reject(new Error(`no pool ${namedId}`));
 
     const { host, port, kind, plane } = pool;
     const poolName = plane === "wan" ? "WAN" : pool.name;
     // Each of several clusters has a WAN pool.
-    const poolId = named === this.named[0] || plane === "lan" ? poolName : `${namedId} ${poolName}`;
+    const poolId = named === this.given[0] || plane === "lan" ? poolName : `${namedId} ${poolName}`;
     // Only an API has further pools at the same address.
     const moved = named.pool.api && named.movedTo;
-    const own = { poolId, poolName, kind, plane, seed: { host, port }, spares: undefined, ...moved };
+    const own = { poolId, poolName, kind, plane, seed: { host, port }, fallbacks: undefined, ...moved };
     return Promise.resolve(
       this.start(pool, { ...named.request, ...own, seedMember: undefined, watch: "listOnly" }),
     );
@@ -238,13 +238,13 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
 
   /** An API and a gossip address keep different things, so a pool takes over only from one of its own kind. */
   memoryOf(poolId: string, isApi = false): PoolMemory | undefined {
-    const all = [poolId, ...this.waysOf(poolId)].flatMap((id) => this.monitor.memory.pools.get(id) ?? []);
+    const all = [poolId, ...this.aliasesOf(poolId)].flatMap((id) => this.monitor.memory.pools.get(id) ?? []);
     return all.find(({ peerIps }) => (peerIps !== undefined) === isApi);
   }
 
   /** For a check whose address is down: a remembered server that answers, and proves to be of the cluster. */
-  async findOtherServer(): Promise<Way | undefined> {
-    const found = this.named.flatMap(({ request, pool, problem }) =>
+  async findOtherServer(): Promise<ReachableAgent | undefined> {
+    const found = this.given.flatMap(({ request, pool, problem }) =>
       request.memory && problem && isTransient(problem)
         ? provedServers({ ...request, memory: this.withClusterId(request.memory, pool.id) })
         : [],
@@ -262,7 +262,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
 
     if (memory === undefined) return undefined;
 
-    const ways = [poolId, ...this.waysOf(poolId)];
+    const ways = [poolId, ...this.aliasesOf(poolId)];
     return {
       ...this.withClusterId(memory, poolId),
       failedAtMs: [...this.monitor.memory.failuresSince(ways, Date.now()), ...(memory.failedAtMs ?? [])],
@@ -270,7 +270,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   }
 
   private withClusterId(memory: PoolMemory, poolId: string): PoolMemory {
-    const known = this.monitor.memory.clusters.knownAt([poolId, ...this.waysOf(poolId)]);
+    const known = this.monitor.memory.clusters.knownAt([poolId, ...this.aliasesOf(poolId)]);
     if (known === undefined) return memory;
     return {
       ...memory,
@@ -280,7 +280,7 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
 
   private start(pool: PoolAddress, given: AttachRequest, options: WatchOptions = {}): LocalSession {
     const knownId =
-      this.monitor.memory.clusters.knownAt([pool.id, ...this.waysOf(pool.id)])?.id ?? this.savedId;
+      this.monitor.memory.clusters.knownAt([pool.id, ...this.aliasesOf(pool.id)])?.id ?? this.savedId;
     const request = { ...given, memory: this.memoryToStart(given, pool.id), knownId };
     const session = new LocalSession(pool, request, options.attach ?? attachAnywhere, options.keepsTrying);
     session.onChange = () => this.renewSoon();
@@ -310,14 +310,14 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
   }
 
   /** Servers that need TLS tell a guest nothing. An API that the user has named elsewhere may. */
-  private async addSpareApi(): Promise<void> {
-    const guest = this.named.find((session) => session.view !== undefined);
+  private async addRaftApi(): Promise<void> {
+    const guest = this.given.find((session) => session.view !== undefined);
     const view = guest?.view;
     const product = view && productThatMayNeedTls(view);
     if (guest === undefined || view === undefined || product === undefined) return;
 
-    for (const spare of this.access.spareApis.filter((each) => (each.product ?? product) === product)) {
-      const request = await spareRequest(this.access, spare, view);
+    for (const spare of this.access.raftApis.filter((each) => (each.product ?? product) === product)) {
+      const request = await raftApiRequest(this.access, spare, view);
       if (!request.ok) {
         this.notes.push(request.error);
         continue;
@@ -325,11 +325,11 @@ export class WatchedCluster implements MonitorHost<LocalSession> {
 
       const api = this.start(addressOfRequest(request.value), { ...request.value, watch: "besideGossip" });
       await api.settled();
-      if (api.view !== undefined && isProvenApiOf(view, api.view)) return void this.spares.push(api);
+      if (api.view !== undefined && isProvenApiOf(view, api.view)) return void this.raftApis.push(api);
 
       const message = t`Nothing shows that it belongs to this cluster.`;
       const { pool, problem = { kind: "refused", message, advice: NAME_THE_API } } = api;
-      if (isServerHost(view, pool.host)) this.failedSpares.push({ guest, pool, problem });
+      if (isServerHost(view, pool.host)) this.failedRaftApis.push({ guest, pool, problem });
       else
         this.notes.push(t`${pool.name} didn't say who leads: ${problem.message} ${problem.advice}`.trimEnd());
       await api.end();

@@ -199,12 +199,12 @@ export interface PoolMemory {
 }
 
 /** Where a pool is asked. */
-export type Way = Pick<AttachRequest, "seed" | "seedMember" | "api">;
+export type ReachableAgent = Pick<AttachRequest, "seed" | "seedMember" | "api">;
 
 /** The addresses of a named cluster that stand in for each other. Only one is read at a time. */
-export interface Spares {
+export interface Fallbacks {
   /** All of them, each with the secrets that it may get. The first needs no proof. */
-  readonly ways: readonly Way[];
+  readonly addresses: readonly ReachableAgent[];
   readonly clusterId: ClusterId | undefined;
 }
 
@@ -224,7 +224,7 @@ export interface AttachRequest {
   readonly seed: { readonly host: string; readonly port: number };
   /** The pool as it was last observed. The members in it are asked if `seed` is down. */
   readonly memory?: PoolMemory | undefined;
-  readonly spares?: Spares | undefined;
+  readonly fallbacks?: Fallbacks | undefined;
   /** The user didn't name `seed`, so it is pinged only in the confirmed ranges. */
   readonly isSeedFound?: boolean;
   /** If `seed` is a tunnel: the name of the member that the user says is behind it. A ping verifies that. */

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { parseEarlierAlerts } from "../../../engine/service/alerts/earlierAlerts.ts";
 import { symptomOf } from "../../../engine/incidents/symptom.ts";
 import type { ProblemKind } from "../../../engine/view/kinds/problemKinds.ts";
-import { Stories } from "../../../engine/observe/monitor/journals.ts";
+import { Journals } from "../../../engine/observe/monitor/journals.ts";
 import { WorkspaceStore } from "../../../extension/pools/workspaceStore.ts";
 
 const sample = (name: string): string => readFileSync(`test/fixtures/stored/v1/${name}`, "utf8");
@@ -19,7 +19,7 @@ function kindInEditor(kind: string, names: readonly string[]): string | undefine
   const state = JSON.parse(sample("vscode-federation.json"), (_, value: { kind?: string } | null) =>
     value?.kind === "serversDown" ? { ...value, kind, names } : value,
   ) as Record<string, never>;
-  const stories = new Stories(
+  const stories = new Journals(
     new WorkspaceStore({
       get: (key: string, otherwise?: unknown) => state[key] ?? otherwise,
       update: () => Promise.resolve(),

@@ -4,14 +4,14 @@ import { clusterSummary } from "../../../engine/observe/recording/clusterSummary
 import { Redactor } from "../../../engine/observe/recording/redact.ts";
 import { NO_EVENTS } from "../../../engine/view/pool/event.ts";
 import { eventSentence } from "../../../engine/view/text/eventWords.ts";
-import { continueStory, startStory } from "../../../engine/incidents/journal.ts";
+import { continueJournal, startJournal } from "../../../engine/incidents/journal.ts";
 import { historyText } from "../../../engine/incidents/history.ts";
 import { backgroundOf } from "../../../engine/incidents/track.ts";
 import { endSentence } from "../../../engine/incidents/words.ts";
 import type { Acceptance } from "../../../engine/incidents/acceptances.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
-import { Stories } from "../../../engine/observe/monitor/journals.ts";
+import { Journals } from "../../../engine/observe/monitor/journals.ts";
 import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { reportOn, wholeOf } from "../view/judged.ts";
 
@@ -50,7 +50,7 @@ class Window {
       this.ends.push(
         ...events.flatMap((event) => (event.kind === "ended" ? textOf(endSentence(event)) : [])),
       );
-      this.stories.keep(["fra"], () => true, this.nowMs);
+      this.stories.save(["fra"], () => true, this.nowMs);
     }
     return this.stories.entriesOf("fra").map((entry) => textOf(historyText(entry)));
   }
@@ -61,8 +61,8 @@ class Window {
     this.stories = this.open();
   }
 
-  private open(): Stories {
-    return new Stories({
+  private open(): Journals {
+    return new Journals({
       read: () => JSON.parse(this.stored) as never,
       write: (_, value) => void (this.stored = JSON.stringify(value)),
     });
@@ -152,10 +152,10 @@ describe("with a dead server that Kim accepts", () => {
 
 it("tells why a cluster couldn't be read at all", () => {
   const cause = { kind: "refused", message: "clusters.yaml, line 15: write key-file.", advice: "" } as const;
-  let story = startStory("fra");
+  let journal = startJournal("fra");
   for (let atMs = 0; atMs < 120_000; atMs += 5_000)
-    ({ story } = continueStory(story, makeReport({ isFailing: true, cause }), atMs));
-  expect(story.entries.map((entry) => textOf(historyText(entry)))).toEqual([
+    ({ journal } = continueJournal(journal, makeReport({ isFailing: true, cause }), atMs));
+  expect(journal.entries.map((entry) => textOf(historyText(entry)))).toEqual([
     "no answer (ongoing): clusters.yaml, line 15: write key-file.",
   ]);
 });
@@ -180,13 +180,17 @@ it("tells a cut that is only possible", () => {
 it("a cut that is only possible is no incident, and its entry goes on after a reload", () => {
   const subject = { kind: "link", between: ["ams", "nyc"] } as const;
   const report = reportOn(withFinding(WAN, "wanUnreachable", /nyc/, { subject, certainty: "possible" }));
-  let story = startStory("fra");
+  let journal = startJournal("fra");
   for (let second = 0; second < 120; second += 1) {
-    const next = continueStory(second === 60 ? startStory("fra", [story]) : story, report, 1_000 * second);
-    story = next.story;
-    expect([next.events, story.tracking.open]).toEqual([[], []]);
+    const next = continueJournal(
+      second === 60 ? startJournal("fra", [journal]) : journal,
+      report,
+      1_000 * second,
+    );
+    journal = next.journal;
+    expect([next.events, journal.tracking.open]).toEqual([[], []]);
   }
-  expect(story.entries).toMatchObject([{ fromMs: 0, state: "lasting" }]);
+  expect(journal.entries).toMatchObject([{ fromMs: 0, state: "lasting" }]);
 });
 
 it("tells a dead datacenter once: from its first sign, and by its cause", () => {
@@ -246,7 +250,7 @@ it("takes being away for time that wasn't watched, and for no incident", () => {
 it("is forgotten with its pool", () => {
   const window = new Window();
   window.see(LOST, 60);
-  window.stories.keep([], () => false, 60_000);
+  window.stories.save([], () => false, 60_000);
   expect(window.stored).toBe("{}");
 });
 

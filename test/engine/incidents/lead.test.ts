@@ -4,11 +4,11 @@ import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { leadOf, type Lead } from "../../../engine/incidents/lead.ts";
 import { shownReport } from "../../../engine/incidents/shownReport.ts";
 import {
-  continueStory,
+  continueJournal,
   entryText,
   incidentsIn,
   startOf,
-  startStory,
+  startJournal,
 } from "../../../engine/incidents/journal.ts";
 import { toneOf, type Report } from "../../../engine/view/report/report.ts";
 import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts";
@@ -17,7 +17,7 @@ import { SAMPLE_MS } from "../../webview/samplePool.ts";
 import { reportOn, wholeOf } from "../view/judged.ts";
 
 class Page {
-  story = startStory("watch");
+  journal = startJournal("watch");
   shown: Report | undefined;
   lead: Lead | undefined;
   sinceMs: number | undefined;
@@ -27,10 +27,10 @@ class Page {
   see(report: Report, seconds: number): string[] {
     const lines = Array.from({ length: seconds }, () => {
       this.nowMs += 1_000;
-      this.story = continueStory(this.story, report, this.nowMs).story;
-      this.shown = shownReport(report, incidentsIn(this.story), this.nowMs);
-      this.lead = leadOf(report, incidentsIn(this.story), this.nowMs);
-      this.sinceMs = this.lead && startOf(this.lead, this.story.entries, this.nowMs);
+      this.journal = continueJournal(this.journal, report, this.nowMs).journal;
+      this.shown = shownReport(report, incidentsIn(this.journal), this.nowMs);
+      this.lead = leadOf(report, incidentsIn(this.journal), this.nowMs);
+      this.sinceMs = this.lead && startOf(this.lead, this.journal.entries, this.nowMs);
       return `${toneOf(this.shown.problems)}: ${textOf(this.shown.headline)}`;
     });
     return lines.filter((line, at) => line !== lines[at - 1]);
@@ -74,7 +74,7 @@ it("an outage that names fewer servers is still one outage, and isn't in doubt",
   );
   page.see(reportOn(withFinding(view, "quorumLost", /s2/)), 1);
   expect(page.shown?.problems.filter(({ tone }) => tone === "outage")).toHaveLength(1);
-  expect(page.story.entries.map((entry) => textOf(entryText(entry)))).toEqual([
+  expect(page.journal.entries.map((entry) => textOf(entryText(entry)))).toEqual([
     "Quorum lost in fra (ongoing)",
   ]);
 });
@@ -82,7 +82,7 @@ it("an outage that names fewer servers is still one outage, and isn't in doubt",
 it("it keeps its start through a relapse and a reload", () => {
   const page = after(CUT);
   page.see(WELL, 5);
-  page.story = startStory("watch", [page.story]);
+  page.journal = startJournal("watch", [page.journal]);
   expect(page.see(CUT, 1)).toEqual(["outage: nyc is cut off"]);
   expect(page.sinceMs).toBe(SAMPLE_MS + 1_000);
 });
@@ -156,7 +156,7 @@ it.each([
 
 it("an incident of an earlier watch isn't recovering, because it may have ended long ago", () => {
   const page = after(CUT);
-  page.story = startStory("watch", [page.story]);
+  page.journal = startJournal("watch", [page.journal]);
   expect(page.see(WELL, 5)).toEqual(plain(WELL));
 });
 
@@ -171,7 +171,7 @@ it("a broken link is recovering only once something has crossed it", () => {
 it("nothing says recovering while the outage goes on under another name", () => {
   const page = after(reportOn(withFinding(FRA, "quorumLost", /s1/)));
   page.see(reportOn(withFinding(FRA, "noLeader", /s1/)), 2);
-  expect(page.story.entries).toMatchObject([{ state: "lasting" }]);
+  expect(page.journal.entries).toMatchObject([{ state: "lasting" }]);
   expect(page.shown?.problems.map(({ tone }) => tone)).toEqual(["outage"]);
 });
 
@@ -198,7 +198,7 @@ it("a slow member recovers once it is no longer suspected, and then hides no oth
 
   expect(page.see(slow(50_000, 900), 5)).toEqual(["trouble: Slow member in fra: fra-c1"]);
   expect(page.see(slow(50_000, 1), 300)).toEqual(["recovering: fra is recovering"]);
-  expect(page.story.entries.map((entry) => textOf(entryText(entry)))).toEqual([
+  expect(page.journal.entries.map((entry) => textOf(entryText(entry)))).toEqual([
     "Slow member: fra-c1 (recovering)",
   ]);
   expect(page.see(slow(50_000, 1, "failed"), 5)).toEqual(["trouble: fra-c2 has failed."]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { leadOf } from "../../../engine/incidents/lead.ts";
-import { inherit, startTracking } from "../../../engine/incidents/track.ts";
+import { takeOverIncidents, startTracking } from "../../../engine/incidents/track.ts";
 import { endSentence, whatEnds } from "../../../engine/incidents/words.ts";
 import type { Report } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
@@ -131,7 +131,7 @@ describe("two failed servers of five", () => {
     const three = reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`));
     playback.see(down, 30);
     playback.see(three, 500);
-    playback.tracking = inherit(startTracking("prod"), playback.tracking.open);
+    playback.tracking = takeOverIncidents(startTracking("prod"), playback.tracking.open);
     playback.see(makeReport({}), 5);
 
     expect(playback.see(three, 90)).toEqual([]);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
-import { inherit, startTracking } from "../../../engine/incidents/track.ts";
+import { takeOverIncidents, startTracking } from "../../../engine/incidents/track.ts";
 import { incidentSentence, stepOf } from "../../../engine/incidents/words.ts";
 import {
   allHidden,
@@ -303,7 +303,7 @@ describe("an incident ends only on evidence", () => {
   it("also after a restart, which doesn't open it again", () => {
     const playback = new Playback();
     playback.see(NO_LEADER, 10);
-    playback.tracking = inherit(startTracking("watch"), playback.tracking.open);
+    playback.tracking = takeOverIncidents(startTracking("watch"), playback.tracking.open);
     expect([...playback.see(HEALTHY, 60), ...playback.see(NO_LEADER, 60)]).toEqual([]);
     expect(playback.see(HEALTHY, 31)).toMatchObject([{ kind: "ended" }]);
   });
@@ -395,7 +395,7 @@ describe("beside gossip, an API that has never given its members", () => {
     const kinds = (report: Report) => playback.see(report, 600).map(({ kind }) => kind);
     expect(kinds(reportOn(FRA, refusing(api, address, DELETED)))).toEqual(["opened"]);
 
-    playback.tracking = inherit(startTracking("watch"), playback.tracking.open);
+    playback.tracking = takeOverIncidents(startTracking("watch"), playback.tracking.open);
     expect(kinds(atStart(DELETED))).toEqual(["changed"]);
     expect(kinds(reportOn(led(FRA), api))).toEqual(["ended"]);
   });

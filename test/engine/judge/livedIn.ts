@@ -5,7 +5,7 @@ import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
 import { parseCondition, type Condition } from "../../../engine/view/report/background.ts";
-import { backgroundOf, inherit, startTracking, track } from "../../../engine/incidents/track.ts";
+import { backgroundOf, takeOverIncidents, startTracking, track } from "../../../engine/incidents/track.ts";
 import type { Plane } from "../../../engine/view/pool/poolView.ts";
 import { wholeOf } from "../view/judged.ts";
 
@@ -53,7 +53,7 @@ export class LivedIn {
       observer.contact.intervalMs = ROUND_S * 1_000;
       this.pools.set(plane, observer);
     }
-    this.tracking = inherit(startTracking("watch", conditionsOf(...accepted)), this.tracking.open);
+    this.tracking = takeOverIncidents(startTracking("watch", conditionsOf(...accepted)), this.tracking.open);
     return this;
   }
 

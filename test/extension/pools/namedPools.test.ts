@@ -34,7 +34,7 @@ it("lists each entry's first URL and gossip address as one cluster, and a bad en
   expect(named.faults).toEqual([{ name: "bad", fault: expect.stringContaining("line 5") as unknown }]);
 });
 
-it("gives the entry's token and spares to its pool, and to the WAN pool at that URL", async () => {
+it("gives the entry's token and fallbacks to its pool, and to the WAN pool at that URL", async () => {
   const [api] = named.pools;
   assert(api !== undefined);
   for (const pool of [api, wanPoolOf(api)]) {
@@ -47,7 +47,7 @@ it("gives the entry's token and spares to its pool, and to the WAN pool at that 
     );
     expect(request).toMatchObject({
       api: { token: TOKEN },
-      spares: { ways: [{}, { seed: { host: "10.1.0.5" } }] },
+      fallbacks: { addresses: [{}, { seed: { host: "10.1.0.5" } }] },
     });
   }
 });

@@ -1,7 +1,7 @@
 /** What release 0.5.0 has stored in VS Code becomes the monitor's memory. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import type { Story } from "../../../engine/incidents/journal.ts";
+import type { ClusterJournal } from "../../../engine/incidents/journal.ts";
 import { Memory } from "../../../engine/observe/monitor/memory.ts";
 import { WorkspaceStore } from "../../../extension/pools/workspaceStore.ts";
 
@@ -25,14 +25,14 @@ it.each(["vscode-federation", "vscode-merge", "vscode-outage", "vscode-watch"])(
   "%s is written back whole",
   (name) => {
     const state = sample(name);
-    open(state).stories.keep([], () => true, 0);
+    open(state).journals.save([], () => true, 0);
     expect(state).toMatchObject(sample(name));
   },
 );
 
 it("gathers the earlier answers in one list, once", () => {
   const state = sample("vscode-merge");
-  const [[pool, story]] = Object.entries(state["lanekeeper.stories"] as State) as [[string, Story]];
+  const [[pool, story]] = Object.entries(state["lanekeeper.stories"] as State) as [[string, ClusterJournal]];
   const condition = { kind: "name", name: "web-7" };
   const meant = { finding: "P/east/west", sides: ["east", "west"] };
   const merges = story.tracking.merges?.map((merge) => ({ ...merge, isSaidClean: true }));
@@ -41,12 +41,12 @@ it("gathers the earlier answers in one list, once", () => {
   };
   state["lanekeeper.meantPools"] = { [pool]: [meant] };
 
-  expect(open(state).answers.holding(0)).toMatchObject([
+  expect(open(state).decisions.active(0)).toMatchObject([
     { pool, kind: "condition", condition },
     { pool, kind: "merge", sinceMs: merges?.[0]?.sinceMs, isClean: true },
     { pool, kind: "meant", meant },
   ]);
 
-  open(state).answers.remove(() => true);
-  expect(open(state).answers.holding(0)).toEqual([]);
+  open(state).decisions.remove(() => true);
+  expect(open(state).decisions.active(0)).toEqual([]);
 });

@@ -16,7 +16,7 @@ import { runDashboard } from "../../../engine/cli/commands/dashboard/dashboard.t
 import { addCommand as addDashboard } from "../../../engine/cli/commands/dashboard/index.ts";
 import { addCommand as addObserve } from "../../../engine/cli/commands/observe/index.ts";
 import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
-import { clustersFolder, keptCluster } from "../../../engine/service/state/folderIndex.ts";
+import { clustersFolder, findStoredCluster } from "../../../engine/service/state/folderIndex.ts";
 import { redirectedStreams } from "../../../engine/io/log.ts";
 import { FolderStore } from "../../../engine/io/files/stateFolder.ts";
 import type { Store, StoredParts } from "../../../engine/observe/monitor/store.ts";
@@ -103,7 +103,10 @@ function command(
     // The editor always reads the other datacenters.
     watch: (stopped) => run(["--federation", `--state-dir=${stateDir}`], stopped),
     store: () =>
-      new FolderStore<StoredParts>(keptCluster(clustersFolder(stateDir), undefined, [url]).folder, readOnly),
+      new FolderStore<StoredParts>(
+        findStoredCluster(clustersFolder(stateDir), undefined, [url]).folder,
+        readOnly,
+      ),
   };
 }
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Lead } from "../../../engine/incidents/lead.ts";
-import type { StoryEntry } from "../../../engine/incidents/journal.ts";
+import type { JournalEntry } from "../../../engine/incidents/journal.ts";
 import { recentSuspicions } from "../../../engine/view/cluster/recentSuspicions.ts";
 import { memberName } from "../../../engine/view/pool/poolView.ts";
 import { asInHeadline, mostUrgent, recentLines } from "../../../webview/overview/recentLines.ts";
@@ -13,7 +13,7 @@ import { idsOf, poolOf } from "./scenes.ts";
 const view = poolOf("lan", { a: "s1 c1 c2 c3 c4 c5:suspect old:failed" });
 
 /** `events` is as for `eventsOf`, in seconds before now. All members but `old` were alive before. */
-function linesAfter(events: string, story: readonly StoryEntry[] = []) {
+function linesAfter(events: string, story: readonly JournalEntry[] = []) {
   const before = idsOf(view, /\d/).map((id) => [memberName(view, id), "alive"] as const);
   const log = logOf(eventsOf(events), before);
   const suspicions = recentSuspicions(wholeOf(view), () => log);

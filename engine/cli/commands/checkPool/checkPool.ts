@@ -104,6 +104,6 @@ async function hintsOf(
     };
   if (apiView.findings.length === 0 && apiView.census?.question === undefined) return hints;
 
-  const { separation } = await import("../../poolOutput.ts");
+  const { separation } = await import("../../../service/advice/separation.ts");
   return { ...hints, ...separation(apiView, words) };
 }

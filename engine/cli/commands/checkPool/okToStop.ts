@@ -65,7 +65,7 @@ export async function runOkToStop(
   const { NOMAD_REGION: _region, ...variables } = process.env;
   const access = await parseClusterAccess(addresses, { ...options, plane: "lan" }, variables);
   if (!access.ok) return exitWith(2, access.error);
-  const [way, another] = access.value.ways;
+  const [way, another] = access.value.targets;
   if (way?.api?.kind !== "consulHttp" || another !== undefined) return exitWith(2, GIVE_SERVER);
 
   const ending = new AbortController();
@@ -87,7 +87,7 @@ function serverOf(given: ClusterArguments<StopOptions>): Result<ClusterArguments
 
   const urls = given.addresses.filter((address) => apiOf(address)?.http !== undefined);
   const [url = "URL"] = urls;
-  if (!named.spares.get(url)?.length) return ok({ ...given, addresses: urls });
+  if (!named.fallbacks.get(url)?.length) return ok({ ...given, addresses: urls });
 
   const { named: _named, ...options } = given.options;
   const command = `lanekeeper check-pool ${new PoolWords(url, options).observing()} --ok-to-stop`;
@@ -140,7 +140,7 @@ async function checkOnce(
   );
 
   try {
-    const [session] = cluster.named;
+    const [session] = cluster.given;
     const url = session?.pool.name ?? "";
     if (!(session?.reader instanceof ApiPool)) return ok(withoutAnswer(url, session?.problem));
     const isServer = await session.reader.isServer();

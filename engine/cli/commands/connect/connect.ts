@@ -1,4 +1,4 @@
-/** Reads the cluster once, asks about its ranges, finds its spares, and saves the entry. */
+/** Reads the cluster once, asks about its ranges, finds its fallbacks, and saves the entry. */
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline/promises";
@@ -27,7 +27,7 @@ import { whileReading } from "../../input/waiting.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { exitWith, type CommandProblem } from "../../terminal.ts";
 import { draftOf, type Draft } from "./draft.ts";
-import { findSpares, type FoundSpares } from "./findFallbacks.ts";
+import { findFallbacks, type FoundFallbacks } from "./findFallbacks.ts";
 import { saveEntry } from "./saveEntry.ts";
 
 export interface ConnectOptions extends PoolAccess, StateOptions {
@@ -71,8 +71,8 @@ export async function runConnect(
   if (typed.yes !== true && !(await confirm(name, file.value)))
     return exitWith(1, t`nothing was saved. To choose the ranges, add --cidr`);
 
-  const spares = await findSpares(draft.value, { ...given.options, cidr });
-  const entry = { ...draft.value.entry, cidr, ...spares.entry };
+  const fallbacks = await findFallbacks(draft.value, { ...given.options, cidr });
+  const entry = { ...draft.value.entry, cidr, ...fallbacks.entry };
   const twin = nameWithAddressOf(entry, name, file.value);
   if (twin !== undefined)
     return exitWith(
@@ -88,7 +88,7 @@ export async function runConnect(
     entry.addresses?.length
       ? t`Saved ${name} in ${file.value.path}, with ${listed(entry.addresses, 10)}.`
       : t`Saved ${name} in ${file.value.path}.`,
-    ...nextLines(words.map(quoteIfNeeded).join(" "), draft.value, spares, whole),
+    ...nextLines(words.map(quoteIfNeeded).join(" "), draft.value, fallbacks, whole),
   ]);
   return 0;
 }
@@ -120,7 +120,7 @@ async function argumentsFor(
   return { addresses, options: await withDefaultPool(addresses, typed) };
 }
 
-/** During a merge, the ranges and the spares could be the other cluster's. */
+/** During a merge, the ranges and the fallbacks could be the other cluster's. */
 async function readOnce({
   addresses,
   options,
@@ -142,8 +142,8 @@ async function readOnce({
       text: t`nothing was saved, because this pool may have members of another cluster. ${merge.sentence} To see what to do, run \`${check}\`.`,
     });
 
-  const sessions = cluster.named.filter((session) => session.view?.count && !strangers.includes(session));
-  const isWhole = options.named !== undefined || sessions.length === cluster.named.length;
+  const sessions = cluster.given.filter((session) => session.view?.count && !strangers.includes(session));
+  const isWhole = options.named !== undefined || sessions.length === cluster.given.length;
   return sessions.length > 0 && isWhole
     ? ok({ sessions, whole, report })
     : fail({
@@ -193,7 +193,7 @@ function nameWithAddressOf(
 function nextLines(
   words: string,
   { entry, tokenVariable }: Draft,
-  { needsKey }: FoundSpares,
+  { needsKey }: FoundFallbacks,
   { own }: WholeCluster,
 ): string[] {
   const { kind } = own.info;

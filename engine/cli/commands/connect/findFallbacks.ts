@@ -3,7 +3,7 @@ import { isLoopback } from "../../../base/address.ts";
 import { looksLikeIp, withPort } from "../../../base/hostPort.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import type { ClusterEntry } from "../../../io/network/access/clusterEntry.ts";
-import { addressOfWay } from "../../../io/network/fallbackAddresses.ts";
+import { addressText } from "../../../io/network/fallbackAddresses.ts";
 import { CHECKED_MAX } from "../../../observe/check/plan.ts";
 import { isAboutKey } from "../../../observe/client/connection/problems.ts";
 import { contactable } from "../../../observe/client/connection/ranges.ts";
@@ -20,7 +20,7 @@ import { warn } from "../../../io/log.ts";
 import { problemText } from "../../../service/advice/problemText.ts";
 import type { Draft } from "./draft.ts";
 
-export interface FoundSpares {
+export interface FoundFallbacks {
   readonly entry: Pick<ClusterEntry, "addresses" | "spares" | "clusterId">;
   /** The pool is encrypted, so no gossip address could be tried. */
   readonly needsKey: boolean;
@@ -34,7 +34,7 @@ function mostFor(view: PoolView): number {
   return productIn(view) === ALERTMANAGER ? CHECKED_MAX : ADDRESSES_MAX;
 }
 
-export async function findSpares({ answers, login }: Draft, options: PoolAccess): Promise<FoundSpares> {
+export async function findFallbacks({ answers, login }: Draft, options: PoolAccess): Promise<FoundFallbacks> {
   const api = answers.find(({ request }) => request.api);
   const guest = answers.find(({ request }) => !request.api);
   const first = api ?? guest;
@@ -46,7 +46,7 @@ export async function findSpares({ answers, login }: Draft, options: PoolAccess)
     answer.view !== undefined && showSamePool(view, answer.view);
   const addressesOf = (given: AttachRequest | undefined, asked: readonly AddressAnswer[]): string[] => {
     const ways = [given ?? [], asked.filter(isOurs).map((each) => each.request)].flat();
-    return [...new Set(ways.map(addressOfWay))].slice(0, mostFor(view));
+    return [...new Set(ways.map(addressText))].slice(0, mostFor(view));
   };
 
   // A ring's page doesn't say which label its gossip needs.
@@ -108,7 +108,7 @@ async function askApis(
     members.map(({ ip }) => {
       const url = api.url.replace(withPort(seed.host, seed.port), withPort(ip, seed.port));
       const way = { seed: { ...seed, host: ip }, api: { kind, url, tls, ...homed } };
-      return askAddress({ ...given, ...way, spares: undefined, memory: undefined, watch: undefined });
+      return askAddress({ ...given, ...way, fallbacks: undefined, memory: undefined, watch: undefined });
     }),
   );
 }

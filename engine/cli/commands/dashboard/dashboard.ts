@@ -15,8 +15,8 @@ import { namedClusters, type NamedCluster } from "../../../service/watch/namedCl
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { exitWith, type CommandProblem } from "../../terminal.ts";
-import { sendTestAlarm } from "../observe/webhookTest.ts";
-import { openReceivers, wrongReceivers, type Receivers } from "../../../service/alerts/outputs.ts";
+import { sendTestAlert } from "../observe/webhookTest.ts";
+import { openOutputs, wrongOutputs, type Outputs } from "../../../service/alerts/outputs.ts";
 import { Login } from "../../../service/http/login.ts";
 import { OpenPages } from "../../../service/http/openPages.ts";
 import {
@@ -48,13 +48,13 @@ export async function runDashboard(
 ): Promise<number> {
   const address = parsePageAddress(options);
   if (!address.ok) return exitWith(2, address.error);
-  const misuse = wrongReceivers(options);
+  const misuse = wrongOutputs(options);
   if (misuse !== undefined) return exitWith(2, misuse);
-  if (options.webhookTest === true) return sendTestAlarm(options);
+  if (options.webhookTest === true) return sendTestAlert(options);
   if (options.alarmOn !== undefined && options.webhook === undefined)
     return exitWith(2, "--alarm-on needs --webhook");
 
-  const receivers = await openReceivers(options);
+  const receivers = await openOutputs(options);
   if (!receivers.ok) return exitWith(2, receivers.error);
   try {
     const clusters = await clustersOf(words, options, {
@@ -71,7 +71,7 @@ export async function runDashboard(
 async function clustersOf(
   words: readonly string[],
   options: DashboardOptions,
-  receivers: Receivers & Pick<PageAddress, "publicUrl">,
+  receivers: Outputs & Pick<PageAddress, "publicUrl">,
 ): Promise<Result<Clusters, CommandProblem>> {
   if (options.cluster !== undefined) {
     const addresses = await addressesOfTestCluster(options.cluster === true ? "test" : options.cluster);

@@ -21,12 +21,12 @@ import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { warn } from "../../../io/log.ts";
 import type { CommandProblem } from "../../terminal.ts";
 import { ObserveRun, type ObserveOptions } from "../observe/observation.ts";
-import type { Receivers } from "../../../service/alerts/outputs.ts";
+import type { Outputs } from "../../../service/alerts/outputs.ts";
 import { requestedPools, type RequestedPool } from "../../../service/watch/requestedPools.ts";
 import { incidentLink, type PageAddress } from "../../../service/http/pageAddress.ts";
 
 export type ClusterOptions = Omit<ObserveOptions, "format">;
-type LinkedReceivers = Receivers & Pick<PageAddress, "publicUrl">;
+type LinkedReceivers = Outputs & Pick<PageAddress, "publicUrl">;
 
 /** All that runs for a cluster. */
 export interface Watch extends ClusterArguments<ClusterOptions> {
@@ -152,7 +152,7 @@ export class ServedCluster {
     await watch?.cluster.end();
   }
 
-  private linked(): Receivers {
+  private linked(): Outputs {
     const { metrics, webhooks, publicUrl } = this.receivers;
     return {
       metrics,
@@ -184,7 +184,7 @@ function givenPools(
 function refusalOf({ cluster, options }: Watch): CommandProblem | undefined {
   const [shown, another] = cluster.watch.clusters();
   const isAwaited =
-    (options.webhook ?? options.metrics) !== undefined && cluster.named.some(({ isRetrying }) => isRetrying);
+    (options.webhook ?? options.metrics) !== undefined && cluster.given.some(({ isRetrying }) => isRetrying);
   if (shown?.whole === undefined && !isAwaited) return { code: 1, text: t`no address has answered` };
   if (another === undefined) return undefined;
   return {
@@ -196,8 +196,8 @@ function refusalOf({ cluster, options }: Watch): CommandProblem | undefined {
 /** Stands in for the addresses of a bad entry. Nothing is sent there. */
 function nowhere(name: string): ClusterAccess {
   return {
-    ways: [{ address: name, kind: "serf", seed: { host: name, port: 0 }, keys: [], label: "" }],
-    spareApis: [],
+    targets: [{ address: name, kind: "serf", seed: { host: name, port: 0 }, keys: [], label: "" }],
+    raftApis: [],
     ranges: [],
     via: undefined,
     plane: "lan",

@@ -6,8 +6,8 @@ import type { Hints } from "../../../view/report/inputs.ts";
 import { separation } from "../../../service/advice/separation.ts";
 import { makeReport } from "../../../judge/makeReport.ts";
 import { PoolComparison } from "../../../observe/cluster/poolComparison.ts";
-import { isNamed, namedId } from "../../../observe/cluster/session.ts";
-import { ANSWER_WORDS } from "../../../observe/monitor/decision.ts";
+import { isGiven, givenId } from "../../../observe/cluster/session.ts";
+import { DECISION_WORDS } from "../../../observe/monitor/decision.ts";
 import type { MonitoredCluster } from "../../../observe/monitor/monitor.ts";
 import { twoHalves } from "../../../observe/cluster/twoHalves.ts";
 import { asOnePool } from "../../../view/separation/declaredPools.ts";
@@ -69,7 +69,7 @@ export class ClusterReports {
 
   /** The session in whose table this one is shown. */
   mainOf(session: LocalSession): LocalSession {
-    const named = this.cluster.named.find(({ pool }) => pool.id === namedId(session.pool.id)) ?? session;
+    const named = this.cluster.given.find(({ pool }) => pool.id === givenId(session.pool.id)) ?? session;
     return this.mains.get(named) ?? named;
   }
 
@@ -86,7 +86,7 @@ export class ClusterReports {
 
   /** Each cluster with its report, even before its first answer. */
   judged(): MonitoredCluster<LocalSession>[] {
-    return this.cluster.named
+    return this.cluster.given
       .filter((session) => this.mainOf(session) === session)
       .map((main) => {
         const own = this.all().get(main);
@@ -137,7 +137,7 @@ export class ClusterReports {
   private join(part: LocalSession, main: LocalSession): void {
     const from = this.mainOf(part);
     const to = this.mainOf(main);
-    for (const each of this.cluster.named)
+    for (const each of this.cluster.given)
       if (from !== to && this.mainOf(each) === from) this.mains.set(each, to);
   }
 
@@ -162,7 +162,7 @@ export class ClusterReports {
       onePool:
         accept === undefined
           ? `lanekeeper observe ${words.observing()} --one-pool`
-          : `${accept} ${ANSWER_WORDS.onePool}`,
+          : `${accept} ${DECISION_WORDS.onePool}`,
     };
     this.answers.set(census, { findings, words, hints });
     return hints;
@@ -190,11 +190,11 @@ export class ClusterReports {
         assert(whole !== undefined, `${main.name} hasn't answered`);
 
         const { words } = this.answeringIn(main.session) ?? main;
-        const given = this.sessionsOf(main.session).filter(({ pool }) => isNamed(pool));
+        const given = this.sessionsOf(main.session).filter(({ pool }) => isGiven(pool));
         const hints = { source: words.answering(given), ...this.answersFor(whole.own, words) };
         const report = makeReport(readings, hints);
         const isWhole =
-          !this.showsFederation && this.partsOf(main.session).some(({ pool }) => !isNamed(pool));
+          !this.showsFederation && this.partsOf(main.session).some(({ pool }) => !isGiven(pool));
         return [
           main.session,
           { whole, readings, hints, report: isWhole ? { ...report, shares: new Map() } : report },
@@ -206,7 +206,7 @@ export class ClusterReports {
 
 /** Pools in Kubernetes, and the gossip addresses of a federation, each get a table of their own. */
 function isShownWith(main: LocalSession, { pool, view }: LocalSession): boolean {
-  if (!isNamed(pool) || !isNamed(main.pool) || pool.api?.kind === "kubernetes") return false;
+  if (!isGiven(pool) || !isGiven(main.pool) || pool.api?.kind === "kubernetes") return false;
   if (main.view?.named !== undefined) return true;
   if (pool.api === undefined)
     return view === undefined || (main.view !== undefined && showSamePool(main.view, view));

@@ -8,13 +8,13 @@ import type { LocalSession } from "../../../service/watch/localSession.ts";
 import type { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { warn } from "../../../io/log.ts";
 import { setCommandWords } from "../../terminal.ts";
-import { acceptanceAlarm, type AcceptanceNotice } from "../../../service/alerts/formats.ts";
-import type { AlarmReceiver, WebhookOptions } from "../../../service/alerts/receivers.ts";
-import { ClusterIdentity } from "../../../service/alerts/clusterLabel.ts";
+import { acceptanceAlert, type AcceptanceNotice } from "../../../service/alerts/formats.ts";
+import type { Receiver, WebhookOptions } from "../../../service/alerts/receivers.ts";
+import { ClusterLabel } from "../../../service/alerts/clusterLabel.ts";
 import type { ClusterReports } from "./clusterReports.ts";
 import type { IncidentEnd, Watched } from "./healthSummary.ts";
 import { printIncident, type PoolPrintOptions } from "./poolPrinter.ts";
-import { Webhooks } from "../../../service/alerts/dispatcher.ts";
+import { Dispatcher } from "../../../service/alerts/dispatcher.ts";
 
 const LOOK_MS = 1_000;
 /** Of a long watch, the summary has the latest incidents. */
@@ -31,8 +31,8 @@ export class IncidentOutputs {
   /** What the latest round has paged for. */
   latest: readonly MonitoredCluster<LocalSession>[] | undefined;
   private readonly timer = setInterval(() => this.renew(), LOOK_MS).unref();
-  private readonly webhooks: Webhooks;
-  private readonly identities = new Map<LocalSession, ClusterIdentity>();
+  private readonly webhooks: Dispatcher;
+  private readonly identities = new Map<LocalSession, ClusterLabel>();
   private readonly startedAtMs = Date.now();
   private readonly past = new Map<
     LocalSession,
@@ -44,16 +44,16 @@ export class IncidentOutputs {
     private readonly reports: ClusterReports,
     private readonly naming: Naming,
     private readonly options: PoolPrintOptions & WebhookOptions,
-    receivers: readonly AlarmReceiver[],
+    receivers: readonly Receiver[],
   ) {
-    const named = receivers.map((receiver): AlarmReceiver => ({
+    const named = receivers.map((receiver): Receiver => ({
       ...receiver,
       send: (alarm) => {
         nameInAdvice(cluster);
         return receiver.send(alarm);
       },
     }));
-    this.webhooks = new Webhooks(named, options.clusterName, cluster.state?.pages);
+    this.webhooks = new Dispatcher(named, options.clusterName, cluster.state?.alerts);
   }
 
   renew(): void {
@@ -71,7 +71,7 @@ export class IncidentOutputs {
 
     // A page is noted before its incident, so that a process that dies in between has lost none.
     cluster.save(
-      clusters.map(({ main, parts }) => [main, ...parts].filter((each) => cluster.named.includes(each))),
+      clusters.map(({ main, parts }) => [main, ...parts].filter((each) => cluster.given.includes(each))),
     );
     webhooks.flush();
   }
@@ -79,7 +79,7 @@ export class IncidentOutputs {
   /** Whoever has a dashboard's login can silence alarms, so their receivers hear of it. */
   announce(main: LocalSession, acceptance: AcceptanceNotice): void {
     const pool = this.naming.nameOf(main);
-    const alarm = acceptanceAlarm(acceptance, this.identityOf(main).owner.label, pool, Date.now());
+    const alarm = acceptanceAlert(acceptance, this.identityOf(main).owner.label, pool, Date.now());
     const text = `${this.options.clusterName ?? pool}: ${alarm.text}`;
     warn(text);
     this.webhooks.announce({ ...alarm, text });
@@ -105,7 +105,7 @@ export class IncidentOutputs {
     const shownBy = "problem" in event ? event.problem.live?.view.info.id : undefined;
     // A trouble in the WAN pool or another datacenter is told under that pool's name.
     const session =
-      parts.find((each) => !cluster.named.includes(each) && each.view?.info.id === shownBy) ?? main;
+      parts.find((each) => !cluster.given.includes(each) && each.view?.info.id === shownBy) ?? main;
 
     printIncident(
       event,
@@ -119,11 +119,11 @@ export class IncidentOutputs {
   }
 
   private openIn({ pool }: LocalSession): readonly Incident[] {
-    return this.cluster.monitor.memory.stories.trackingOf([pool.id]).open;
+    return this.cluster.monitor.memory.journals.trackingOf([pool.id]).open;
   }
 
-  private identityOf(main: LocalSession): ClusterIdentity {
-    const identity = this.identities.get(main) ?? new ClusterIdentity(this.options.clusterName, hostname());
+  private identityOf(main: LocalSession): ClusterLabel {
+    const identity = this.identities.get(main) ?? new ClusterLabel(this.options.clusterName, hostname());
     this.identities.set(main, identity);
     return identity;
   }
@@ -145,7 +145,7 @@ export class IncidentOutputs {
     const names = [main, ...parts].flatMap((session) => [
       this.naming.nameOf(session),
       session.pool.id,
-      ...this.cluster.waysOf(session.pool.id),
+      ...this.cluster.aliasesOf(session.pool.id),
     ]);
     const isAbout = ({ watch }: Incident): boolean =>
       this.options.clusterName !== undefined || names.includes(watch);

@@ -5,7 +5,7 @@ import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { findingsIn } from "../../../view/report/report.ts";
 import type { PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import { dependenceOf } from "../../../observe/cluster/clusterWatch.ts";
-import { isNamed } from "../../../observe/cluster/session.ts";
+import { isGiven } from "../../../observe/cluster/session.ts";
 import type { Condition } from "../../../view/report/background.ts";
 import { wanAddressesOf } from "../../../view/cluster/linkedPools.ts";
 import { isWanUnreached, OBSERVE_CODES, toObserveCode } from "../../../view/report/verdicts.ts";
@@ -28,10 +28,10 @@ import {
   type PrintedPool,
 } from "./poolPrinter.ts";
 import { IncidentOutputs, nameInAdvice } from "./incidentOutputs.ts";
-import type { ReceiverOptions, Receivers } from "../../../service/alerts/outputs.ts";
+import type { OutputOptions, Outputs } from "../../../service/alerts/outputs.ts";
 import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
 
-export interface ObserveOptions extends PoolAccess, StateOptions, ReceiverOptions, PoolPrintOptions {
+export interface ObserveOptions extends PoolAccess, StateOptions, OutputOptions, PoolPrintOptions {
   readonly attach?: "shadow" | "member";
   /** The name to join under; giving it is the user's consent. */
   readonly yesJoin?: string;
@@ -76,7 +76,7 @@ export class ObserveRun {
     private readonly cluster: WatchedCluster,
     private readonly given: readonly RequestedPool[],
     private readonly options: ObserveOptions,
-    private readonly receivers: Receivers,
+    private readonly receivers: Outputs,
   ) {
     this.reports = new ClusterReports(cluster, options.federation === true);
     this.comparisons = new ComparisonPrinter(options);
@@ -86,7 +86,7 @@ export class ObserveRun {
 
   /** Whether any pool is being printed, or may still answer. */
   get isAlive(): boolean {
-    return this.printers.length > 0 || this.cluster.named.some(({ isRetrying }) => isRetrying);
+    return this.printers.length > 0 || this.cluster.given.some(({ isRetrying }) => isRetrying);
   }
 
   /** Shows the pools that have answered since the last call, and says why others haven't. */
@@ -98,7 +98,7 @@ export class ObserveRun {
     const answered = cluster
       .list()
       .filter((session) => session.view !== undefined && !this.followed.has(session));
-    for (const session of answered.filter(({ pool }) => isNamed(pool)))
+    for (const session of answered.filter(({ pool }) => isGiven(pool)))
       reports.add({ session, name: this.nameOf(session), words: this.wordsOf(session) });
 
     for (const session of answered) this.follow(session);
@@ -114,15 +114,15 @@ export class ObserveRun {
 
   /** Returns the worst exit code of all pools. */
   end(): number {
-    if (this.options.hasPage !== true) for (const session of this.cluster.named) this.printSummary(session);
+    if (this.options.hasPage !== true) for (const session of this.cluster.given) this.printSummary(session);
     this.incidents?.end();
     for (const recording of this.recordings) if (!recording.stop()) this.codes.push(2);
 
     const { attach, yesJoin } = this.options;
     if (this.withoutWan.length > 0) this.codes.push(OBSERVE_CODES.unread);
-    if (this.cluster.named.some(({ view }) => view === undefined))
+    if (this.cluster.given.some(({ view }) => view === undefined))
       this.codes.push(attach === "member" && yesJoin === undefined ? 2 : 1);
-    if (this.cluster.named.some(({ problem }) => problem?.unprovedApi !== undefined)) this.codes.push(2);
+    if (this.cluster.given.some(({ problem }) => problem?.unprovedApi !== undefined)) this.codes.push(2);
     return worstObserveCode(this.codes);
   }
 
@@ -144,7 +144,7 @@ export class ObserveRun {
     const { options, receivers } = this;
     this.followed.add(session);
     // The report has what it shows, and so do the incidents.
-    if (!isNamed(session.pool) && options.federation !== true) return;
+    if (!isGiven(session.pool) && options.federation !== true) return;
 
     const name = this.nameOf(session);
     const pool = this.describe(session);
@@ -166,7 +166,7 @@ export class ObserveRun {
 
     // The guest of its cluster reports the same members and the same Raft.
     const printer = new PoolPrinter(pool, options);
-    if (isNamed(session.pool) && !isMain) return session.subscribe(onlySilences(printer));
+    if (isGiven(session.pool) && !isMain) return session.subscribe(onlySilences(printer));
     this.printers.push(printer);
     session.subscribe({ handle: () => nameInAdvice(this.cluster) });
     session.subscribe(printer);
@@ -219,7 +219,7 @@ export class ObserveRun {
   }
 
   private get hasSeveralMains(): boolean {
-    return this.cluster.named.filter((named) => this.reports.mainOf(named) === named).length > 1;
+    return this.cluster.given.filter((named) => this.reports.mainOf(named) === named).length > 1;
   }
 
   titleOf(session: LocalSession): string {
@@ -230,7 +230,7 @@ export class ObserveRun {
   }
 
   wordsOf(session: LocalSession): PoolWords {
-    const typed = this.given[this.cluster.named.indexOf(session)];
+    const typed = this.given[this.cluster.given.indexOf(session)];
     const isApi = session.pool.api !== undefined;
     const api = isApi ? (typed ?? this.given.find((each) => each.api))?.api : undefined;
     const address = isApi ? undefined : (typed?.address ?? session.view?.reporters[0]?.address);
@@ -240,7 +240,7 @@ export class ObserveRun {
 
   /** The pool's name in titles, metrics and alarms. */
   nameOf(session: LocalSession): string {
-    const typed = this.given[this.cluster.named.indexOf(session)];
+    const typed = this.given[this.cluster.given.indexOf(session)];
     if (typed !== undefined) return typed.name;
     if (session.pool.plane === "wan") return this.wanNameOf(session);
 
@@ -254,7 +254,7 @@ export class ObserveRun {
     const { cluster, reports, options } = this;
     if (options.named !== undefined) return `${options.named.name} WAN`;
 
-    const first = cluster.named.findIndex((each) => reports.mainOf(each) === reports.mainOf(session));
+    const first = cluster.given.findIndex((each) => reports.mainOf(each) === reports.mainOf(session));
     return `${this.given[first]?.name ?? ""} WAN`;
   }
 
@@ -274,7 +274,7 @@ export class ObserveRun {
     const isOtherUrl = ({ pool, view }: LocalSession) =>
       pool !== session.pool && pool.api && view && session.view && showSamePool(view, session.view);
     const dependence =
-      isWatchStarting && !this.cluster.named.some(isOtherUrl) ? dependenceOf(session) : undefined;
+      isWatchStarting && !this.cluster.given.some(isOtherUrl) ? dependenceOf(session) : undefined;
     for (const { sentence, ranges = [] } of dependence === undefined ? unread : [...unread, dependence])
       this.warnOnce(ranges.length === 0 ? sentence : t`${sentence} Add --cidr ${ranges.join(",")}.`);
   }

@@ -15,11 +15,11 @@ import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { exitWith } from "../../terminal.ts";
-import { sendTestAlarm } from "./webhookTest.ts";
+import { sendTestAlert } from "./webhookTest.ts";
 import { givenClusters, type GivenCluster, type GivenOptions } from "./givenClusters.ts";
 import { joinPool } from "./joining.ts";
 import { ObserveRun, worstObserveCode, type ObserveOptions } from "./observation.ts";
-import { openReceivers, wrongReceivers, type Receivers } from "../../../service/alerts/outputs.ts";
+import { openOutputs, wrongOutputs, type Outputs } from "../../../service/alerts/outputs.ts";
 import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
 
 /**
@@ -36,11 +36,11 @@ export async function runObserve(
   const clusters = given.value;
 
   const misuses = clusters.map(({ pools, options }) => wrongUse(pools, options) ?? wrongFederation(options));
-  const misuse = wrongReceivers(typed) ?? misuses.find((each) => each !== undefined);
+  const misuse = wrongOutputs(typed) ?? misuses.find((each) => each !== undefined);
   if (misuse !== undefined) return exitWith(2, misuse);
-  if (typed.webhookTest === true) return sendTestAlarm(clusters[0]?.options ?? typed);
+  if (typed.webhookTest === true) return sendTestAlert(clusters[0]?.options ?? typed);
 
-  const receivers = await openReceivers(typed);
+  const receivers = await openOutputs(typed);
   if (!receivers.ok) return exitWith(2, receivers.error);
 
   const { metrics } = receivers.value;
@@ -54,7 +54,7 @@ export async function runObserve(
 
 async function observeAll(
   clusters: readonly GivenCluster[],
-  receivers: Receivers,
+  receivers: Outputs,
   stopped: Promise<void>,
 ): Promise<number> {
   const reachable: (GivenCluster & { access: ClusterAccess })[] = [];
@@ -88,7 +88,8 @@ function open(
       state: ClusterFolder.open(requestsOf(access), options.once === true ? "check" : "watcher", options),
       requiresWan: options.federation === true,
       isOnePool: options.onePool === true,
-      isOneCluster: options.named !== undefined && access.ways.every(({ api }) => api?.kind !== "kubernetes"),
+      isOneCluster:
+        options.named !== undefined && access.targets.every(({ api }) => api?.kind !== "kubernetes"),
       names,
       keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
       ...(isJoining && { attach: (request) => joinPool(request, options) }),
@@ -100,7 +101,7 @@ function open(
 async function observe(
   cluster: WatchedCluster,
   { pools, options }: GivenCluster,
-  receivers: Receivers,
+  receivers: Outputs,
   stopped: Promise<void>,
 ): Promise<number> {
   try {

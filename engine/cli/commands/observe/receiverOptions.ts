@@ -1,7 +1,7 @@
 /** The options for webhooks and metrics, which `observe` and `dashboard` share. */
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { repeatable } from "../../options.ts";
-import { ALARM_FORMATS } from "../../../service/alerts/formats.ts";
+import { ALERT_FORMATS } from "../../../service/alerts/formats.ts";
 
 /** `alarmOn` describes `--alarm-on`. */
 export function receiverOptions(command: Command, alarmOn: string): Command {
@@ -28,7 +28,7 @@ export function receiverOptions(command: Command, alarmOn: string): Command {
 }
 
 function webhookFormatOption(): Option {
-  const formats = Object.keys(ALARM_FORMATS);
+  const formats = Object.keys(ALERT_FORMATS);
   return new Option(
     "--webhook-format <format>",
     "kind of receiver, once for all addresses or once for each (default: json)",

@@ -1,21 +1,17 @@
 /** `--webhook-test`: sends each receiver one message, and reads no pool. */
-import type { Alarm } from "../../../service/alerts/formats.ts";
-import {
-  alarmReceivers,
-  type AlarmReceiver,
-  type WebhookOptions,
-} from "../../../service/alerts/receivers.ts";
+import type { Alert } from "../../../service/alerts/formats.ts";
+import { parseReceivers, type Receiver, type WebhookOptions } from "../../../service/alerts/receivers.ts";
 import { exitWith } from "../../terminal.ts";
 
 const TEST_LASTS_MS = 5 * 60_000;
 
 /** Returns 0 if all receivers accepted the message, 1 if not, and 2 for wrong use. */
-export async function sendTestAlarm({
+export async function sendTestAlert({
   webhook = true,
   clusterName,
   ...options
 }: WebhookOptions): Promise<number> {
-  const receivers = alarmReceivers({ ...options, webhook });
+  const receivers = parseReceivers({ ...options, webhook });
   if (!receivers.ok) return exitWith(2, receivers.error);
 
   const nowMs = Date.now();
@@ -30,7 +26,7 @@ export async function sendTestAlarm({
   return Math.max(...(await Promise.all(receivers.value.map((receiver) => sendTest(receiver, alarm)))));
 }
 
-async function sendTest(receiver: AlarmReceiver, alarm: Alarm): Promise<number> {
+async function sendTest(receiver: Receiver, alarm: Alert): Promise<number> {
   const sent = await receiver.send(alarm);
   if (sent.ok) return exitWith(0, `${receiver.name} accepted the test message; check that it arrived`);
 

@@ -13,7 +13,7 @@ import { kindTitle } from "../../../remediate/runbook/screens/runbookText.ts";
 import { actionKey } from "../../../remediate/runbook/state/step.ts";
 import { runbookOf } from "../../../remediate/runbook/steps/index.ts";
 import { openingText } from "../../../remediate/runbook/screens/stepText.ts";
-import { withoutSpares } from "../../../service/watch/namedClusters.ts";
+import { withoutFallbacks } from "../../../service/watch/namedClusters.ts";
 import { readCase, sourcesOf, withNamedSource, type CaseSourceOptions } from "../../input/rosterSource.ts";
 import { warn } from "../../../io/log.ts";
 import { exitWith, terminalOf } from "../../terminal.ts";
@@ -28,7 +28,7 @@ export interface PlanOptions extends CaseSourceOptions {
 }
 
 export function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promise<number> {
-  return withNamedSource(options, (given) => plan(withoutSpares(given), nowMs));
+  return withNamedSource(options, (given) => plan(withoutFallbacks(given), nowMs));
 }
 
 async function plan(options: PlanOptions, nowMs: number): Promise<number> {

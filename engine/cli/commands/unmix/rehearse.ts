@@ -23,7 +23,7 @@ import { ruleSetOf } from "../../../remediate/runbook/commands/ruleSet.ts";
 import type { Plane } from "../../../view/pool/poolView.ts";
 import { prepareReading } from "../lint/prepareRun.ts";
 import { readJournal } from "../../../io/files/runbookFolder.ts";
-import { oneCluster, withoutSpares } from "../../../service/watch/namedClusters.ts";
+import { oneCluster, withoutFallbacks } from "../../../service/watch/namedClusters.ts";
 import { readCase } from "../../input/rosterSource.ts";
 import { warn } from "../../../io/log.ts";
 import { exitWith, type CommandProblem } from "../../terminal.ts";
@@ -93,7 +93,7 @@ async function caseOf(
   const cluster = await oneCluster([from].flat(), rest);
   if (!cluster.ok) return fail({ code: 2, text: cluster.error });
   return readCase(
-    { ...withoutSpares(cluster.value.options), from: cluster.value.addresses, a, b },
+    { ...withoutFallbacks(cluster.value.options), from: cluster.value.addresses, a, b },
     Date.now(),
   );
 }

@@ -22,14 +22,14 @@ import type {
   SecretOwner,
 } from "../../../view/requests/poolProtocol.ts";
 
-type Way = "http" | "rpc";
+type ApiOption = "http" | "rpc";
 
 export const SECRET_FILES = {
   http: { a: "tokenFile", b: "tokenFileB" },
   rpc: { a: "authFile", b: "authFileB" },
-} as const satisfies Record<Way, Record<SideKey, keyof Access>>;
+} as const satisfies Record<ApiOption, Record<SideKey, keyof Access>>;
 
-type SecretOptions = Pick<Access, "assign" | (typeof SECRET_FILES)[Way][SideKey]> & {
+type SecretOptions = Pick<Access, "assign" | (typeof SECRET_FILES)[ApiOption][SideKey]> & {
   readonly via?: string | undefined;
 };
 
@@ -44,7 +44,7 @@ interface Inherited {
 /** `requests` have no secrets yet, but for a login in their URL. */
 export async function withSideSecrets(
   runbookCase: RunbookCase,
-  way: Way,
+  way: ApiOption,
   requests: readonly AttachRequest[],
   options: SecretOptions,
 ): Promise<Result<AttachRequest[], string>> {
@@ -103,7 +103,7 @@ function withSecrets(request: AttachRequest, own: HttpLogin, askFirst: AskFirst 
 /** A variable's secret belongs to the address in its variable. Without one, it belongs to the side that the plan read. */
 async function fromVariables(
   runbookCase: RunbookCase,
-  way: Way,
+  way: ApiOption,
   options: SecretOptions,
 ): Promise<Result<Inherited, string>> {
   const { addressVariable, ports } = raftProductOf(runbookCase.poolKind).api;
@@ -184,7 +184,7 @@ function howToAssign({ names }: RunbookCase, address: string): Message {
 }
 
 /** Which option takes the secret of which side. */
-export function sideSecretsHint({ names }: RunbookCase, way: Way): Message {
+export function sideSecretsHint({ names }: RunbookCase, way: ApiOption): Message {
   const [a, b] = SIDES.map((side) => ACCESS_OPTIONS[SECRET_FILES[way][side]]);
   return msg`add ${a ?? ""} for ${names.a}, and ${b ?? ""} for ${names.b}`;
 }

@@ -5,11 +5,11 @@ import { quoteIfNeeded } from "../../../base/shell.ts";
 import { toTerminal, type Terminal } from "../../../base/terminal.ts";
 import { withRunbooks } from "../../../incidents/merges.ts";
 import { FolderStore } from "../../../io/files/stateFolder.ts";
-import { ANSWER_WORDS } from "../../../observe/monitor/decision.ts";
+import { DECISION_WORDS } from "../../../observe/monitor/decision.ts";
 import type { StoredParts } from "../../../observe/monitor/store.ts";
 import type { RunbookState } from "../../../remediate/runbook/driver.ts";
 import { runbookMerge } from "../../../remediate/runbook/screens/runbookMerge.ts";
-import { clustersFolder, keptNames, warnOnce } from "../../../service/state/folderIndex.ts";
+import { clustersFolder, storedNames, warnOnce } from "../../../service/state/folderIndex.ts";
 
 /** "" unless the runbook is finished, and a watcher of this user still remembers its merge. */
 export function toTellWatchers(state: RunbookState, terminal: Terminal): string {
@@ -23,8 +23,8 @@ export function toTellWatchers(state: RunbookState, terminal: Terminal): string 
       .filter(({ isSaidClean }) => isSaidClean !== true);
     return open.some((merge) => withRunbooks([merge], [undone]).length === 0);
   };
-  const commands = keptNames(clustersFolder(undefined), remembersIt).map(
-    (name) => `lanekeeper accept ${quoteIfNeeded(name)} ${ANSWER_WORDS.bothClean}`,
+  const commands = storedNames(clustersFolder(undefined), remembersIt).map(
+    (name) => `lanekeeper accept ${quoteIfNeeded(name)} ${DECISION_WORDS.bothClean}`,
   );
   if (commands.length === 0) return "";
 

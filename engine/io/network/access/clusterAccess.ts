@@ -56,15 +56,15 @@ export interface NamedAccess {
   /** Of the pool that those words reach. */
   readonly plane: Plane;
   /** For each address that is read, those that may stand in for it. */
-  readonly spares: ReadonlyMap<string, readonly string[]>;
+  readonly fallbacks: ReadonlyMap<string, readonly string[]>;
   readonly clusterId: ClusterId | undefined;
 }
 
 export interface ClusterAccess {
   /** In the order in which the user gave them. */
-  readonly ways: readonly Way[];
+  readonly targets: readonly AgentTarget[];
   /** APIs that may be asked for the leader, once they prove to belong to this cluster. Empty if the user named an API. */
-  readonly spareApis: readonly SpareApi[];
+  readonly raftApis: readonly RaftApi[];
   /** Besides the ways, only addresses in these ranges are contacted. */
   readonly ranges: readonly string[];
   readonly via: Via | undefined;
@@ -75,7 +75,7 @@ export interface ClusterAccess {
 }
 
 /** An API with its CA and token, or a gossip address with its keys and label. */
-type Way = (ApiTarget | GossipAddress) & Pick<AttachRequest, "testCluster" | "spares">;
+type AgentTarget = (ApiTarget | GossipAddress) & Pick<AttachRequest, "testCluster" | "fallbacks">;
 
 interface GossipAddress extends Pick<
   AttachRequest,
@@ -85,7 +85,7 @@ interface GossipAddress extends Pick<
   readonly api?: never;
 }
 
-interface SpareApi {
+interface RaftApi {
   /** The product whose variable names this API. Undefined for one of `mcpPools`, which may be Consul or Nomad. */
   readonly product: RaftKind | undefined;
   /**
@@ -94,7 +94,7 @@ interface SpareApi {
    */
   readonly needsProof: boolean;
   /** Reads the API's token and certificates. This is deferred, because the API may never be needed. */
-  readonly resolve: () => Promise<Result<Way, string>>;
+  readonly resolve: () => Promise<Result<AgentTarget, string>>;
 }
 
 /** HOST:PORT, a URL or `rpc://`; or the flags that name an API. */
@@ -115,27 +115,33 @@ export async function parseClusterAccess(
   const shared = { ...rest, commandApis: await apisAmong(options.mcpPools ?? all, rest, variables) };
   const urls = all.filter((place) => (typeof place === "string" ? apiOf(place) : place)?.http !== undefined);
 
-  const ways: Way[] = [];
+  const targets: AgentTarget[] = [];
   for (const place of all) {
-    const way = await parseWay(place, { ...shared, ...(urls.length > 1 && { isUnpaired: true }) }, variables);
-    const whole = way.ok ? await withSpares(way.value, place, shared) : way;
+    const target = await parseTarget(
+      place,
+      { ...shared, ...(urls.length > 1 && { isUnpaired: true }) },
+      variables,
+    );
+    const whole = target.ok ? await withFallbacks(target.value, place, shared) : target;
     if (!whole.ok) return whole;
-    ways.push(whole.value);
+    targets.push(whole.value);
   }
-  if (ways.length === 0) return fail(NAME_A_POOL);
+  if (targets.length === 0) return fail(NAME_A_POOL);
 
   const via = options.via === undefined || options.via === NO_VIA ? ok(undefined) : parseVia(options.via);
   if (!via.ok) return fail(`--via: ${via.error}`);
-  if (via.value !== undefined && ways.some(({ address }) => address.startsWith("unix:")))
+  if (via.value !== undefined && targets.some(({ address }) => address.startsWith("unix:")))
     return fail("--via reaches TCP ports only, not a unix socket");
 
   // Use no spare API with `--via`: at the tunnel's far end, an address such as 127.0.0.1:8500 in a variable would mean
   // another machine, which must not get the token.
-  const mayUseSpare =
-    ways.every(({ api, testCluster }) => !api && !testCluster) && !via.value && options.askServers !== false;
+  const mayAskRaftApi =
+    targets.every(({ api, testCluster }) => !api && !testCluster) &&
+    !via.value &&
+    options.askServers !== false;
   return ok({
-    ways,
-    spareApis: mayUseSpare ? spareApisOf(shared, variables) : [],
+    targets,
+    raftApis: mayAskRaftApi ? raftApisOf(shared, variables) : [],
     ranges: options.cidr,
     via: via.value,
     plane: options.plane,
@@ -145,25 +151,27 @@ export async function parseClusterAccess(
   });
 }
 
-async function withSpares(
-  first: Way,
+async function withFallbacks(
+  first: AgentTarget,
   place: AgentLocation,
   options: PoolAccess,
-): Promise<Result<Way, string>> {
-  const { spares, clusterId } = options.named ?? {};
-  const addresses = (typeof place === "string" && spares?.get(place)) || [];
+): Promise<Result<AgentTarget, string>> {
+  const { fallbacks, clusterId } = options.named ?? {};
+  const addresses = (typeof place === "string" && fallbacks?.get(place)) || [];
   if (addresses.length === 0) return ok(first);
 
   const all = [first];
   for (const address of addresses) {
-    const way = await parseWay(address, { ...options, commandApis: [], isUnpaired: true }, {});
-    if (!way.ok) return way;
-    all.push(way.value);
+    const target = await parseTarget(address, { ...options, commandApis: [], isUnpaired: true }, {});
+    if (!target.ok) return target;
+    all.push(target.value);
   }
-  const ways = all.map((way) =>
-    way.api ? { seed: way.seed, api: way.api } : { seed: way.seed, seedMember: way.seedMember },
+  const targets = all.map((target) =>
+    target.api
+      ? { seed: target.seed, api: target.api }
+      : { seed: target.seed, seedMember: target.seedMember },
   );
-  return ok({ ...first, spares: { ways, clusterId } });
+  return ok({ ...first, fallbacks: { addresses: targets, clusterId } });
 }
 
 /** The APIs of Consul, Nomad and Serf among several addresses. A test cluster's is left out, since it owns no secret. */
@@ -175,15 +183,15 @@ async function apisAmong(
   const flags = places.flatMap((place) => (typeof place === "string" ? apiOf(place) : place) ?? []);
   if (flags.length < 2) return [];
 
-  const ways = await Promise.all(
+  const targets = await Promise.all(
     flags.map((place) => {
       const { tokenFile: _token, authFile: _key, ...bare } = { ...options, ...place };
-      return parseWay(bare, bare, withoutCredentials(variables));
+      return parseTarget(bare, bare, withoutCredentials(variables));
     }),
   );
-  return ways.flatMap((way) => {
-    if (!way.ok || way.value.testCluster !== undefined) return [];
-    const { api, seed } = way.value;
+  return targets.flatMap((target) => {
+    if (!target.ok || target.value.testCluster !== undefined) return [];
+    const { api, seed } = target.value;
     if (api?.kind === "serfRpc") return rpcApiAt(seed);
     if (api?.kind !== "consulHttp") return [];
     return { url: api.url, seed, tls: api.tls, ...(api.basicAuth && { basicAuth: api.basicAuth }) };
@@ -192,22 +200,22 @@ async function apisAmong(
 
 /** One request for each way. They share no socket and no secret. */
 export function requestsOf(access: ClusterAccess): AttachRequest[] {
-  return access.ways.map((way) => requestOf(access, way));
+  return access.targets.map((target) => requestOf(access, target));
 }
 
 /** The request for a spare API. If it `needsProof`, its token may go only to the members of `pool`, as read over gossip. */
-export async function spareRequest(
+export async function raftApiRequest(
   access: ClusterAccess,
-  spare: SpareApi,
+  api: RaftApi,
   pool: PoolView,
 ): Promise<Result<AttachRequest, string>> {
-  const way = await spare.resolve();
-  if (!way.ok) return way;
-  const request = requestOf(access, way.value);
-  if (!spare.needsProof || request.api === undefined) return ok(request);
+  const target = await api.resolve();
+  if (!target.ok) return target;
+  const request = requestOf(access, target.value);
+  if (!api.needsProof || request.api === undefined) return ok(request);
 
   const { members } = new ViewReader().list(pool);
-  const cluster = { name: pool.info.name, kind: spare.product ?? "consul", ...addressesOfOwner(members) };
+  const cluster = { name: pool.info.name, kind: api.product ?? "consul", ...addressesOfOwner(members) };
   return ok({ ...request, api: onlyFor(request.api, cluster, NAME_THE_API) });
 }
 
@@ -230,19 +238,19 @@ export async function attachRequest(
  * Parses one address. If the address belongs to a test cluster that Lanekeeper runs on this machine, the way gets that
  * cluster's gossip key, and none of the credentials in the user's variables.
  */
-async function parseWay(
+async function parseTarget(
   place: AgentLocation,
   options: PoolAccess,
   variables: Environment,
-): Promise<Result<Way, string>> {
+): Promise<Result<AgentTarget, string>> {
   const { CONSUL_HTTP_ADDR } = variables;
   const isLocal = (options.via ?? NO_VIA) === NO_VIA;
   const testCluster = isLocal ? await testClusterAt(addressIn(place, CONSUL_HTTP_ADDR)) : undefined;
   if (testCluster === undefined) return parseAddress(place, options, variables);
 
   const keyFile = options.keyFile ?? testCluster.real?.keyFile;
-  const way = await parseAddress(place, { ...options, ...(keyFile && { keyFile }) }, { CONSUL_HTTP_ADDR });
-  return way.ok ? ok({ ...way.value, testCluster }) : way;
+  const target = await parseAddress(place, { ...options, ...(keyFile && { keyFile }) }, { CONSUL_HTTP_ADDR });
+  return target.ok ? ok({ ...target.value, testCluster }) : target;
 }
 
 /** `127.0.0.1:8500` for `http://localhost:8500/`. A bare `--http` stands for `usualUrl`. */
@@ -257,7 +265,7 @@ async function parseAddress(
   place: AgentLocation,
   options: PoolAccess,
   variables: Environment,
-): Promise<Result<Way, string>> {
+): Promise<Result<AgentTarget, string>> {
   if (typeof place === "string" && apiOf(place) === undefined) return parseGossipAddress(place, options);
 
   const flags: ApiFlags = { ...options, ...(typeof place === "string" ? apiOf(place) : place) };
@@ -290,26 +298,27 @@ async function parseGossipAddress(
   });
 }
 
-function spareApisOf(options: PoolAccess, variables: Environment): SpareApi[] {
-  const spareAt = (http: string, product?: RaftKind): SpareApi => ({
+function raftApisOf(options: PoolAccess, variables: Environment): RaftApi[] {
+  const apiAt = (http: string, product?: RaftKind): RaftApi => ({
     product,
     needsProof: options.mcpPools === undefined && options.tokenFile !== undefined,
-    resolve: () => parseWay({ http, isUnpaired: true }, options, variables),
+    resolve: () => parseTarget({ http, isUnpaired: true }, options, variables),
   });
   if (options.mcpPools !== undefined)
-    return options.mcpPools.flatMap((pool) => apiOf(pool)?.http ?? []).map((url) => spareAt(url));
+    return options.mcpPools.flatMap((pool) => apiOf(pool)?.http ?? []).map((url) => apiAt(url));
 
   return RAFT_KINDS.flatMap((product) => {
     const url = variables[raftProductOf(product).api.addressVariable];
-    return url ? spareAt(url, product) : [];
+    return url ? apiAt(url, product) : [];
   });
 }
 
-function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachRequest {
+function requestOf(access: ClusterAccess, { address, ...target }: AgentTarget): AttachRequest {
   const { plane, environment, asksServers, ranges, via } = access;
   // With a gossip address, Lanekeeper normally also asks the servers' RPC ports who leads. Skip that if one of the cluster's
   // APIs uses HTTPS: such servers refuse a call without TLS, and log it.
-  const isInVain = way.api === undefined && access.ways.some((each) => each.address.startsWith("https:"));
+  const isInVain =
+    target.api === undefined && access.targets.some((each) => each.address.startsWith("https:"));
   return {
     poolId: address,
     poolName: address,
@@ -321,7 +330,7 @@ function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachReque
     asksServers: isInVain ? false : asksServers,
     intervalMs: READ_INTERVAL_MS_DEFAULT,
     ...(via && { via }),
-    ...(way.testCluster && accessTo(way.testCluster)),
-    ...way,
+    ...(target.testCluster && accessTo(target.testCluster)),
+    ...target,
   };
 }

@@ -88,18 +88,18 @@ export function entryAccess(
   name: string,
   {
     addresses = [],
-    spares: hasSpares = !addresses.every(isOfAlertmanager),
+    spares: hasFallbacks = !addresses.every(isOfAlertmanager),
     clusterId,
     ...options
   }: ClusterEntry,
   words = name,
 ): { readonly addresses: string[]; readonly options: Partial<PoolAccess> } {
   const kinds = groupBy(addresses, (address) =>
-    hasSpares ? Object.keys(apiOf(address) ?? {}).join() : address,
+    hasFallbacks ? Object.keys(apiOf(address) ?? {}).join() : address,
   );
-  const spares = new Map([...kinds.values()].map(([first = "", ...others]) => [first, others]));
-  const named = { name, words, plane: options.plane ?? "lan", spares, clusterId };
-  return { addresses: [...spares.keys()], options: { ...options, named } };
+  const fallbacks = new Map([...kinds.values()].map(([first = "", ...others]) => [first, others]));
+  const named = { name, words, plane: options.plane ?? "lan", fallbacks, clusterId };
+  return { addresses: [...fallbacks.keys()], options: { ...options, named } };
 }
 
 function isOfAlertmanager(address: string): boolean {

@@ -5,7 +5,7 @@ import { isServer } from "../../../diagnose/evidence/member.ts";
 import { copyRaft } from "../../../diagnose/steps/steps.ts";
 import { copyKeystore, onEach, startLine, stopLine } from "../commands/agentText.ts";
 import { otherSide, straySide, type CaseMember } from "../state/case.ts";
-import type { Decision, Journal, DataSnapshot } from "../state/journal.ts";
+import type { SurvivorChoice, Journal, DataSnapshot } from "../state/journal.ts";
 import type { ActionCommands, CureTask } from "../state/step.ts";
 import {
   cureMembers,
@@ -24,7 +24,7 @@ import { isFrozenFile, restoredFile } from "./snapshots.ts";
 type Block = readonly [hosts: readonly CaseMember[], when: string, ...lines: string[]];
 
 /** What the lines that take servers out of Raft depend on. */
-export type Leaving = Pick<Decision, "stays" | "alsoClients">;
+export type Leaving = Pick<SurvivorChoice, "stays" | "alsoClients">;
 
 const SAVE_LINE = 'sh cure.sh save "$MARK_A" "$MARK_B"';
 
@@ -129,7 +129,7 @@ export function startAgainLine(journal: Journal, { stays, alsoClients = [] }: Le
   return alsoClients.length === 0 ? start : `sh cure.sh pause ${otherSide(stays)} && ${start}`;
 }
 
-export function restoreLine({ stays }: Decision, file: DataSnapshot): string {
+export function restoreLine({ stays }: SurvivorChoice, file: DataSnapshot): string {
   return `sh cure.sh restore ${otherSide(stays)} ${quoteIfNeeded(file.path)}`;
 }
 
@@ -139,7 +139,7 @@ export function resumeLine({ stays }: Leaving): string {
 
 function leavingHosts(
   journal: Journal,
-  { stays, order }: Decision,
+  { stays, order }: SurvivorChoice,
 ): Record<"servers" | "clients", CaseMember[]> {
   const members = runningMembers(journal, otherSide(stays));
   return {
@@ -148,11 +148,14 @@ function leavingHosts(
   };
 }
 
-function reviewBlock(journal: Journal, { stays, file, cleanIndex }: Decision): Block {
+function reviewBlock(journal: Journal, { stays, file, cleanIndex }: SurvivorChoice): Block {
   return [holderOf(journal, file), "", `sh cure.sh review ${cleanIndex[otherSide(stays)]}`];
 }
 
-function restoreCommands(journal: Journal, decision: Decision): Pick<ActionCommands, "lines" | "afterwards"> {
+function restoreCommands(
+  journal: Journal,
+  decision: SurvivorChoice,
+): Pick<ActionCommands, "lines" | "afterwards"> {
   const { stays, file, cleanFile, alsoClients = [] } = decision;
   const { names, poolKind } = journal.case;
   const { servers, clients } = leavingHosts(journal, decision);
@@ -193,7 +196,7 @@ function restoreCommands(journal: Journal, decision: Decision): Pick<ActionComma
 
 function curingBlocks(
   journal: Journal,
-  decision: Decision,
+  decision: SurvivorChoice,
   task: Exclude<CureTask, "copy" | "copyStray" | "save" | "saveAll" | "removeStray" | "restore">,
 ): Block[] {
   const { stays, cleanIndex } = decision;

@@ -9,14 +9,14 @@ import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, otherSide, SIDES, type CaseMember } from "../state/case.ts";
 import { memberNames } from "../readings/listChecks.ts";
-import type { DataState, Decision, Journal } from "../state/journal.ts";
+import type { DataState, SurvivorChoice, Journal } from "../state/journal.ts";
 import { dataOn, judgeData, marksDoubt } from "./sideData.ts";
 import { runningServers, runningVoters } from "./members.ts";
 import { currentFile, replicasIn, reportsOn, type ServerReport } from "../state/serverReport.ts";
 import { choiceAmong, ownSnapshots } from "./snapshots.ts";
 
 /** The error says why no agent may be stopped. Every running server must have reported. */
-export function decide(journal: Journal, reports: readonly ServerReport[]): Result<Decision, Message> {
+export function decide(journal: Journal, reports: readonly ServerReport[]): Result<SurvivorChoice, Message> {
   const sides = new Sides(journal, reports);
   const doubt = sides.doubt();
   if (doubt !== undefined) return fail(doubt);
@@ -35,7 +35,7 @@ export function decideFor(
   journal: Journal,
   reports: readonly ServerReport[],
   stays: SideKey,
-): Result<Decision, Message> {
+): Result<SurvivorChoice, Message> {
   const sides = new Sides(journal, reports);
   const leaves = otherSide(stays);
   const obstacle = sides.unknownServer() ?? sides.whyNoNewKey(leaves);

@@ -1,7 +1,7 @@
 /** Who takes part in the short cure. */
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../state/case.ts";
-import { downMembers, type Decision, type Journal, type DataSnapshot } from "../state/journal.ts";
+import { downMembers, type SurvivorChoice, type Journal, type DataSnapshot } from "../state/journal.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { reportsOn, type ServerReport } from "../state/serverReport.ts";
@@ -46,7 +46,7 @@ export function stayingSide({ decision, case: { stray } }: Journal): SideKey | u
  * Whether the leaving servers just stop. A lone one costs no quorum, and would elect itself once it is out of Raft. A
  * stray that is recovered needs no quorum.
  */
-export function skipsLeave(journal: Journal, { stays }: Pick<Decision, "stays">): boolean {
+export function skipsLeave(journal: Journal, { stays }: Pick<SurvivorChoice, "stays">): boolean {
   if (journal.case.stray !== undefined || journal.case.strayToRecover !== undefined) return true;
   return runningVoters(journal, otherSide(stays)).length === 1 && runningVoters(journal, stays).length > 1;
 }
@@ -100,7 +100,7 @@ export function unsavedServers(journal: Journal): CaseMember[] {
 }
 
 /** The servers of the side that left whose report the last step needs. */
-export function serversToCheck(journal: Journal, decision: Decision): CaseMember[] {
+export function serversToCheck(journal: Journal, decision: SurvivorChoice): CaseMember[] {
   const { alsoClients = [] } = decision;
   const holders = offeredFiles(decision).map(({ agent }) => agent);
   const running = runningServers(journal).filter(

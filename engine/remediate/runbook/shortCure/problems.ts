@@ -3,7 +3,7 @@ import { msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type CaseMember } from "../state/case.ts";
 import { memberNames } from "../readings/listChecks.ts";
-import type { Decision, Journal, DataSnapshot } from "../state/journal.ts";
+import type { SurvivorChoice, Journal, DataSnapshot } from "../state/journal.ts";
 import type { StepCheck } from "../state/step.ts";
 import {
   leaveLine,
@@ -61,7 +61,7 @@ export function serverProblems(journal: Journal, decision: Leaving, report: Serv
   return problems;
 }
 
-export function notRestoredText(journal: Journal, decision: Decision): Message {
+export function notRestoredText(journal: Journal, decision: SurvivorChoice): Message {
   const { stays, file, cleanFile } = decision;
   const on = (each: DataSnapshot): Message =>
     msg`on ${memberNames(holderOf(journal, each))}: \`${restoreLine(decision, each)}\``;

@@ -2,7 +2,7 @@
 import { joinMessages, listed, msg, type Message } from "../../../base/message.ts";
 import { raftProductOf } from "../../../base/products.ts";
 import { otherSide, straySide, type RunbookCase } from "../state/case.ts";
-import { hasStatement, type Decision, type Journal } from "../state/journal.ts";
+import { hasStatement, type SurvivorChoice, type Journal } from "../state/journal.ts";
 import { judgeData } from "./sideData.ts";
 import { confirmationCheck, type StepCheck, type RunbookContext, type RunbookStep } from "../state/step.ts";
 import { mayBeTwoRafts, secondReading } from "../twoRafts.ts";
@@ -133,7 +133,7 @@ function checkReports(context: RunbookContext): StepCheck {
 /** What the reports can't settle, so that the user has to before a side is stopped. */
 function questionsBeforeLeaving(
   context: RunbookContext,
-  { stays, datacenters, isOverwritten }: Decision,
+  { stays, datacenters, isOverwritten }: SurvivorChoice,
 ): Message[] {
   const { names } = context.journal.case;
   const leaving = names[otherSide(stays)];

@@ -7,11 +7,11 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { utcText } from "../../../base/time.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
-import type { Decision, Journal, DataSnapshot } from "../state/journal.ts";
+import type { SurvivorChoice, Journal, DataSnapshot } from "../state/journal.ts";
 import { waitText } from "../../waitTimes.ts";
 import { reportsOn, type ServerReport, type SavedFile } from "../state/serverReport.ts";
 
-export type SnapshotChoice = Pick<Decision, "file" | "cleanFile">;
+export type SnapshotChoice = Pick<SurvivorChoice, "file" | "cleanFile">;
 
 /** The snapshots with a side's own data, on its own servers. */
 export function ownSnapshots(
@@ -83,9 +83,9 @@ export function offeredFiles({ file, cleanFile }: SnapshotChoice): DataSnapshot[
 /** Takes the newer files from a later `save`. The error says why the earlier ones stand. */
 export function withNewerFiles(
   journal: Journal,
-  decision: Decision,
+  decision: SurvivorChoice,
   reports: readonly ServerReport[],
-): Result<Decision, string> {
+): Result<SurvivorChoice, string> {
   const { members, names, strayToRecover } = journal.case;
   const { cleanFile: _replaced, ...kept } = decision;
   const { stays, file: earlier } = decision;
@@ -123,7 +123,7 @@ export function withNewerFiles(
 }
 
 /** The age of each snapshot, and what it costs. */
-export function costText(journal: Journal, { stays, file, cleanFile }: Decision): Message {
+export function costText(journal: Journal, { stays, file, cleanFile }: SurvivorChoice): Message {
   const staying = journal.case.names[stays];
   const time = dataTime(file);
   if (file.isClean)

@@ -16,7 +16,7 @@ import { namesText } from "../../firewall/refusal.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { SECRETS_SEEN } from "../steps/aftermath.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
-import { hasStatement, type Decision, type Journal, type StepId } from "../state/journal.ts";
+import { hasStatement, type SurvivorChoice, type Journal, type StepId } from "../state/journal.ts";
 import { mayGainFromSaving, withEarlierFreezes } from "./sideData.ts";
 import { confirmationCheck, type CureTask, type Runbook, type RunbookStep } from "../state/step.ts";
 import { freeze } from "../steps/prepare.ts";
@@ -174,7 +174,7 @@ const pause = (runbookCase: RunbookCase): RunbookStep => ({
   goBack: msg`Revert the configs, and resume writes.`,
 });
 
-function lossText(decision: Decision, journal: Journal): Message {
+function lossText(decision: SurvivorChoice, journal: Journal): Message {
   const { names, poolKind, strayToRecover } = journal.case;
   const leaving = names[otherSide(decision.stays)];
   return joinMessages([

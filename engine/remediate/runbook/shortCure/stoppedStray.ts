@@ -11,7 +11,7 @@ import { joinMessages, listed, msg, type Message } from "../../../base/message.t
 import { fail, type Result } from "../../../base/result.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, straySide, type RunbookCase } from "../state/case.ts";
-import { hasStatement, type Decision, type Journal } from "../state/journal.ts";
+import { hasStatement, type SurvivorChoice, type Journal } from "../state/journal.ts";
 import { hasFrozen } from "./sideData.ts";
 import { confirmationCheck, type StepCheck, type RunbookStep } from "../state/step.ts";
 import { decideFor } from "./decision.ts";
@@ -19,7 +19,7 @@ import { cureMembers, runningServers, savedReports, unsavedServers, withRunning 
 import { goneForGoodText, lostWritesText, strayName } from "./stray.ts";
 
 /** The decision, or why the cluster can't be restored. Undefined unless the reports show this case. */
-export function strayRecovery(journal: Journal): Result<Decision, Message> | undefined {
+export function strayRecovery(journal: Journal): Result<SurvivorChoice, Message> | undefined {
   const side = straySide(journal.case);
   if (side === undefined || runningServers(journal, side).length > 0) return undefined;
   if (unsavedServers(journal).length > 0 || lostWritesText(journal, side) !== undefined) return undefined;
@@ -47,7 +47,7 @@ export function recoveryInstruction(journal: Journal, side: SideKey): Message {
   ]);
 }
 
-export function checkRecovery(journal: Journal, { stays, datacenters }: Decision): StepCheck {
+export function checkRecovery(journal: Journal, { stays, datacenters }: SurvivorChoice): StepCheck {
   const leaving = journal.case.names[otherSide(stays)];
   const question = joinMessages([
     datacenters.length > 0

@@ -205,7 +205,7 @@ export interface SideData {
 }
 
 /** What the short recovery has decided from the servers' reports. */
-export interface Decision {
+export interface SurvivorChoice {
   /** The side that keeps running. The other one is the leaving side. */
   readonly stays: SideKey;
   /** The newest snapshot with the leaving side's own data. */
@@ -259,7 +259,7 @@ export interface Journal {
   readonly raftIds: Readonly<Record<string, string>>;
   /** The short recovery: each server's newest output of `cure.sh`, for the current step. */
   readonly reports?: readonly ServerReport[] | undefined;
-  readonly decision?: Decision | undefined;
+  readonly decision?: SurvivorChoice | undefined;
   /** Whose data each side holds. Absent if no server has reported its data. */
   readonly data?: Readonly<Record<SideKey, SideData>> | undefined;
   /** For Loki, Tempo, Mimir and Alertmanager: the names of the members after the last round of restarts. */

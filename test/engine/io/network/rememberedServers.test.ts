@@ -32,6 +32,6 @@ it("a watch that moves on takes the token that its file has now", async () => {
   });
   await moved?.reader.detach();
 
-  expect(moved?.way.api).toMatchObject({ url: other });
+  expect(moved?.address.api).toMatchObject({ url: other });
   expect([...fra.tokens]).toEqual([fra.token]);
 });

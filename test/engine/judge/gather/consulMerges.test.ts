@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { continueStory, startStory } from "../../../../engine/incidents/journal.ts";
+import { continueJournal, startJournal } from "../../../../engine/incidents/journal.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
-import { statementsFor } from "../../../../engine/observe/monitor/decision.ts";
+import { choicesIn } from "../../../../engine/observe/monitor/decision.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { knownMergesIn, type Report } from "../../../../engine/view/report/report.ts";
 import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
@@ -39,7 +39,7 @@ function outcome(report: Report) {
     stage: knownMergesIn(report)[0]?.separation.stage,
     sentence: textOf(report.problems[0]?.sentence ?? ""),
     step: report.step.map(({ text }) => textOf(text)).join(" "),
-    mayAccept: statementsFor(report).some((each) => each.kind === "merge" && each.isClean),
+    mayAccept: choicesIn(report).some((each) => each.kind === "merge" && each.isClean),
   };
 }
 
@@ -85,10 +85,10 @@ describe("a merge whose LAN pools are clean", () => {
   });
 
   it("stays one incident, whichever side the pool is shown from", () => {
-    let story = startStory("watch");
+    let journal = startJournal("watch");
     const kinds = [PROD, PROD, STG, STG].flatMap((view, at) => {
-      const next = continueStory(story, reportOn([view]), view.atMs + at * 60_000);
-      story = next.story;
+      const next = continueJournal(journal, reportOn([view]), view.atMs + at * 60_000);
+      journal = next.journal;
       return next.events.filter(({ incident }) => incident.topic === "merge").map(({ kind }) => kind);
     });
 

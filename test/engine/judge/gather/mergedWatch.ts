@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { textOf } from "../../../../engine/base/message.ts";
 import { endedByUser, withRunbooks, type RunbookMerge } from "../../../../engine/incidents/merges.ts";
-import { continueStory, startStory, type Story } from "../../../../engine/incidents/journal.ts";
+import { continueJournal, startJournal, type ClusterJournal } from "../../../../engine/incidents/journal.ts";
 import { backgroundOf } from "../../../../engine/incidents/track.ts";
 import { incidentSentence } from "../../../../engine/incidents/words.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
@@ -32,7 +32,7 @@ export class MergedWatch {
   private readonly lists = { cache: new Map<string, State>(), queue: new Map<string, State>() };
   private readonly incarnations = new Map<string, number>();
   private observer = newObserver();
-  private story: Story = startStory("watch");
+  private journal: ClusterJournal = startJournal("watch");
 
   /** Watches cache alone for a minute, and then lets queue join. */
   constructor() {
@@ -44,8 +44,8 @@ export class MergedWatch {
     return textOf(this.report.headline);
   }
 
-  get incidents(): Story["tracking"]["open"] {
-    return this.story.tracking.open;
+  get incidents(): ClusterJournal["tracking"]["open"] {
+    return this.journal.tracking.open;
   }
 
   /** As `kind: names`, the most urgent first. */
@@ -63,17 +63,17 @@ export class MergedWatch {
   }
 
   get merge(): KnownMerge | undefined {
-    return this.story.tracking.merges?.[0];
+    return this.journal.tracking.merges?.[0];
   }
 
   /** As if the merge had been remembered although it was only possible, because Raft's data may be at risk. */
   doubt(): void {
-    const { tracking } = this.story;
+    const { tracking } = this.journal;
     const merges = (tracking.merges ?? []).map((merge): KnownMerge => ({
       ...merge,
       finding: merge.finding && { ...merge.finding, certainty: "possible" },
     }));
-    this.story = { ...this.story, tracking: { ...tracking, merges } };
+    this.journal = { ...this.journal, tracking: { ...tracking, merges } };
   }
 
   /** A member that comes back has refuted its failure. */
@@ -98,35 +98,35 @@ export class MergedWatch {
     return this;
   }
 
-  /** As when VS Code is reloaded: a new guest, and the story as it was stored. */
+  /** As when VS Code is reloaded: a new guest, and the journal as it was stored. */
   reload(): this {
     this.observer = newObserver();
-    this.story = startStory("watch", [JSON.parse(JSON.stringify(this.story)) as Story]);
+    this.journal = startJournal("watch", [JSON.parse(JSON.stringify(this.journal)) as ClusterJournal]);
     this.asked = ["cache-1"];
     return this;
   }
 
   /** As when queue was observed too, and its source turns out to be of this pool. Its incident names cache's members. */
   takeOverFromQueue(): this {
-    const { tracking } = this.story;
+    const { tracking } = this.journal;
     const open = tracking.open.map((incident) => ({
       ...incident,
       id: "queue",
       symptoms: incident.symptoms.map((symptom) => ({ ...symptom, names: CACHE })),
     }));
-    this.story = startStory("watch", [
-      this.story,
-      { ...startStory("queue"), tracking: { ...tracking, open } },
+    this.journal = startJournal("watch", [
+      this.journal,
+      { ...startJournal("queue"), tracking: { ...tracking, open } },
     ]);
     return this;
   }
 
   /** Clicks *I Checked: Both Sides Are Clean*, or *They Belong Here*. */
   say(answer: "clean" | "one"): this {
-    const { tracking } = this.story;
+    const { tracking } = this.journal;
     const { merges = [] } = tracking;
-    this.story = {
-      ...this.story,
+    this.journal = {
+      ...this.journal,
       tracking: {
         ...tracking,
         merges: endedByUser(merges, [{ sinceMs: merges[0]?.sinceMs ?? 0, isClean: answer === "clean" }]),
@@ -144,13 +144,13 @@ export class MergedWatch {
     this.nowMs += ROUND_MS;
     for (const agent of this.asked) this.answer(agent);
 
-    const background = backgroundOf(this.story.tracking);
+    const background = backgroundOf(this.journal.tracking);
     const merges = withRunbooks(background.merges ?? [], this.runbooks);
     const cluster = wholeOf(this.observer.viewBuilder.snapshot(this.nowMs));
     this.report = makeReport({ cluster, background: { ...background, merges } });
 
-    const { story, events } = continueStory(this.story, this.report, this.nowMs);
-    this.story = story;
+    const { journal, events } = continueJournal(this.journal, this.report, this.nowMs);
+    this.journal = journal;
     return events.map((event) => `${event.kind}: ${textOf(incidentSentence(event, this.report))}`);
   }
 

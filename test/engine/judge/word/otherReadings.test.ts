@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { msg, textOf } from "../../../../engine/base/message.ts";
-import { withStep } from "../../../../engine/incidents/words.ts";
+import { alertText } from "../../../../engine/incidents/words.ts";
 import { withOtherReadings } from "../../../../engine/judge/word/otherReadings.ts";
 import { trouble } from "../../../../engine/judge/word/troubleWords.ts";
 import type { Survey } from "../../../../engine/view/cluster/survey.ts";
@@ -37,7 +37,7 @@ function told(found: Partial<Problem>, ams: Partial<Leadership>, more: Partial<S
     wholeOf(LAN, WAN),
   );
   const steps = new Map([[problem, problem.step ?? []]]);
-  return [trouble(problem, survey, []), withStep(problem, { ...report, steps })].map((each) => textOf(each));
+  return [trouble(problem, survey, []), alertText(problem, { ...report, steps })].map((each) => textOf(each));
 }
 
 it("names the Raft peers that the WAN pool knows, and keeps other addresses", () => {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { ClusterFinder } from "../../../../engine/observe/cluster/clusterFinder.ts";
 import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
-import { namedIn } from "../../../../engine/observe/cluster/session.ts";
+import { givenIn } from "../../../../engine/observe/cluster/session.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
 import type { PoolSession } from "../../../../extension/pools/poolSession.ts";
@@ -79,7 +79,7 @@ it("a datacenter without an answer stays in the row of the WAN pool that was fou
   const down = idleSession({ ...KNOWN_POOL, id: "east" });
   const sessions = [down, observing(WAN, { id: "wan-of/east" })];
   expect(rows(sessions)).toEqual(["wan-of/east + east"]);
-  expect(new ClusterFinder().find(sessions, EAST.atMs).map(namedIn)).toEqual([down]);
+  expect(new ClusterFinder().find(sessions, EAST.atMs).map(givenIn)).toEqual([down]);
 });
 
 it.each([

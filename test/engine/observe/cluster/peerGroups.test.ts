@@ -23,7 +23,7 @@ it.each([
   "two gossip addresses of $scene are spares: $areSpares",
   ({ first, second, wereApart = false, areSpares }) => {
     const [a, b] = [gossipAt("10.1.0.1", first), gossipAt("10.1.0.2", second)];
-    const groups = new PeerGroups({ namedAs: "oneCommand", wereApart: () => wereApart });
+    const groups = new PeerGroups({ givenAs: "oneCommand", wereApart: () => wereApart });
     groups.update([a, b]);
     expect(groups.areOne(a, b)).toBe(areSpares);
   },
@@ -31,7 +31,7 @@ it.each([
 
 it("two pools that meet later don't become spares", () => {
   const [a, b] = [gossipAt("10.1.0.1", FRA), gossipAt("10.1.0.2", AMS)];
-  const groups = new PeerGroups({ namedAs: "oneCommand" });
+  const groups = new PeerGroups({ givenAs: "oneCommand" });
   groups.update([a, b]);
   groups.update([a, { ...b, view: FRA }]);
   expect(groups.areOne(a, b)).toBe(false);

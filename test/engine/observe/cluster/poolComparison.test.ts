@@ -7,7 +7,7 @@ import { twoHalves } from "../../../../engine/observe/cluster/twoHalves.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { toAssessment, toObserveCode } from "../../../../engine/view/report/verdicts.ts";
 import { offersRules } from "../../../../engine/view/separation/safeRemedies.ts";
-import { alarmFinding, labelsOf } from "../../../../engine/service/alerts/formats.ts";
+import { alertFinding, labelsOf } from "../../../../engine/service/alerts/formats.ts";
 import { worded } from "../../../support/worded.ts";
 import { reportOn } from "../../view/judged.ts";
 
@@ -105,7 +105,7 @@ it("is a merge of pools for scripts and guards, and has the alert's labels of 0.
   const a = listOf("a", A, B);
   const found = onePool(a, listOf("b", B, A)) ?? expect.fail("no finding");
   const report = reportOn({ ...a, compared: [found] });
-  const alarm = alarmFinding(report.problems[0] ?? expect.fail("no problem"), report, 0);
+  const alarm = alertFinding(report.problems[0] ?? expect.fail("no problem"), report, 0);
 
   expect([alarm.kind, toAssessment(report).reasons[0]]).toEqual(["onePool", "P"]);
   expect(labelsOf("prod", "a", alarm)).toMatchObject({

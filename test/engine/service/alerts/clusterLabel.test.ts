@@ -1,15 +1,11 @@
 import { expect, it } from "vitest";
-import { ClusterIdentity } from "../../../../engine/service/alerts/clusterLabel.ts";
+import { ClusterLabel } from "../../../../engine/service/alerts/clusterLabel.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { reportOn } from "../../view/judged.ts";
 
 /** Shows it a dc1 whose servers always have the same names and addresses. Each letter is a node ID. */
-function see(
-  ids: string,
-  clusterId?: string,
-  identity = new ClusterIdentity(undefined, "desk"),
-): ClusterIdentity {
+function see(ids: string, clusterId?: string, identity = new ClusterLabel(undefined, "desk")): ClusterLabel {
   const observer = new Observer({ ...samplePool(3).info, attach: "api" });
   const members = ids.split("").map((id, at) => ({
     ...{ name: `server-${at}`, ip: `127.9.0.${at + 1}`, port: 8301 },
@@ -33,7 +29,7 @@ it("tells like-named clusters apart, with a mesh or without", () => {
 });
 
 it("tells copies with the same node IDs apart by their meshes, or by their names", () => {
-  const named = (name: string) => see("abc", "11111111", new ClusterIdentity(name, "desk"));
+  const named = (name: string) => see("abc", "11111111", new ClusterLabel(name, "desk"));
   expect(see("abc", "11111111").owns(see("abc", "22222222").owner)).toBe(false);
   expect(["prod", "staging"].map((name) => named(name).owns(named("prod").owner))).toEqual([true, false]);
 });
@@ -48,10 +44,10 @@ it("keeps its label without a mesh, and a later watcher knows it by any current 
   const first = see("abc");
   const { label } = first.owner;
   expect(see("def", undefined, first)).toMatchObject({ isLasting: false, owner: { label } });
-  expect(see("ghf", undefined, new ClusterIdentity("prod", "other")).owns(first.owner)).toBe(true);
+  expect(see("ghf", undefined, new ClusterLabel("prod", "other")).owns(first.owner)).toBe(true);
 });
 
 it("leaves the alert about a cluster that never answered to watchers on the same machine", () => {
-  const ownerOn = (host: string) => new ClusterIdentity(undefined, host).owner;
+  const ownerOn = (host: string) => new ClusterLabel(undefined, host).owner;
   expect(["desk", "other"].map((host) => see("abc").owns(ownerOn(host)))).toEqual([true, false]);
 });

@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { afterEach, expect, it, vi } from "vitest";
 import { ok } from "../../../../engine/base/result.ts";
 import {
-  alarmReceivers,
-  type AlarmReceiver,
+  parseReceivers,
+  type Receiver,
   type WebhookOptions,
 } from "../../../../engine/service/alerts/receivers.ts";
-import { Webhooks } from "../../../../engine/service/alerts/dispatcher.ts";
+import { Dispatcher } from "../../../../engine/service/alerts/dispatcher.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { reportOn } from "../../view/judged.ts";
 
@@ -16,7 +16,7 @@ it("ends an earlier alert at every receiver, whichever has listed it, while anot
   vi.useFakeTimers({ now: new Date("2100-01-01") });
   const stored: unknown = JSON.parse(readFileSync("test/fixtures/stored/v1/clusterAlerts.json", "utf8"));
   const sent: string[] = [];
-  const holding = (name: string, alerts: unknown): AlarmReceiver => ({
+  const holding = (name: string, alerts: unknown): Receiver => ({
     name,
     ends: "resolved",
     list: () => Promise.resolve(ok(alerts)),
@@ -25,7 +25,10 @@ it("ends an earlier alert at every receiver, whichever has listed it, while anot
   const hang = () => new Promise<never>(() => undefined);
   const dead = { ...holding("dead", []), list: hang, send: hang };
 
-  const webhooks = new Webhooks([dead, holding("a", stored), holding("b", stored), holding("c", [])], "prod");
+  const webhooks = new Dispatcher(
+    [dead, holding("a", stored), holding("b", stored), holding("c", [])],
+    "prod",
+  );
   await vi.advanceTimersByTimeAsync(1);
   expect(webhooks.takeOver(({ owner }) => owner.label === "staging")).toEqual([]);
 
@@ -46,6 +49,6 @@ it.each<[WebhookOptions, unknown]>([
   [{ webhook: [A, B, C], webhookFormat: ["slack", "json"] }, expect.stringContaining("one for each")],
 ])("gives each address its format: %j", (options, expected) => {
   vi.stubEnv("LANEKEEPER_WEBHOOK", `${A} ${B},${C}\n`);
-  const receivers = alarmReceivers(options);
+  const receivers = parseReceivers(options);
   expect(receivers.ok ? receivers.value.map(({ ends }) => ends) : receivers.error).toEqual(expected);
 });

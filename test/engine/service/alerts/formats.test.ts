@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ALARM_FORMATS, alarmFinding, labelsOf } from "../../../../engine/service/alerts/formats.ts";
+import { ALERT_FORMATS, alertFinding, labelsOf } from "../../../../engine/service/alerts/formats.ts";
 import { parseEarlierAlerts } from "../../../../engine/service/alerts/earlierAlerts.ts";
 import { opensIncident } from "../../../../engine/incidents/track.ts";
 import { kindRow } from "../../../../engine/view/kinds/findingKinds.ts";
@@ -12,14 +12,14 @@ const text = "<!channel> & [this](https://example.org) joined";
 const alarm = { pool: "dc1", text, finding: undefined, labels: {}, startsAtMs: 0, endsAtMs: 1 };
 
 it("a member's name notifies no channel in Slack, and formats no text", () => {
-  expect(ALARM_FORMATS.slack.body(alarm)).toEqual({
+  expect(ALERT_FORMATS.slack.body(alarm)).toEqual({
     text: "&lt;!channel&gt; &amp; [this](https://example.org) joined",
     mrkdwn: false,
   });
 });
 
 it("Teams gets a card, with the text where no Markdown is read", () => {
-  expect(ALARM_FORMATS.teams.body(alarm).attachments).toMatchObject([
+  expect(ALERT_FORMATS.teams.body(alarm).attachments).toMatchObject([
     {
       contentType: "application/vnd.microsoft.card.adaptive",
       content: { type: "AdaptiveCard", body: [{ inlines: [{ type: "TextRun", text }] }] },
@@ -55,7 +55,7 @@ it("Alertmanager prints the words first, and a short state of a large wave last"
     pool: "fra",
     finding: "1",
   };
-  const alerts = ALARM_FORMATS.alertmanager.body({
+  const alerts = ALERT_FORMATS.alertmanager.body({
     ...alarm,
     labels,
     incident,
@@ -81,7 +81,7 @@ function problemOf(kind: ProblemKind, status = PROBLEMS[kind].status ?? "error")
 }
 
 function labelsFor(problem: Problem): string {
-  return Object.values(labelsOf("prod", "fra LAN", alarmFinding(problem, HEALTHY, 0))).join(", ");
+  return Object.values(labelsOf("prod", "fra LAN", alertFinding(problem, HEALTHY, 0))).join(", ");
 }
 
 /** The label `finding` that 0.5.0 gives to each problem that pages without a finding. */

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fail, ok } from "../../../../engine/base/result.ts";
-import { ALARM_FORMATS, type Alarm } from "../../../../engine/service/alerts/formats.ts";
+import { ALERT_FORMATS, type Alert } from "../../../../engine/service/alerts/formats.ts";
 import { parseEarlierAlerts } from "../../../../engine/service/alerts/earlierAlerts.ts";
-import { Pager } from "../../../../engine/service/alerts/notifier.ts";
-import { inherit } from "../../../../engine/incidents/track.ts";
+import { Notifier } from "../../../../engine/service/alerts/notifier.ts";
+import { takeOverIncidents } from "../../../../engine/incidents/track.ts";
 import { MergedWatch, QUEUE } from "../../judge/gather/mergedWatch.ts";
 import { Playback } from "../../incidents/playback.ts";
 import type { WebhookFailure } from "../../../../engine/io/network/http/webhook.ts";
@@ -33,22 +33,22 @@ const OUTAGE = { ...DOWN, id: "outage", kind: "noLeader", sentence: "Nobody lead
 
 /** A watch whose receiver gives `failures` first, and accepts what comes after them. */
 function alarmWith(
-  format: keyof typeof ALARM_FORMATS,
+  format: keyof typeof ALERT_FORMATS,
   failures: WebhookFailure[] = [],
   wantsTrouble = false,
 ) {
-  const sent: (Alarm & { atS: number; isEnd: boolean })[] = [];
+  const sent: (Alert & { atS: number; isEnd: boolean })[] = [];
   const warnings: string[] = [];
   const playback = new Playback();
   let nowMs = 0;
 
-  const send = (alarm: Alarm) => {
+  const send = (alarm: Alert) => {
     sent.push({ ...alarm, atS: nowMs / 1_000, isEnd: alarm.endsAtMs <= nowMs });
     const failure = failures.shift();
     return Promise.resolve(failure === undefined ? ok(undefined) : fail(failure));
   };
-  const { ends } = ALARM_FORMATS[format];
-  const pager = new Pager(
+  const { ends } = ALERT_FORMATS[format];
+  const pager = new Notifier(
     { name: "the webhook", ends, wantsTrouble, send },
     (warning) => warnings.push(warning),
     () => nowMs,
@@ -66,7 +66,7 @@ function alarmWith(
   };
   const takeOver = (alerts: unknown): void => {
     for (const alert of parseEarlierAlerts(alerts)) {
-      playback.tracking = inherit(playback.tracking, [alert.incident]);
+      playback.tracking = takeOverIncidents(playback.tracking, [alert.incident]);
       pager.inherit(alert);
     }
   };
@@ -124,7 +124,7 @@ describe("a receiver that shows each message", () => {
   it("can tell an end in JSON from a page, and which incident it ends", async () => {
     const { see, sent } = alarmWith("json", [], true);
     for (const findings of [[DOWN], []]) await see(findings, 90);
-    const [page, end] = sent.map((alarm) => ALARM_FORMATS.json.body(alarm));
+    const [page, end] = sent.map((alarm) => ALERT_FORMATS.json.body(alarm));
     const incident = sent[0]?.incident?.id;
     expect(page).toMatchObject({ incident, finding: { kind: "serversDown" } });
     expect(page).not.toHaveProperty("ended");
@@ -208,7 +208,7 @@ describe("a receiver that keeps alarms", () => {
   it("gets no second alert from a restarted watcher, but the end of the first", async () => {
     const [first, second] = [alarmWith("alertmanager", [], true), alarmWith("alertmanager", [], true)];
     await first.see([OUTAGE], 10);
-    second.takeOver(first.sent.flatMap(ALARM_FORMATS.alertmanager.body));
+    second.takeOver(first.sent.flatMap(ALERT_FORMATS.alertmanager.body));
     await second.see([{ ...OUTAGE, id: "other", kind: "quorumLost", sentence: "No quorum." }], 100);
     await second.see([], 40);
     expect(second.sent.map(({ labels, isEnd }) => `${labels["finding"]} ${isEnd}`)).toEqual([
@@ -301,10 +301,10 @@ describe("two servers of five that fail one after the other", () => {
 
 it("tells a chat once which answer ends a merge whose other side can't be read", async () => {
   const texts: string[] = [];
-  const send = ({ text }: Alarm) => Promise.resolve(ok(void texts.push(text)));
+  const send = ({ text }: Alert) => Promise.resolve(ok(void texts.push(text)));
   const watch = new MergedWatch();
   const receiver = { name: "the webhook", ends: "posted", wantsTrouble: false, send } as const;
-  const pager = new Pager(receiver, expect.unreachable, () => watch.nowMs);
+  const pager = new Notifier(receiver, expect.unreachable, () => watch.nowMs);
   const see = async (seconds: number) => {
     watch.watch(seconds);
     for (const incident of watch.incidents) {

@@ -7,7 +7,7 @@ import { HistoryFolder } from "../../../../engine/service/state/historyFolder.ts
 import { historySentence } from "../../../../engine/incidents/history.ts";
 import { entryText } from "../../../../engine/incidents/journal.ts";
 import { storeInRam } from "../../../../engine/observe/monitor/store.ts";
-import { Stories } from "../../../../engine/observe/monitor/journals.ts";
+import { Journals } from "../../../../engine/observe/monitor/journals.ts";
 import type { PoolEvent } from "../../../../engine/view/pool/event.ts";
 import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 import { reportOn } from "../../view/judged.ts";
@@ -24,7 +24,7 @@ class Watcher {
   readonly folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-history-"));
   private readonly store = storeInRam();
   private nowMs = 1_000 * MINUTE_MS;
-  private stories = new Stories(this.store);
+  private stories = new Journals(this.store);
   history = new HistoryFolder(this.folder, this.store);
 
   constructor() {
@@ -37,7 +37,7 @@ class Watcher {
     const report = reportOn(view);
     for (const endMs = this.nowMs + minutes * MINUTE_MS; this.nowMs < endMs; this.nowMs += 5_000) {
       this.stories.follow("fra", [], report, this.nowMs);
-      this.stories.keep(["fra"], () => true, this.nowMs);
+      this.stories.save(["fra"], () => true, this.nowMs);
       this.history.add([], this.nowMs);
     }
   }
@@ -58,7 +58,7 @@ class Watcher {
   stayDown(minutes: number): void {
     this.stories.flush();
     this.nowMs += minutes * MINUTE_MS;
-    this.stories = new Stories(this.store);
+    this.stories = new Journals(this.store);
     this.history = new HistoryFolder(this.folder, this.store);
   }
 

@@ -19,10 +19,10 @@ import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
 import { toStoredJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import {
   clustersFolder,
-  keptCluster,
+  findStoredCluster,
   type ClusterIndex,
 } from "../../../../../engine/service/state/folderIndex.ts";
-import { startStory } from "../../../../../engine/incidents/journal.ts";
+import { startJournal } from "../../../../../engine/incidents/journal.ts";
 import { FolderStore } from "../../../../../engine/io/files/stateFolder.ts";
 import type { StoredParts } from "../../../../../engine/observe/monitor/store.ts";
 import { PRIVATE_MODE } from "../../../../support/system.ts";
@@ -188,7 +188,7 @@ function withLeft(): string {
 /** Leaves the folder of a watcher that has seen srv-1 merge with `stranger`. */
 function watcherRemembers(name: string, stranger: string): void {
   vi.stubEnv("XDG_STATE_HOME", root);
-  const { folder: kept } = keptCluster(clustersFolder(undefined), name, []);
+  const { folder: kept } = findStoredCluster(clustersFolder(undefined), name, []);
   const store = new FolderStore<StoredParts & { index: ClusterIndex }>(kept, {
     mayWrite: () => true,
     warn: (text) => assert.fail(text),
@@ -198,7 +198,7 @@ function watcherRemembers(name: string, stranger: string): void {
     { name: "theirs", members: [stranger] },
   ] as const;
   const merges = [{ plane: "lan", datacenters: ["dc1"], sides, sinceMs: Date.now(), untilMs: 0 }] as const;
-  const story = startStory(name);
+  const story = startJournal(name);
   store.write("index", { name, ways: [], readAtMs: Date.now() });
   store.write("stories", { [name]: { ...story, tracking: { ...story.tracking, merges } } });
   store.flush();

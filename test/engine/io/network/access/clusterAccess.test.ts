@@ -26,7 +26,7 @@ it("gives the token only to the URL, and makes no plain call to servers that hav
 });
 
 it("keeps the variable's API in reserve for a gossip address", async () => {
-  expect((await accessOf([GOSSIP])).spareApis).toMatchObject([{ product: "consul" }]);
+  expect((await accessOf([GOSSIP])).raftApis).toMatchObject([{ product: "consul" }]);
 });
 
 it.each<[string, Partial<PoolAccess>]>([
@@ -35,5 +35,5 @@ it.each<[string, Partial<PoolAccess>]>([
   ["for an assistant, which may ask only what was named", { mcpPools: [] }],
   ["beside a URL", { http: URL }],
 ])("doesn't use the variable's API %s", async (_, options) => {
-  expect((await accessOf([GOSSIP], options)).spareApis).toEqual([]);
+  expect((await accessOf([GOSSIP], options)).raftApis).toEqual([]);
 });
