@@ -2,6 +2,7 @@
   /** The filter that Members and Timeline share, with suggestions: Arrow Down goes to them, Enter takes one. */
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { suggestions } from "../filter/suggest.ts";
+  import { fieldLabel } from "../controls/toolkit.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -57,12 +58,11 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions (keys of the field and its suggestions) -->
 <div class="filter-box" role="search" bind:this={box} {onkeydown} {onfocusout}>
-  <!-- svelte-ignore a11y_role_supports_aria_props (the input inside takes the label) -->
   <vscode-text-field
     class="filter"
     role="presentation"
     placeholder={t`Filter: state:failed rtt>50ms`}
-    aria-label={t`Filter members (press / to come here)`}
+    {@attach fieldLabel(t`Filter members (press / to come here)`)}
     value={filter.text}
     {oninput}
     onfocusin={() => (isOpen = true)}

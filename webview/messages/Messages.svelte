@@ -6,6 +6,7 @@
   import Button from "../controls/Button.svelte";
   import Choices from "../controls/Choices.svelte";
   import HowToRead from "../controls/HowToRead.svelte";
+  import { fieldLabel } from "../controls/toolkit.ts";
   import { t } from "../l10n.ts";
   import { shownIds } from "../members/order.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -86,11 +87,10 @@
   {:else}
     <div class="message-tools">
       <Choices label={t`Kinds of messages`} choices={GROUPS} bind:chosen={group} />
-      <!-- svelte-ignore a11y_role_supports_aria_props (the input inside takes the label) -->
       <vscode-text-field
         role="presentation"
         placeholder={t`Text, such as suspect`}
-        aria-label={t`Only messages with this text`}
+        {@attach fieldLabel(t`Only messages with this text`)}
         value={text}
         {oninput}
       ></vscode-text-field>
