@@ -67,7 +67,6 @@ export { parseFilter } from "./view/members/filter.ts";
 export { commandBlocks, NO_REMEDIATION } from "./view/separation/runbookPage.ts";
 export { copyNotice, isIsolationNext, offersRules } from "./view/separation/safeRemedies.ts";
 export { edgeOfFinding } from "./view/separation/mergeSides.ts";
-export type { AgentMetricsAnswer } from "./view/pool/vitals.ts";
 export type { PoolEvent } from "./view/pool/event.ts";
 export { foreignDatacenters, isForeign, troubleOf } from "./view/members/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/text/nameOrder.ts";

@@ -3,7 +3,7 @@
  * validates requests (`channel.ts`), because a webview's messages are untrusted.
  */
 import * as v from "valibot";
-import type { AgentMetricsAnswer, RoundTripSample, VitalsSample } from "../engine/view/pool/vitals.ts";
+import type { RoundTripSample } from "../engine/view/pool/roundTrips.ts";
 import type { CheckResult } from "../engine/view/requests/checkResult.ts";
 import type { ClusterStatus } from "../engine/view/testCluster/testCluster.ts";
 import { ALLOW_FORMATS, type LeaveSheet, type PortsSheet } from "../engine/view/separation/commandSheet.ts";
@@ -141,8 +141,8 @@ export interface Guide {
 interface WithSnapshot {
   /** The events since the pool was attached. */
   readonly log: EventLog;
-  /** Counts of gossip messages, one sample every few seconds. */
-  readonly vitals: readonly VitalsSample[];
+  /** Round-trip times, one sample every few seconds. */
+  readonly roundTrips: readonly RoundTripSample[];
   /** The past moment of a live pool that was asked for, ms since 1970. Absent if the view is live. */
   readonly pastMs?: number;
   /** The pool has a new reader, which numbers the members in its own way. */
@@ -241,8 +241,6 @@ export function requestSchemas() {
     openRecovery: v.strictObject({ pool: shortText, datacenter: shortText }),
     copy: v.strictObject({ text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)) }),
     showLog: nothing,
-    /** Reads an agent's own metrics. The page asks only while it shows them. */
-    agentMetrics: nothing,
     /** The cluster's last seven days. Null where they aren't kept. */
     history: nothing,
     /** Queries every member for its gossip keys, so it is sent only after a click. */
@@ -406,7 +404,6 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
 
 /** The other requests have no result: the answer only says that it was done. */
 interface Results {
-  agentMetrics: AgentMetricsAnswer;
   history: ClusterHistory | null;
   keyring: KeyringAnswer;
   wireMessages: WireAnswer;

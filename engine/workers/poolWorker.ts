@@ -53,10 +53,6 @@ const questions: PoolQuestions = {
     const reason = pool === undefined ? t`the pool isn't observed` : t`an API pings no members`;
     return (await pool?.probe?.(probe)) ?? { kind: "notAsked", reason };
   },
-  async agentMetrics() {
-    const reason = t`Lanekeeper doesn't read an agent's API for this pool.`;
-    return (await pool?.agentMetrics?.()) ?? { kind: "unknown", reason };
-  },
   keyring: async () => (await pool?.keyring?.()) ?? NO_KEYRING,
   wireMessages(request) {
     const reason = t`No packets of this pool pass through here.`;

@@ -3,13 +3,7 @@
  * requests.
  */
 import * as vscode from "vscode";
-import type {
-  AgentMetricsAnswer,
-  PoolProblem,
-  PoolStatus,
-  PoolView,
-  RecordingCommand,
-} from "../../engine/index.ts";
+import type { PoolProblem, PoolStatus, PoolView, RecordingCommand } from "../../engine/index.ts";
 import { tabTitle } from "../../engine/incidents/poolStatus.ts";
 import type { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import { answerRequest, checksumOf, encodePush, isReceipt } from "../../webview/channel.ts";
@@ -27,7 +21,7 @@ import {
 } from "../../webview/protocol.ts";
 import { StatusFeed } from "../../webview/feeds/statusFeed.ts";
 import { seedText } from "../pools/pool.ts";
-import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
+import type { PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
 import type { Services } from "../services.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
@@ -306,25 +300,19 @@ export class DashboardPanel {
       return whyNoView(session);
     }
 
-    const { events, vitals } = session.mirror;
+    const { events, roundTrips } = session.mirror;
     const log = events.log();
     const past = this.pastMs === undefined ? {} : { pastMs: Math.max(view.atMs, this.pastMs) };
     const hasNewIds = session !== (this.sentSession ?? session);
     this.sentSession = session;
     this.feed = new PoolFeed(view, log);
-    return { kind: "snapshot", view, log, vitals, hasNewIds, ...past };
+    return { kind: "snapshot", view, log, roundTrips, hasNewIds, ...past };
   }
 
   /** The latest view, or the one at the past moment that the page shows. */
   private viewOf(session: PoolSession | undefined): PoolView | undefined {
     if (session === undefined || this.pastMs === undefined) return session?.view;
     return this.services.histories.viewAt(session, this.pastMs) ?? session.view;
-  }
-
-  async agentMetrics(): Promise<AgentMetricsAnswer> {
-    if (this.recording !== undefined)
-      return { kind: "unknown", reason: t`Not available in a recording, because no agent is asked.` };
-    return this.apiSession?.agentMetrics() ?? NOT_OBSERVED;
   }
 
   get apiSession(): PoolSession | undefined {

@@ -1,6 +1,6 @@
 /** Handles the requests of the dashboard's page, one function per request. */
 import * as vscode from "vscode";
-import { type AgentMetricsAnswer, type RecordingCommand } from "../../engine/index.ts";
+import type { RecordingCommand } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Handlers, MemberCommand, PoolCommand, RequestName } from "../../webview/protocol.ts";
 import {
@@ -29,7 +29,6 @@ export interface PanelPort {
   /** The API session that supplements this pool, or else `session`. */
   readonly apiSession: PoolSession | undefined;
   sendFirstSnapshot(): void;
-  agentMetrics(): Promise<AgentMetricsAnswer>;
   moveTo(atMs: number): void;
   goLive(): void;
   closeResult(): void;
@@ -92,7 +91,6 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     showLog: () => Promise.resolve(log.show()),
     closeResult: () => Promise.resolve(panel.closeResult()),
     noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),
-    agentMetrics: () => panel.agentMetrics(),
     history: () => Promise.resolve(null),
     keyring: async () => panel.apiSession?.keyring() ?? NOT_OBSERVED,
     wireMessages: async (request) => panel.session?.wireMessages(request) ?? NOT_OBSERVED,
@@ -123,7 +121,6 @@ const READ_ONLY: ReadonlySet<string> = new Set<RequestName>([
   "copy",
   "noteSelected",
   "showLog",
-  "agentMetrics",
   "history",
   "moveTo",
   "goLive",

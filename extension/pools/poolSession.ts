@@ -6,7 +6,6 @@ import {
   MeteredPool,
   unreachable,
   withoutMeant,
-  type AgentMetricsAnswer,
   type AttachRequest,
   type JoinPlan,
   type KeyringAnswer,
@@ -197,11 +196,6 @@ export class PoolSession implements Session {
 
   async probe(probe: MemberProbe): Promise<ProbeAnswer> {
     return (await this.questions?.probe?.(probe)) ?? NOT_ASKED;
-  }
-
-  async agentMetrics(): Promise<AgentMetricsAnswer> {
-    if (this.view?.info.attach !== "api") return NO_API;
-    return (await this.questions?.agentMetrics?.()) ?? NOT_OBSERVED;
   }
 
   async keyring(): Promise<KeyringAnswer> {

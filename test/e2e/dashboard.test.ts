@@ -202,25 +202,19 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
     await dashboard.getByText("Show as Picture").click();
   });
 
-  it("shows how gossip did meanwhile: messages by kind, round trips and health, with a table of each", async () => {
+  it("shows how gossip did meanwhile: states, failures and round trips, with a table of each", async () => {
     await dashboard.getByTitle("Advanced").click();
     await dashboard.getByRole("button", { name: "Health Charts" }).click();
     await dashboard.getByRole("img", { name: /^Members by state, members: alive 3, at most 3;/ }).waitFor();
     await dashboard.getByRole("img", { name: /^Round trips, ms, .*: median \d/ }).waitFor();
     expect(await dashboard.locator(".chart").count()).toBe(3);
-    await dashboard.getByText("Protocol counters").click();
-    const messages = dashboard.getByRole("img", {
-      name: /^Gossip messages received, by type, messages per second: suspect/,
-    });
-    await messages.waitFor();
-    await dashboard.getByRole("img", { name: /^Lifeguard health score, .*: worst \d/ }).waitFor();
     await dashboard.getByRole("img", { name: /^Suspicions and failures.* failed 0, at most 1;/ }).waitFor();
     expect(workbench.violations).toEqual([]);
     await workbench.screenshot("health");
     await fresh();
     expect(await seriousFindings(dashboard), "health").toEqual([]);
     await dashboard.getByText("Show as Table").click();
-    await dashboard.getByRole("columnheader", { name: "pings sent", exact: true }).waitFor();
+    await dashboard.getByRole("columnheader", { name: "slowest", exact: true }).waitFor();
     expect(await seriousFindings(dashboard), "health as table").toEqual([]);
     await workbench.screenshot("health-table");
     await dashboard.getByText("Show as Picture").click();

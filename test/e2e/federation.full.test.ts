@@ -218,7 +218,6 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       "north",
       "west: no answer",
       "west, servers only",
-      "Protocol counters",
     ]);
     await workbench.screenshot("federation-charts");
     await page.getByRole("tab", { name: "Overview" }).click();

@@ -67,7 +67,6 @@ async function open(
   const handlers = {
     ...sheetHandlers({ whole: wholeOf(view), report: reportOn(view) }, {}),
     history: () => Promise.resolve(null),
-    agentMetrics: () => Promise.resolve({ kind: "unknown", reason: "No agent's API is read." } as const),
     wireMessages: () =>
       Promise.resolve({ kind: "unknown", reason: "No packets pass through here." } as const),
     snapshot: done,
@@ -136,7 +135,7 @@ const pools = [
   statusOf("stage", "stage LAN", small),
 ];
 const snapshot = (view: typeof merged): Push => ({
-  ...{ kind: "snapshot", view, log: { ...NO_EVENTS, fromMs: now }, vitals: [] },
+  ...{ kind: "snapshot", view, log: { ...NO_EVENTS, fromMs: now }, roundTrips: [] },
 });
 
 describe.skipIf(isSkipped)("pages for whoever is on call", () => {

@@ -75,17 +75,6 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
     });
   });
 
-  it("reads the agent's own gossip metrics, and asks again only after the agent has renewed them", async () => {
-    const pool = await attached(`http://${LOOPBACK}.2.1:8500`);
-    const metrics = await eventually("the agent to have counted a round of gossip", async () => {
-      const answer = await pool.agentMetrics?.();
-      const told = answer?.kind === "known" ? answer.metrics : undefined;
-      return told?.rows.some(({ name }) => name === "memberlist.gossip") === true ? told : undefined;
-    });
-    expect(metrics.agent).toBe(`http://${LOOPBACK}.2.1:8500`);
-    expect(await pool.agentMetrics?.()).toEqual({ kind: "known", metrics });
-  });
-
   it("sees a killed client fail", async () => {
     const pool = await attached(`http://${LOOPBACK}.2.1:8500`);
     client.signal("SIGKILL");

@@ -9,7 +9,7 @@ import { Guest, type GuestCommand, type GuestEvent } from "../../engine/observe/
 import { handleGuestEvent } from "../../engine/observe/client/guest/guestEvents.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfCommand, SerfEvent } from "../../engine/protocol/serf/events.ts";
-import { MESSAGE_TYPE } from "../../engine/protocol/wire/messages.ts";
+import { openPacket } from "../../engine/protocol/wire/packet.ts";
 import { SerfWorld } from "../../engine/simulate/world/serfWorld.ts";
 import type { World } from "../../engine/simulate/world/world.ts";
 import type { PoolEvent } from "../../engine/view/pool/event.ts";
@@ -64,12 +64,14 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
   }
 
   get datagramsSent(): number {
-    const { sent } = this.transport.tally;
-    return (sent[MESSAGE_TYPE.ping] ?? 0) + this.indirectPingsSent;
+    return this.machine.datagrams.length;
   }
 
   get indirectPingsSent(): number {
-    return this.transport.tally.sent[MESSAGE_TYPE.indirectPing] ?? 0;
+    return this.machine.datagrams.filter((bytes) => {
+      const opened = openPacket(bytes, { label: "" });
+      return opened.ok && opened.value.messages.some(({ kind }) => kind === "indirectPing");
+    }).length;
   }
 
   /** Lets the pool run on until a mix is shown with that certainty; ms since `fromMs`, Infinity after a minute. */
@@ -100,6 +102,7 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
 /** Lets a guest live in a world of Serf nodes, whose commands and events mean nothing to it. */
 class Apart<Command, Event> implements Machine<Command, Event> {
   streamBytes = 0;
+  readonly datagrams: Uint8Array[] = [];
   /** They reach the guest after its present step, as with sockets. */
   readonly commands: GuestCommand[] = [];
 
@@ -116,7 +119,10 @@ class Apart<Command, Event> implements Machine<Command, Event> {
     if (input.kind === "command") return;
     if (input.kind === "streamData") this.streamBytes += input.bytes.length;
     const own: Outbox<GuestEvent> = {
-      send: (to, bytes) => out.send(to, bytes),
+      send: (to, bytes) => {
+        this.datagrams.push(bytes);
+        out.send(to, bytes);
+      },
       dial: (to) => out.dial(to),
       write: (stream, bytes) => out.write(stream, bytes),
       close: (stream) => out.close(stream),

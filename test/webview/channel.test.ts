@@ -82,7 +82,7 @@ it("ties each answer on the page to its question", async () => {
     expect.unreachable,
   );
   const answer = { kind: "unknown", reason: "no API" };
-  const first = channel.ask("agentMetrics", {});
+  const first = channel.ask("keyring", {});
   const second = channel.ask("showLog", {});
   deliver(channel, { kind: "error", id: posted[1]?.id, message: "no" });
   deliver(channel, { kind: "reply", id: posted[0]?.id, result: answer });
@@ -101,7 +101,7 @@ it("carries a view with its coordinates over a channel that knows no maps", () =
   );
   deliver(channel, {
     kind: "push",
-    push: encodePush({ kind: "snapshot", view, log: NO_EVENTS, vitals: [] }),
+    push: encodePush({ kind: "snapshot", view, log: NO_EVENTS, roundTrips: [] }),
   });
   const [push] = pushes;
   expect(push?.kind === "snapshot" && decodeView(push.view)).toEqual(view);
@@ -109,7 +109,7 @@ it("carries a view with its coordinates over a channel that knows no maps", () =
 
 it("cuts columns with spare capacity to the rows in use", () => {
   const view = { ...samplePool(10), count: 4 };
-  const push = encodePush({ kind: "snapshot", view, log: NO_EVENTS, vitals: [] });
+  const push = encodePush({ kind: "snapshot", view, log: NO_EVENTS, roundTrips: [] });
   expect(
     push.kind === "snapshot" && [push.view.columns.name.length, push.view.columns.versions.length],
   ).toEqual([4, 24]);

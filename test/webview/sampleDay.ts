@@ -1,9 +1,9 @@
-/** Events and message counts from the last ten minutes of a made-up pool, which a page gets together with the view. */
+/** Events and round trips from the last ten minutes of a made-up pool, which a page gets together with the view. */
 import { SeededRandom } from "../../engine/base/random.ts";
 import type { Message } from "../../engine/base/message.ts";
 import type { EventLog, PoolEvent, StateBefore } from "../../engine/view/pool/event.ts";
 import { memberRow, type PoolView } from "../../engine/view/pool/poolView.ts";
-import { MESSAGE_KINDS, RTT_BUCKETS, SAMPLE_MS, type VitalsSample } from "../../engine/view/pool/vitals.ts";
+import { addSample, SAMPLE_MS, type RoundTripSample } from "../../engine/view/pool/roundTrips.ts";
 import type { Push } from "../../webview/protocol.ts";
 
 const SPAN_MS = 600_000;
@@ -12,14 +12,7 @@ const TROUBLED_MAX = 24;
 
 /** The first push that a page of this pool gets. */
 export function samplePush(view: PoolView): Extract<Push, { kind: "snapshot" }> {
-  const vitals = sampleVitals(view);
-  const last = vitals.at(-1);
-  return {
-    kind: "snapshot",
-    view: last === undefined ? view : { ...view, vitals: last },
-    log: sampleLog(view),
-    vitals,
-  };
+  return { kind: "snapshot", view, log: sampleLog(view), roundTrips: sampleRoundTrips(view) };
 }
 
 /** Some members are suspected and refute, some flap; those that are failed in `view` fail; then the mix is found. */
@@ -58,32 +51,9 @@ export function sampleLog(view: PoolView): EventLog {
   return { fromMs, dropped: 0, events: events.sort((a, b) => a.atMs - b.atMs), before: [...before] };
 }
 
-/** Counts that only grow, as a guest or a member keeps them. */
-export function sampleVitals(view: PoolView): VitalsSample[] {
-  const random = new SeededRandom(5);
-  const isMember = view.info.attach === "member" || view.info.attach === "cluster";
-  const received = MESSAGE_KINDS.map(() => 0);
-  const sent = MESSAGE_KINDS.map(() => 0);
-  const rtts = new Array<number>(RTT_BUCKETS).fill(0);
-  const bytes = { in: 0, out: 0 };
-  return Array.from({ length: SPAN_MS / SAMPLE_MS + 1 }, (_, i) => {
-    MESSAGE_KINDS.forEach((_kind, kind) => {
-      received[kind] = (received[kind] ?? 0) + random.below(3 + 3 * kind);
-      sent[kind] = (sent[kind] ?? 0) + (kind === 0 ? 5 : 0);
-    });
-    for (let ping = 0; ping < 5; ping += 1) {
-      const bucket = 12 + random.below(i % 40 === 7 ? 24 : 8);
-      rtts[bucket] = (rtts[bucket] ?? 0) + 1;
-    }
-    bytes.in += 4_000 + random.below(9_000);
-    bytes.out += 300 + random.below(100);
-    return {
-      atMs: view.atMs - SPAN_MS + i * SAMPLE_MS,
-      received: [...received],
-      sent: [...sent],
-      rtts: [...rtts],
-      bytes: { ...bytes },
-      ...(isMember ? { health: { members: 5, worst: i % 40 < 6 ? 4 : 1, sum: i % 40 < 6 ? 6 : 1 } } : {}),
-    };
-  });
+function sampleRoundTrips(view: PoolView): readonly RoundTripSample[] {
+  let samples: readonly RoundTripSample[] = [];
+  for (let ms = 0; ms <= SPAN_MS; ms += SAMPLE_MS)
+    samples = addSample(samples, { ...view, atMs: view.atMs - SPAN_MS + ms, answeredPings: 1 + ms });
+  return samples;
 }

@@ -2,13 +2,13 @@
 import { NO_EVENTS } from "../../engine/view/pool/event.ts";
 import type { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import type { PoolView } from "../../engine/view/pool/poolView.ts";
-import type { RoundTripSample } from "../../engine/view/pool/vitals.ts";
+import type { RoundTripSample } from "../../engine/view/pool/roundTrips.ts";
 import { itemsAfter } from "./changes.ts";
 import { encodeView } from "../channel.ts";
 import { PoolFeed } from "./poolFeed.ts";
 import type { Push, RelatedPool } from "../protocol.ts";
 
-type Past = Pick<PoolMirror, "events" | "vitals">;
+type Past = Pick<PoolMirror, "events" | "roundTrips">;
 
 interface Sent {
   readonly feed: PoolFeed;
@@ -49,21 +49,17 @@ export class FederationFeed {
   private newsOf(view: PoolView, past: Past | undefined, atMs: number): RelatedPool {
     const { id } = view.info;
     const log = past?.events.log() ?? NO_EVENTS;
-    const samples = past?.vitals ?? [];
+    const samples = past?.roundTrips ?? [];
 
     const last = this.sent.get(id);
     const changes = last?.feed.next(log, view);
     const newSamples = last && itemsAfter(last.samples, samples);
     if (last !== undefined && changes !== undefined && newSamples !== undefined) {
       this.sent.set(id, { feed: last.feed, view, samples, atMs });
-      return { id, changes, samples: roundTripsOf(newSamples) };
+      return { id, changes, samples: newSamples };
     }
 
     this.sent.set(id, { feed: new PoolFeed(view, log), view, samples, atMs });
-    return { id, view: encodeView(view), log, samples: roundTripsOf(samples) };
+    return { id, view: encodeView(view), log, samples };
   }
-}
-
-function roundTripsOf(samples: readonly RoundTripSample[]): RoundTripSample[] {
-  return samples.map(({ atMs, roundTrips }) => ({ atMs, roundTrips }));
 }

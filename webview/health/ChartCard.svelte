@@ -49,23 +49,12 @@
           {line.label} <span class="quiet">{valueText(line.values.at(-1))}</span>
         </li>
       {/each}
-      {#if chart.threshold !== undefined}
-        <li title={t`Origin: ${chart.threshold.origin}`}>
-          <svg width="24" height="8" viewBox="0 0 24 8">
-            <line class="threshold" x1="0" y1="4" x2="24" y2="4" />
-          </svg>
-          {chart.threshold.text}
-        </li>
-      {/if}
     </ul>
     {#key labels}<ChartCanvas {chart} sentence={chartSentence(chart)} />{/key}
   {/if}
   <HowToRead>
     {chart.meaning}
-    {#if chart.threshold !== undefined}
-      {const { text, origin } = $derived(chart.threshold)} {t`The horizontal line marks ${text} (${origin}).`}
-    {/if}
-    {#if chart.source !== ""}{t`Source: ${chart.source}.`}{/if}
+    {t`Source: ${chart.source}.`}
     {#if chart.metrics !== undefined}{t`In an agent's metrics: ${chart.metrics}.`}{/if}
   </HowToRead>
 </section>

@@ -2,11 +2,7 @@
   /** Charts under a title that folds them. Folded charts are neither computed nor drawn. */
   import { untrack, type Snippet } from "svelte";
 
-  let {
-    title,
-    startsOpen = false,
-    children,
-  }: { title: string; startsOpen?: boolean; children: Snippet } = $props();
+  let { title, startsOpen, children }: { title: string; startsOpen: boolean; children: Snippet } = $props();
 
   let isOpen = $state(untrack(() => startsOpen));
 </script>

@@ -1,15 +1,15 @@
 /** Lines over time, drawn by Chart.js. Each has its own dashes, so that readers need not tell colours apart. */
-import { Chart, LinearScale, LineController, LineElement, LogarithmicScale, PointElement } from "chart.js";
+import { Chart, LinearScale, LineController, LineElement, PointElement } from "chart.js";
 import { durationText } from "../../engine/view/text/formatting.ts";
 import { readTheme } from "../controls/canvas.ts";
 import { t } from "../l10n.ts";
 import { stateColourName } from "../words.ts";
 import { valueText, type HealthChart, type Series } from "./series.ts";
 
-Chart.register(LineController, LineElement, PointElement, LinearScale, LogarithmicScale);
+Chart.register(LineController, LineElement, PointElement, LinearScale);
 
 /** The dashes of the lines, in their order. */
-export const DASHES: readonly (readonly number[])[] = [[], [6, 3], [2, 2], [8, 3, 2, 3], [12, 4], [1, 4]];
+export const DASHES: readonly (readonly number[])[] = [[], [6, 3], [2, 2], [8, 3, 2, 3]];
 /** For lines that are about no state: nothing green, amber or red. */
 const COLOURS = ["foreground", "charts-blue", "charts-purple"];
 
@@ -29,14 +29,11 @@ export function drawChart(canvas: HTMLCanvasElement, first: HealthChart): DrawnC
   const chart = new Chart(canvas, {
     type: "line",
     data: {
-      datasets: [
-        ...first.series.map(({ label }, index) => ({
-          label,
-          data: [],
-          borderDash: [...(DASHES[index] ?? [])],
-        })),
-        ...(first.threshold === undefined ? [] : [{ data: [], borderWidth: 1 }]),
-      ],
+      datasets: first.series.map(({ label }, index) => ({
+        label,
+        data: [],
+        borderDash: [...(DASHES[index] ?? [])],
+      })),
     },
     options: {
       animation: false,
@@ -48,7 +45,16 @@ export function drawChart(canvas: HTMLCanvasElement, first: HealthChart): DrawnC
       elements: { point: { radius: 0 }, line: { borderWidth: 2 } },
       scales: {
         x: { type: "linear", max: 0, ticks: { callback: (value) => tickText(Number(value)) } },
-        y: first.isLog === true ? { type: "logarithmic", ticks } : linearScale(first),
+        y: {
+          type: "linear",
+          beginAtZero: true,
+          suggestedMax: 1,
+          ticks: {
+            maxTicksLimit: 5,
+            callback: (value) => valueText(Number(value)),
+            ...(first.isCount === true && { precision: 0 }),
+          },
+        },
       },
     },
   });
@@ -61,15 +67,8 @@ export function drawChart(canvas: HTMLCanvasElement, first: HealthChart): DrawnC
   return { show: (next) => show(chart, next), recolour, destroy: () => chart.destroy() };
 }
 
-const ticks = { maxTicksLimit: 5, callback: (value: number | string) => valueText(Number(value)) };
-
-function linearScale({ isCount }: HealthChart): { type: "linear" } & Record<string, unknown> {
-  const whole = isCount === true ? { precision: 0 } : {};
-  return { type: "linear", beginAtZero: true, suggestedMax: 1, ticks: { ...ticks, ...whole } };
-}
-
 /** x is in seconds relative to the last sample, so at most 0. */
-function show(chart: Chart<"line">, { times, series, threshold }: HealthChart): void {
+function show(chart: Chart<"line">, { times, series }: HealthChart): void {
   const lastMs = times.at(-1) ?? 0;
   const firstMs = Math.min(times[0] ?? lastMs, lastMs - 60_000);
   series.forEach(({ values }, index) => {
@@ -80,9 +79,6 @@ function show(chart: Chart<"line">, { times, series, threshold }: HealthChart): 
     const pointRadius = values.map((_, i) => ((values[i - 1] ?? values[i + 1]) === undefined ? 2 : 0));
     Object.assign(dataset, { pointRadius });
   });
-  const line = chart.data.datasets[series.length];
-  if (line !== undefined && threshold !== undefined)
-    line.data = [(firstMs - lastMs) / 1_000, 0].map((x) => ({ x, y: threshold.value }));
   showAges(chart, (lastMs - firstMs) / 1_000);
   chart.update();
 }
@@ -96,9 +92,8 @@ function colour(chart: Chart<"line">, { series }: HealthChart): void {
     Object.assign(axis?.ticks ?? {}, { color: quiet });
     Object.assign(axis ?? {}, { grid: { color: grid }, border: { color: grid } });
   }
-  chart.data.datasets.forEach((dataset, index) => {
-    const line = series[index];
-    dataset.borderColor = line === undefined ? quiet : read(lineColourName(line, index));
+  series.forEach((line, index) => {
+    Object.assign(chart.data.datasets[index] ?? {}, { borderColor: read(lineColourName(line, index)) });
   });
 }
 

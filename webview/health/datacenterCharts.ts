@@ -2,7 +2,7 @@
 import { compareNames } from "../../engine/view/text/nameOrder.ts";
 import { ownDatacenter, shownDatacenter } from "../../engine/view/members/datacenters.ts";
 import type { EventLog, PoolEvent } from "../../engine/view/pool/event.ts";
-import type { RoundTripSample } from "../../engine/view/pool/vitals.ts";
+import type { RoundTripSample } from "../../engine/view/pool/roundTrips.ts";
 import {
   isReadFromMemory,
   memberName,
@@ -181,8 +181,9 @@ function eventsChart(datacenter: ChartedDatacenter, times: readonly number[]): H
 function roundTripChart(datacenter: ChartedDatacenter, fromMs: number, toMs: number): HealthChart {
   const { view, name, isStale } = datacenter;
   const samples = datacenter.samples.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
-  if (isStale && samples.at(-1)?.atMs !== toMs) samples.push({ atMs: toMs });
-  const measured = samples.map(({ roundTrips }) => roundTrips?.find((each) => each.datacenter === name));
+  if (isStale && samples.at(-1)?.atMs !== toMs)
+    samples.push({ atMs: toMs, answeredPings: 0, datacenters: [] });
+  const measured = samples.map(({ datacenters }) => datacenters.find((each) => each.datacenter === name));
 
   return {
     id: "roundTrips",

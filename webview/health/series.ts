@@ -5,7 +5,7 @@ import { t } from "../l10n.ts";
 
 export interface Series {
   readonly label: string;
-  /** Set if the series counts members entering this state, or messages about it. Determines the line's colour. */
+  /** Set if the series counts members entering this state. Determines the line's colour. */
   readonly state?: MemberState;
   /** One value per moment; undefined where it is not known. */
   readonly values: readonly (number | undefined)[];
@@ -14,32 +14,21 @@ export interface Series {
 export interface HealthChart {
   readonly id: string;
   readonly title: string;
-  /** The unit of the values, such as "messages a second". */
+  /** The unit of the values, such as "members". */
   readonly unit: string;
   /** What it means for the pool when a line rises or falls. */
   readonly meaning: string;
   /** The names of the same values in the agents' own metrics. */
   readonly metrics?: string;
-  /** Who counted, in words; "" if nobody did. */
+  /** Who counted, in words. */
   readonly source: string;
   /** ms since 1970, oldest first. */
   readonly times: readonly number[];
   readonly series: readonly Series[];
-  readonly isLog?: boolean;
   /** Whether the values are whole numbers. */
   readonly isCount?: boolean;
-  /** A horizontal line beyond which gossip behaves differently. */
-  readonly threshold?: Threshold;
   /** Why there is nothing to draw; "" when there is. */
   readonly unknown: string;
-}
-
-export interface Threshold {
-  readonly value: number;
-  /** What is different beyond it. */
-  readonly text: string;
-  /** Where the value comes from. */
-  readonly origin: string;
 }
 
 /** Time spans to choose from, ms; the last one is all that is kept. */

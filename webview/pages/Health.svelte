@@ -2,10 +2,8 @@
   /** The Health page: how did each datacenter do over time? */
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
-  import AgentMetrics from "../health/AgentMetrics.svelte";
   import ChartCard from "../health/ChartCard.svelte";
   import ChartGroup from "../health/ChartGroup.svelte";
-  import { counterCharts } from "../health/counterCharts.ts";
   import { datacenterCharts, datacentersIn } from "../health/datacenterCharts.ts";
   import { SPANS_MS } from "../health/series.ts";
   import { t } from "../l10n.ts";
@@ -23,7 +21,7 @@
     datacentersIn(
       (dashboard.whole?.pools ?? []).flatMap((each) => {
         const { id } = each.view.info;
-        if (id === view.info.id) return { ...each, log: pool.log, samples: pool.vitals };
+        if (id === view.info.id) return { ...each, log: pool.log, samples: pool.roundTrips };
         const log = federation.logs[id];
         return log === undefined ? [] : { ...each, log, samples: federation.samples[id] ?? [] };
       }),
@@ -50,7 +48,3 @@
     {#each datacenterCharts(datacenter, spanMs) as chart (chart.id)}<ChartCard {chart} />{/each}
   </ChartGroup>
 {/each}
-<ChartGroup title={t`Protocol counters`}>
-  {#if dashboard.api !== undefined}<AgentMetrics />{/if}
-  {#each counterCharts(view, pool.vitals, spanMs) as chart (chart.id)}<ChartCard {chart} />{/each}
-</ChartGroup>

@@ -2,7 +2,7 @@
 import type { EventLog } from "../../engine/view/pool/event.ts";
 import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import type { PoolView } from "../../engine/view/pool/poolView.ts";
-import { SAMPLES_MAX, type RoundTripSample } from "../../engine/view/pool/vitals.ts";
+import { SAMPLES_MAX, type RoundTripSample } from "../../engine/view/pool/roundTrips.ts";
 import { decodeView } from "../channel.ts";
 import type { PostedPush, RelatedPool } from "../protocol.ts";
 

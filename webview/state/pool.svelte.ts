@@ -3,7 +3,7 @@ import { NO_EVENTS, type EventLog } from "../../engine/view/pool/event.ts";
 import type { Playback } from "../../engine/view/requests/playback.ts";
 import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import type { PoolView } from "../../engine/view/pool/poolView.ts";
-import type { VitalsSample } from "../../engine/view/pool/vitals.ts";
+import type { RoundTripSample } from "../../engine/view/pool/roundTrips.ts";
 import { decodeView } from "../channel.ts";
 import { t } from "../l10n.ts";
 import type { PostedPush } from "../protocol.ts";
@@ -17,8 +17,8 @@ export class PoolState {
   view = $state.raw<PoolView | undefined>();
   /** The events; a new object after each change. */
   log = $state.raw<EventLog>(NO_EVENTS);
-  /** Counts of gossip messages, one sample every few seconds. */
-  vitals = $state.raw<readonly VitalsSample[]>([]);
+  /** Round-trip times, one sample every few seconds. */
+  roundTrips = $state.raw<readonly RoundTripSample[]>([]);
   /** For a recording: the moment that is shown. */
   playback = $state.raw<Playback | undefined>();
   /** For a live pool: the past moment that is shown, ms since 1970; undefined while it is live. */
@@ -46,7 +46,7 @@ export class PoolState {
       const { log, untilMs } = withLater(push.log, this.playback === undefined ? NO_EVENTS : this.log);
       this.knownUntilMs = untilMs;
       this.log = log;
-      this.mirror.resume(decodeView(push.view), log, push.vitals);
+      this.mirror.resume(decodeView(push.view), log, push.roundTrips);
       this.show();
     } else if (push.kind === "delta") {
       if (this.mirror.handle(push) === undefined) return;
@@ -85,7 +85,7 @@ export class PoolState {
   private show(): void {
     this.lack = undefined;
     this.view = this.mirror.view;
-    this.vitals = this.mirror.vitals;
+    this.roundTrips = this.mirror.roundTrips;
     this.lastMs = Math.max(this.lastMs, this.view?.atMs ?? 0);
   }
 }

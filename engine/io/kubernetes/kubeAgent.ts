@@ -84,11 +84,6 @@ export class KubeAgent implements ApiAgent {
     return this.agents.first === undefined ? this.pool.name : podName(this.agents.first);
   }
 
-  get metrics(): ApiAgent["metrics"] {
-    const agent = this.agents.current;
-    return agent?.metrics?.bind(agent);
-  }
-
   get keyring(): ApiAgent["keyring"] {
     const agent = this.agents.current;
     return agent?.keyring?.bind(agent);

@@ -11,16 +11,11 @@ import type { Observer } from "../../observe/client/observer.ts";
 import type { ViewDelta } from "../../view/pool/delta.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { OwnTraffic, PoolView } from "../../view/pool/poolView.ts";
-import type { Vitals } from "../../view/pool/vitals.ts";
-import { now, wallMs } from "../clock.ts";
+import { wallMs as systemMs } from "../clock.ts";
 import { NameWatch, type NameAccess } from "./nameWatch.ts";
-
-/** The minimum time between two updates of the vitals (message counts and round-trip times), ms. */
-const VITALS_MS = 1_000;
 
 /** The reading half of a `PoolSource`, which is the same for every kind of live pool. */
 export abstract class FedPool {
-  private vitalsAt = -Infinity;
   private listener: () => void = () => undefined;
   /** Whether the listener was called and hasn't fetched a snapshot or delta since. */
   private isNotified = false;
@@ -28,13 +23,10 @@ export abstract class FedPool {
 
   constructor(
     protected readonly observer: Observer,
-    private readonly clock = { now, wallMs },
+    private readonly wallMs = systemMs,
   ) {}
 
   protected abstract traffic(): OwnTraffic;
-
-  /** Absent for a pool that counts no messages. */
-  protected vitals?(): Vitals;
 
   /**
    * Starts a `NameWatch`, so that the IP addresses behind the user's host name count as the members to expect. Does
@@ -50,7 +42,7 @@ export abstract class FedPool {
 
     const listRunning = () => findings.members().filter(isPresent);
     this.nameWatch = new NameWatch(access, listRunning, (named) => {
-      findings.handleName(this.clock.wallMs(), named);
+      findings.handleName(this.wallMs(), named);
       this.notify();
     });
     await this.nameWatch.look();
@@ -58,23 +50,15 @@ export abstract class FedPool {
 
   snapshot(): PoolView {
     this.isNotified = false;
-    this.count();
-    return this.observer.viewBuilder.snapshot(this.clock.wallMs());
+    this.observer.viewBuilder.set("traffic", this.traffic());
+    return this.observer.viewBuilder.snapshot(this.wallMs());
   }
 
   takeDelta(): ViewDelta | undefined {
     this.isNotified = false;
     if (!this.observer.viewBuilder.hasChanges) return undefined;
-    this.count();
-    return this.observer.viewBuilder.takeDelta(this.clock.wallMs());
-  }
-
-  /** Copies the traffic counters into the view, and the vitals too if they are due. */
-  private count(): void {
     this.observer.viewBuilder.set("traffic", this.traffic());
-    if (this.vitals === undefined || this.clock.now() - this.vitalsAt < VITALS_MS) return;
-    this.vitalsAt = this.clock.now();
-    this.observer.viewBuilder.set("vitals", this.vitals());
+    return this.observer.viewBuilder.takeDelta(this.wallMs());
   }
 
   takeEvents(): readonly PoolEvent[] {

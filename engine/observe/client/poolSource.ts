@@ -2,12 +2,6 @@
  * The interface that all sources of a view share: live pools and test clusters. The sources that
  * open sockets are in `io/network` and `simulate/testCluster`.
  */
-import {
-  MESSAGE_KINDS,
-  type AgentMetricsAnswer,
-  type MessageKind,
-  type Vitals,
-} from "../../view/pool/vitals.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import type { KeyringAnswer } from "../../view/requests/keyring.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/requests/poolProtocol.ts";
@@ -15,8 +9,6 @@ import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
 import type { ViewDelta } from "../../view/pool/delta.ts";
 import type { WireAnswer, WireRequest } from "../../view/requests/wireMessages.ts";
-import { MESSAGE_TYPE } from "../../protocol/wire/messages.ts";
-import type { MessageTally } from "../../protocol/wire/tally.ts";
 
 /** A watched pool: a snapshot, then deltas. */
 export interface PoolSource {
@@ -33,8 +25,6 @@ export interface PoolSource {
    * probes.
    */
   probe?(probe: MemberProbe): Promise<ProbeAnswer>;
-  /** Reads the asked agent's own gossip counters; absent if no agent is asked. */
-  agentMetrics?(): Promise<AgentMetricsAnswer>;
   /** Asks which gossip keys the members have; absent if no agent is asked. */
   keyring?(): Promise<KeyringAnswer>;
   /** The messages sent and received since the last request; absent if the source sees no packets. */
@@ -49,29 +39,3 @@ export interface PoolSource {
 
 /** Most events that wait for a reader. */
 export const EVENTS_KEPT_MAX = 10_000;
-
-const TYPE_OF: Readonly<Record<MessageKind, number>> = {
-  ping: MESSAGE_TYPE.ping,
-  indirectPing: MESSAGE_TYPE.indirectPing,
-  ack: MESSAGE_TYPE.ackResp,
-  nack: MESSAGE_TYPE.nackResp,
-  suspect: MESSAGE_TYPE.suspect,
-  alive: MESSAGE_TYPE.alive,
-  dead: MESSAGE_TYPE.dead,
-  user: MESSAGE_TYPE.user,
-  pushPull: MESSAGE_TYPE.pushPull,
-};
-
-export function buildVitals(
-  { received, sent }: MessageTally,
-  rtts: readonly number[],
-  { bytes, health }: Pick<Vitals, "bytes" | "health"> = {},
-): Vitals {
-  return {
-    received: MESSAGE_KINDS.map((kind) => received[TYPE_OF[kind]] ?? 0),
-    sent: MESSAGE_KINDS.map((kind) => sent[TYPE_OF[kind]] ?? 0),
-    rtts: rtts.slice(0, 1 + rtts.reduce((last, count, bucket) => (count > 0 ? bucket : last), -1)),
-    ...(bytes === undefined ? {} : { bytes }),
-    ...(health === undefined ? {} : { health }),
-  };
-}

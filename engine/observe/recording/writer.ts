@@ -47,7 +47,7 @@ const NOT_RECORDED = {
   passingLinks: undefined,
   observers: undefined,
   raftAnswers: undefined,
-  vitals: undefined,
+  answeredPings: undefined,
   wanRows: undefined,
 } satisfies Record<Exclude<keyof PoolView, keyof ViewLine | "reporters">, undefined>;
 

@@ -5,7 +5,7 @@
 import { ok, type Result } from "../../base/result.ts";
 import type { WireError } from "../wire/error.ts";
 import { encodeMessage, type EncodableMessage } from "../wire/messageCodec.ts";
-import { MESSAGE_TYPE, type PacketMessage, type StreamMessage } from "../wire/messages.ts";
+import type { PacketMessage, StreamMessage } from "../wire/messages.ts";
 import {
   openPacket,
   sealPacket,
@@ -19,8 +19,6 @@ export type SentMessage = PacketMessage & EncodableMessage;
 
 export interface ReceivedMessage {
   readonly message: PacketMessage;
-  /** Its type byte. */
-  readonly type: number;
   /** For a rumour (alive, suspect, dead), a number that equal rumours share; 0 if the codec gives none. */
   readonly number: number;
 }
@@ -72,7 +70,7 @@ export const WIRE_CODEC: SwimCodec = {
     const opened = openPacket(packet, security);
     if (!opened.ok) return opened;
     const { messages, problems, missingParts } = opened.value;
-    const received = messages.map((message) => ({ message, type: MESSAGE_TYPE[message.kind], number: 0 }));
+    const received = messages.map((message) => ({ message, number: 0 }));
     return ok({ received, problems, missingParts });
   },
   sealStream,
@@ -81,5 +79,5 @@ export const WIRE_CODEC: SwimCodec = {
 
 export function partOf(message: SentMessage, number = 0): EncodedMessage {
   const bytes = encodeMessage(message);
-  return { message, type: MESSAGE_TYPE[message.kind], number, bytes, length: bytes.length };
+  return { message, number, bytes, length: bytes.length };
 }

@@ -10,7 +10,6 @@ import { NEVER, type Instant } from "../../base/time.ts";
 import type { Keyring } from "../wire/encryption.ts";
 import type { Alive, PacketMessage, Ping, PushPullNode, ReplyTo } from "../wire/messages.ts";
 import type { PacketSecurity } from "../wire/packet.ts";
-import { MessageTally } from "../wire/tally.ts";
 import { Acks, Pings } from "./pings.ts";
 import { Announcements } from "./announcements.ts";
 import { Awareness } from "./awareness.ts";
@@ -61,8 +60,6 @@ const STOOD_STILL_MS = 3_000;
 
 export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   readonly name: string;
-  /** Counts of messages received and sent. */
-  readonly tally = new MessageTally();
   /** When to step the node next; a new node wants its first step at once. */
   deadline: Instant = -Infinity;
   private readonly config: SwimConfig;
@@ -72,7 +69,6 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   private readonly uplink: Uplink;
   private readonly codec: SwimCodec;
   private readonly table: MemberTable;
-  private readonly awareness: Awareness;
   private readonly acks = new Acks();
   private readonly membership: Membership;
   private readonly packets: Packets;
@@ -103,18 +99,17 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     const broadcasts = new TransmitLimitedQueue<EncodedMessage>(config.retransmitMult, table);
     const parts = { delegate, broadcasts, awareness, random, codec, joinGossip };
     const membership = new Membership(name, table, config, parts);
-    const packets = new Packets(config, table, broadcasts, delegate, this.security, codec, this.tally);
+    const packets = new Packets(config, table, broadcasts, delegate, this.security, codec);
     const exchange = new StateExchange(name, address.port, config, membership, delegate);
     const server = new Server(name, config.onlyObserves, exchange, delegate, (stream, message, out) =>
       this.streams.write(stream, message, out),
     );
 
     this.table = table;
-    this.awareness = awareness;
     this.membership = membership;
     this.packets = packets;
 
-    this.streams = new Streams(config, this.security, server, this.tally, codec);
+    this.streams = new Streams(config, this.security, server, codec);
     this.pings = new Pings(this.self, config, this.acks, packets);
     this.gossip = new Gossip(name, config, table, packets, random, uplink);
     this.pushPulls = new PushPulls(name, config, table, exchange, this.streams, random, uplink);
@@ -160,11 +155,6 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     }
 
     this.wake(now, out);
-  }
-
-  /** Local health: 0 is healthy. Upstream's GetHealthScore. */
-  get healthScore(): number {
-    return this.awareness.score;
   }
 
   /** Members in the table, including the dead and left that are not yet removed: the n of all formulas. */
@@ -334,8 +324,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     const { hasBacklog } = this.uplink;
     const { duplicates } = this.membership;
     const isIdle = this.handoff.size === 0 && !hasBacklog;
-    for (const { message, type, number } of received) {
-      this.tally.countReceived(type);
+    for (const { message, number } of received) {
       if (!isIdle || duplicates?.has(number) !== true) this.handleMessage(now, from, message, number, out);
     }
 

@@ -10,7 +10,6 @@ import type { Instant } from "../../base/time.ts";
 import { COMPOUND_PARTS_MAX, type PacketSealing, type PacketSecurity } from "../wire/packet.ts";
 import { ENCRYPTION_OVERHEAD_BYTES } from "../wire/encryption.ts";
 import type { Dead, ReceivedAlive, Suspect, User, Versions } from "../wire/messages.ts";
-import type { MessageTally } from "../wire/tally.ts";
 import type { TransmitLimitedQueue } from "./broadcasts.ts";
 import { partOf, type EncodedMessage, type SentMessage, type SwimCodec } from "./codec.ts";
 import type { SwimConfig } from "./config.ts";
@@ -50,7 +49,6 @@ export class Packets {
     private readonly delegate: SwimDelegate,
     private readonly security: PacketSecurity,
     readonly codec: SwimCodec,
-    private readonly tally: MessageTally,
   ) {
     this.labelBytes = security.label === "" ? 0 : 2 + bytesFromText(security.label).length;
     this.plainSealing = sealingOf(config, security, false);
@@ -82,7 +80,6 @@ export class Packets {
 
   /** Sends exactly these messages, in as few packets as compounds allow. */
   sendParts(to: Recipient, parts: readonly EncodedMessage[], out: PacketOutbox): void {
-    for (const part of parts) this.tally.countSent(part.type);
     const sealing = this.understandsCrc(to) ? this.checkedSealing : this.plainSealing;
 
     // Old agents misread a compound with more parts.

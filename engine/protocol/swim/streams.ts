@@ -7,10 +7,9 @@ import type { Address } from "../../base/address.ts";
 import type { Outbox, StreamEnd, StreamId } from "../../base/machine.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
 import type { WireError } from "../wire/error.ts";
-import { MESSAGE_TYPE, type StreamMessage } from "../wire/messages.ts";
+import type { StreamMessage } from "../wire/messages.ts";
 import type { PacketSecurity } from "../wire/packet.ts";
 import { StreamReader } from "../wire/stream.ts";
-import type { MessageTally } from "../wire/tally.ts";
 import type { SwimCodec } from "./codec.ts";
 import type { SwimConfig } from "./config.ts";
 import type { SwimEvent } from "./events.ts";
@@ -63,7 +62,6 @@ export class Streams implements Sleeper {
     private readonly security: PacketSecurity,
     /** Answers on the streams that others open. */
     private readonly server: Conversation,
-    private readonly tally: MessageTally,
     private readonly codec: SwimCodec,
   ) {}
 
@@ -77,7 +75,6 @@ export class Streams implements Sleeper {
   write(stream: OpenStream, message: StreamMessage, out: Out): void {
     const sealing = { ...sealingOf(this.config, this.security, false), dialed: stream.dialed };
     const bytes = this.codec.sealStream(message, sealing);
-    this.tally.countSent(MESSAGE_TYPE[message.kind]);
     out.write(stream.id, bytes);
   }
 
@@ -108,7 +105,6 @@ export class Streams implements Sleeper {
 
     this.remove(entry);
     if (answer.ok) {
-      this.tally.countReceived(MESSAGE_TYPE[answer.value.kind]);
       entry.conversation.handle(now, entry, answer.value, out);
     } else entry.conversation.failed(now, entry, answer.error, out);
     out.close(id);

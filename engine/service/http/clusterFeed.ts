@@ -67,7 +67,7 @@ export class ClusterFeed {
       return [{ kind: "detached", reason: failure }];
     }
 
-    const { events, vitals } = session.mirror;
+    const { events, roundTrips } = session.mirror;
     const log = events.log();
     const isSameReader = pool !== undefined && pool.reader === session.reader;
     const info = isSameReader ? pool.info : shownInfo(session.view);
@@ -76,6 +76,6 @@ export class ClusterFeed {
     if (changes !== undefined) return changes;
 
     this.pool = { reader: session.reader, info, feed: new PoolFeed(view, log) };
-    return [{ kind: "snapshot", view, log, vitals, hasNewIds: pool !== undefined && !isSameReader }];
+    return [{ kind: "snapshot", view, log, roundTrips, hasNewIds: pool !== undefined && !isSameReader }];
   }
 }

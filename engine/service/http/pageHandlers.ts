@@ -34,9 +34,6 @@ export function pageHandlers(
       const read = watch.cluster.state?.historyToShow() ?? ok(null);
       return read.ok ? Promise.resolve(read.value) : refuse(read.error);
     },
-    agentMetrics: () =>
-      readerOf("agentMetrics")?.agentMetrics?.() ??
-      Promise.resolve({ kind: "unknown", reason: t`No agent's API is read for this pool.` }),
     keyring: () => readerOf("keyring")?.keyring?.() ?? Promise.resolve(NO_KEYRING),
     wireMessages: (request) =>
       Promise.resolve(

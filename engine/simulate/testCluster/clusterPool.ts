@@ -10,15 +10,14 @@ import { Observer } from "../../observe/client/observer.ts";
 import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
 import { FedPool } from "../../io/network/poolFeed.ts";
 import { WireTap } from "../../io/network/gossip/wireTap.ts";
-import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
+import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import type { SwimEvent } from "../../protocol/swim/events.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/requests/poolProtocol.ts";
 import { NO_TRAFFIC, type PoolInfo, type OwnTraffic } from "../../view/pool/poolView.ts";
-import type { Vitals } from "../../view/pool/vitals.ts";
 import type { WireAnswer, WireRequest } from "../../view/requests/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
-import { MessageTally, noTraffic, type NodeTraffic } from "../../protocol/wire/tally.ts";
+import { noTraffic, type NodeTraffic } from "../../protocol/wire/traffic.ts";
 import type { FaultNote } from "../../view/pool/event.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
 import { complaintsIn } from "./complaints.ts";
@@ -44,8 +43,7 @@ export class TestClusterPool extends FedPool implements PoolSource {
   private readonly members = new Map<string, RunningNode>();
   private readonly tap: WireTap;
   private isTapped = false;
-  /** The message counts of members that have stopped. */
-  private readonly gone = new MessageTally();
+  /** The traffic of members that have stopped. */
   private readonly goneTraffic = noTraffic();
   private readonly pings: MemberPings;
   private readonly stale = new Set<RunningNode>();
@@ -65,7 +63,7 @@ export class TestClusterPool extends FedPool implements PoolSource {
     private readonly security: PacketSecurity,
     private readonly hidesAccusers: boolean,
   ) {
-    super(new Observer(info), { now: () => runtime.now, wallMs: () => runtime.wallMs });
+    super(new Observer(info), () => runtime.wallMs);
     this.pings = new MemberPings(runtime);
     this.tap = new WireTap({
       security,
@@ -98,7 +96,6 @@ export class TestClusterPool extends FedPool implements PoolSource {
     this.setPaused(member, false);
     this.stale.delete(member);
     if (!this.members.delete(reporterOf(member))) return;
-    this.gone.add(member.node.swim.tally);
     addTraffic(this.goneTraffic, member.traffic);
     this.fellSilent(member, why);
   }
@@ -331,21 +328,6 @@ export class TestClusterPool extends FedPool implements PoolSource {
     this.observer.handleState(this.runtime.wallMs, reporterOf(member), table.rows, table.serf);
     this.observer.partition.followMajority();
     return table.rows.count;
-  }
-
-  /** The message counts of all members, and the health scores of the running ones. */
-  protected override vitals(): Vitals {
-    const tally = new MessageTally();
-    tally.add(this.gone);
-    const health = { members: 0, worst: 0, sum: 0 };
-    for (const { node } of this.members.values()) {
-      tally.add(node.swim.tally);
-      const { healthScore } = node.swim;
-      health.members += 1;
-      health.sum += healthScore;
-      health.worst = Math.max(health.worst, healthScore);
-    }
-    return buildVitals(tally, this.observer.viewBuilder.rtts, { health });
   }
 
   /** The traffic of all members. Unlike a guest, a member has no budget. */

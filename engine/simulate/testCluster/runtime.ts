@@ -9,7 +9,7 @@ import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
 import type { SerfNode, SerfOptions } from "../../protocol/serf/node.ts";
 import type { WireListener } from "../../protocol/wire/tracedMachine.ts";
 import type { Network, NetworkEnd } from "../world/network.ts";
-import type { NodeTraffic } from "../../protocol/wire/tally.ts";
+import type { NodeTraffic } from "../../protocol/wire/traffic.ts";
 
 export interface Runtime {
   readonly now: Instant;

@@ -8,7 +8,7 @@ import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
 import { SerfNode } from "../../protocol/serf/node.ts";
 import { Network, type Delivery, type NetworkEnd } from "../world/network.ts";
 import { Pausable } from "../world/pausable.ts";
-import type { NodeTraffic } from "../../protocol/wire/tally.ts";
+import type { NodeTraffic } from "../../protocol/wire/traffic.ts";
 import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
 import type { NodeOptions, RunningNode, Runtime } from "./runtime.ts";
 

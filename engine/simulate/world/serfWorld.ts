@@ -5,7 +5,7 @@ import type { SerfCommand, SerfEvent } from "../../protocol/serf/events.ts";
 import { SerfNode, type SerfOptions } from "../../protocol/serf/node.ts";
 import { snapshotIn } from "../../protocol/serf/snapshot.ts";
 import { Identities } from "../../protocol/swim/identities.ts";
-import type { NodeTraffic } from "../../protocol/wire/tally.ts";
+import type { NodeTraffic } from "../../protocol/wire/traffic.ts";
 import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
 import type { Network, NetworkEnd } from "./network.ts";
 import { Pausable } from "./pausable.ts";

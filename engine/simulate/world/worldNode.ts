@@ -5,7 +5,7 @@
 import type { Address } from "../../base/address.ts";
 import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
 import type { Instant } from "../../base/time.ts";
-import { noTraffic } from "../../protocol/wire/tally.ts";
+import { noTraffic } from "../../protocol/wire/traffic.ts";
 import type { NetworkEnd } from "./network.ts";
 import type { ScheduledEvent } from "./queue.ts";
 

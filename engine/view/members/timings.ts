@@ -8,7 +8,6 @@ import type { PoolInfo } from "../pool/poolView.ts";
 
 export interface Timings {
   readonly probeIntervalMs: number;
-  readonly profile: "LAN" | "WAN";
   /** After this time without an answer, a probe is repeated through other members, ms. */
   readonly probeTimeoutMs: number;
   /**
@@ -31,7 +30,7 @@ export function timingsOf({ kind, plane }: Pick<PoolInfo, "kind" | "plane">, mem
   const { suspicionMult, probeIntervalMs, probeTimeoutMs } = PROFILES[profile];
   const scale = Math.max(1, Math.log10(Math.max(1, members)));
   const shortest = Math.round(suspicionMult * scale * probeIntervalMs);
-  return { profile, probeIntervalMs, probeTimeoutMs, suspicionMs: { shortest, longest: LONGEST * shortest } };
+  return { probeIntervalMs, probeTimeoutMs, suspicionMs: { shortest, longest: LONGEST * shortest } };
 }
 
 /** Enough time for a member to restart or for an election to finish, ms. */

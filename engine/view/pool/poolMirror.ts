@@ -1,5 +1,5 @@
 /**
- * A local copy of a pool's view (its member table and state), events and traffic counters, kept current by updates from
+ * A local copy of a pool's view (its member table and state), events and round-trip times, kept current by updates from
  * the code that observes the pool. The extension, the dashboard, the dashboard's server and the metrics exporter each
  * have one.
  *
@@ -7,11 +7,10 @@
  * revision 7 and gets delta 9, it drops the delta and asks for a whole view again. Mirrors can be chained: `handle`
  * returns the update to pass on to the next one.
  */
-import { groupBy } from "../../base/collections.ts";
 import { applyDelta, follows, type ViewDelta } from "./delta.ts";
 import { EventRing, type EventLog, type PoolEvent, type StateBefore } from "./event.ts";
-import { idsWith, memberDatacenter, stateCode, type PoolView } from "./poolView.ts";
-import { addVitals, type DatacenterRoundTrips, type Vitals, type VitalsSample } from "./vitals.ts";
+import type { PoolView } from "./poolView.ts";
+import { addSample, type RoundTripSample } from "./roundTrips.ts";
 
 export type PoolUpdate =
   | { readonly kind: "view"; readonly view: PoolView }
@@ -31,8 +30,8 @@ export class PoolMirror {
   view: PoolView | undefined;
   /** The most recent events since the first view. */
   events = new EventRing();
-  /** The most recent samples of the traffic counters, one every few seconds. */
-  vitals: readonly VitalsSample[] = [];
+  /** The most recent samples, one every few seconds. */
+  roundTrips: readonly RoundTripSample[] = [];
   private isViewAsked = false;
   private firstViewMs = Infinity;
   private isContinued = false;
@@ -57,14 +56,14 @@ export class PoolMirror {
       this.firstViewMs = Math.min(this.firstViewMs, update.view.atMs);
       this.isViewAsked = false;
       this.events.begin(update.view.atMs, update.view);
-      this.sample(update.view, update.view.vitals);
+      this.roundTrips = addSample(this.roundTrips, update.view);
       return update;
     }
 
     const { delta } = update;
     if (this.view !== undefined && follows(this.view, delta)) {
       this.view = applyDelta(this.view, delta);
-      this.sample(this.view, delta.vitals);
+      this.roundTrips = addSample(this.roundTrips, this.view);
       return update;
     }
 
@@ -78,35 +77,17 @@ export class PoolMirror {
   }
 
   /** Continues from the state of another mirror. */
-  resume(view: PoolView, log: EventLog, vitals: readonly VitalsSample[]): void {
+  resume(view: PoolView, log: EventLog, roundTrips: readonly RoundTripSample[]): void {
     this.view = view;
     this.isViewAsked = false;
     this.events = new EventRing(log);
-    this.vitals = vitals;
+    this.roundTrips = roundTrips;
   }
 
-  /** Takes over the events and counters of an earlier mirror of the same pool, so that the history survives a reconnect. */
-  continueFrom({ events, vitals }: PoolMirror): void {
+  /** Takes over the events and samples of an earlier mirror of the same pool, so that the history survives a reconnect. */
+  continueFrom({ events, roundTrips }: PoolMirror): void {
     this.events = events;
-    this.vitals = vitals;
+    this.roundTrips = roundTrips;
     this.isContinued = true;
   }
-
-  private sample(view: PoolView, vitals: Vitals | undefined): void {
-    this.vitals = addVitals(this.vitals, view.atMs, vitals, () => roundTripsIn(view));
-  }
-}
-
-function roundTripsIn(view: PoolView): DatacenterRoundTrips[] {
-  const { state, rttMs } = view.columns;
-  const measured = idsWith(view, state, stateCode("alive")).filter((id) => Number.isFinite(rttMs[id]));
-
-  return [...groupBy(measured, (id) => memberDatacenter(view, id))].map(([datacenter, ids]) => {
-    const sorted = Float32Array.from(ids, (id) => rttMs[id] ?? NaN).sort();
-    return {
-      datacenter,
-      medianMs: sorted[Math.floor(ids.length / 2)] ?? NaN,
-      slowestMs: sorted.at(-1) ?? NaN,
-    };
-  });
 }

@@ -25,7 +25,6 @@ import type { RingCopy, UnreadRing } from "./ringCopy.ts";
 import type { LinkCount, RaftAnswer, RaftPeer, ServerSummary } from "./raft.ts";
 import type { PathFault } from "../kinds/kindRow.ts";
 import type { Subject } from "../kinds/subject.ts";
-import type { Vitals } from "./vitals.ts";
 import type { Brief } from "../kinds/reportParts.ts";
 import type { TestClusterInfo } from "./testClusterInfo.ts";
 
@@ -368,10 +367,8 @@ export interface PoolView {
   readonly census?: CensusView;
   readonly problems: readonly PoolProblem[];
   readonly traffic: OwnTraffic;
-  /**
-   * Counters of gossip messages and round trips. Absent if there are none to count: an API, pasted output, a recording.
-   */
-  readonly vitals?: Vitals;
+  /** How many pings were answered. Absent before the first, and for an API, pasted output or a recording. */
+  readonly answeredPings?: number;
   /**
    * Raft's configuration: one entry per API that was asked, including APIs that are read alongside gossip. Absent or
    * empty with gossip alone.

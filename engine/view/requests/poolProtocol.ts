@@ -25,7 +25,6 @@ import type { KnownPeers } from "../pool/knownPeers.ts";
 import type { KeyringAnswer } from "./keyring.ts";
 import type { SharedRaft } from "../cluster/sameCluster.ts";
 import type { PoolInfo, PoolKind, PoolProblem, Plane, PoolView } from "../pool/poolView.ts";
-import type { AgentMetricsAnswer } from "../pool/vitals.ts";
 import type { WireAnswer, WireRequest } from "./wireMessages.ts";
 
 /**
@@ -336,8 +335,6 @@ export type WorkerCommand =
 export interface PoolQuestions {
   /** Sends a ping that the user asked for. */
   probe(probe: MemberProbe): Promise<ProbeAnswer | undefined>;
-  /** Reads the gossip metrics of the asked agent. */
-  agentMetrics(): Promise<AgentMetricsAnswer | undefined>;
   keyring(): Promise<KeyringAnswer | undefined>;
   /** The messages since the last call. The worker records messages only while these calls keep coming. */
   wireMessages(request: WireRequest): Promise<WireAnswer | undefined>;

@@ -24,7 +24,7 @@ it("sends a large pool less often", () => {
 
 it("sends a pool's log and round trips once, even if nothing has happened in it", () => {
   const feed = new FederationFeed();
-  const view = { ...poolOf("wan", { east: "east-s1" }), vitals: { received: [], sent: [], rtts: [] } };
+  const view = { ...poolOf("wan", { east: "east-s1" }), answeredPings: 1 };
   const mirror = new PoolMirror();
   mirror.handle({ kind: "view", view });
 

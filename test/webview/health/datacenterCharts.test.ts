@@ -64,7 +64,9 @@ it("leaves a gap while the pool doesn't answer", () => {
 });
 
 it("charts a dead datacenter as unknown up to now, and its servers as the WAN pool lists them", () => {
-  const samples = [{ atMs: 55_000, roundTrips: [{ datacenter: "east", medianMs: 1, slowestMs: 2 }] }];
+  const samples = [
+    { atMs: 55_000, answeredPings: 1, datacenters: [{ datacenter: "east", medianMs: 1, slowestMs: 2 }] },
+  ];
   const dead = { ...observed(LAN), samples, isStale: true, nowMs: 90_000 };
   const wan = observed(poolOf("wan", { east: "east-s1:failed" }));
   const [states, , roundTrips, servers] = datacentersIn([dead, wan])
@@ -94,13 +96,12 @@ it("charts each datacenter once, from its own LAN pool's gossip if that answers"
 it("charts round trips by datacenter, and doesn't repeat them once pings go unanswered", () => {
   const mirror = new PoolMirror();
   const columns = { ...WAN.columns, rttMs: Float32Array.of(1, 90, 40, 42) };
-  for (const [step, answered] of [0, 4, 4].entries()) {
-    const vitals = { received: [], sent: [], rtts: [answered] };
-    mirror.handle({ kind: "view", view: { ...WAN, columns, vitals, atMs: 50_000 + 5_000 * step } });
+  for (const [step, answeredPings] of [1, 4, 4].entries()) {
+    mirror.handle({ kind: "view", view: { ...WAN, columns, answeredPings, atMs: 50_000 + 5_000 * step } });
   }
 
-  expect(linesOf({ ...observed(WAN), samples: mirror.vitals }, "roundTrips")).toEqual([
-    { median: [undefined, 1, undefined], slowest: [undefined, 1, undefined] },
-    { median: [undefined, 42, undefined], slowest: [undefined, 90, undefined] },
+  expect(linesOf({ ...observed(WAN), samples: mirror.roundTrips }, "roundTrips")).toEqual([
+    { median: [1, 1, undefined], slowest: [1, 1, undefined] },
+    { median: [42, 42, undefined], slowest: [90, 90, undefined] },
   ]);
 });

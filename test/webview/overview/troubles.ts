@@ -45,7 +45,7 @@ export function troublesIn(datacenters: readonly string[], clients: number, nowM
       samples: [],
     }));
     return [
-      { kind: "snapshot", view: own, log, vitals: [] },
+      { kind: "snapshot", view: own, log, roundTrips: [] },
       { kind: "federation", ids: changed.map(({ id }) => id), changed },
     ];
   }

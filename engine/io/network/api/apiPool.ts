@@ -22,7 +22,6 @@ import { NO_KEYRING, type KeyringAnswer } from "../../../view/requests/keyring.t
 import type { PoolMemory, ProbeAnswer } from "../../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../../view/cluster/sameCluster.ts";
 import { NO_TRAFFIC, type OwnTraffic, type PoolInfo, type PoolProblem } from "../../../view/pool/poolView.ts";
-import type { AgentMetrics, AgentMetricsAnswer } from "../../../view/pool/vitals.ts";
 import { now, wallMs } from "../../clock.ts";
 import { FedPool } from "../poolFeed.ts";
 
@@ -38,8 +37,6 @@ export interface ApiAgent {
    * `read` is needed instead, for example because the leader has changed, and with [] if there is nothing to ask.
    */
   readRaft?(now: Instant): Promise<readonly RaftReport[] | undefined>;
-  /** The agent's own gossip counters; absent where they are not read. Never rejects. */
-  readonly metrics?: ((now: Instant) => Promise<Result<AgentMetrics, PoolProblem>>) | undefined;
   readonly keyring?: ((now: Instant) => Promise<KeyringAnswer>) | undefined;
   /** Whether the agent is a server that has ever had a leader; undefined if it doesn't say. Never rejects. */
   hasRaftData?(): Promise<boolean | undefined>;
@@ -108,14 +105,6 @@ export class ApiPool extends FedPool implements PoolSource {
   probe(): Promise<ProbeAnswer> {
     const reason = t`this pool is seen through an agent's API; observe its gossip port to ping members`;
     return Promise.resolve({ kind: "notAsked", reason });
-  }
-
-  async agentMetrics(): Promise<AgentMetricsAnswer> {
-    const answer = await this.agent.metrics?.(now());
-    if (answer === undefined)
-      return { kind: "unknown", reason: t`What an agent counts is read from Consul only.` };
-    if (answer.ok) return { kind: "known", metrics: answer.value };
-    return { kind: "unknown", reason: t`${answer.error.message}  ${answer.error.advice}` };
   }
 
   keyring(): Promise<KeyringAnswer> {

@@ -18,7 +18,7 @@ import { parseIp, type Address } from "../../../base/address.ts";
 import type { Input, Machine, Outbox, StreamEnd, StreamId } from "../../../base/machine.ts";
 import { ok } from "../../../base/result.ts";
 import type { Instant } from "../../../base/time.ts";
-import { noTraffic } from "../../../protocol/wire/tally.ts";
+import { noTraffic } from "../../../protocol/wire/traffic.ts";
 import { now } from "../../clock.ts";
 import { listen } from "../transport/listen.ts";
 import type { Tunnel } from "../transport/tunnel.ts";

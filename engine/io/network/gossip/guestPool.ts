@@ -18,7 +18,6 @@ import { Observer } from "../../../observe/client/observer.ts";
 import { ServerPoll, type HeardSuspicion } from "../../../observe/client/raft/serverPoll.ts";
 import type { MemberProbe, PoolMemory, ProbeAnswer } from "../../../view/requests/poolProtocol.ts";
 import type { PoolInfo, PoolProblem, OwnTraffic } from "../../../view/pool/poolView.ts";
-import type { Vitals } from "../../../view/pool/vitals.ts";
 import type { WireAnswer, WireRequest } from "../../../view/requests/wireMessages.ts";
 import { decodeSerfPushPull } from "../../../protocol/serf/pushPullMessage.ts";
 import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
@@ -26,7 +25,7 @@ import { budgetRates, guestBudget, type GuestBudget } from "../../../observe/cli
 import { GuestTransport } from "../../../observe/client/guest/guestTransport.ts";
 import { Guest, type GuestCommand, type GuestEvent } from "../../../observe/client/guest/guest.ts";
 import { handleGuestEvent } from "../../../observe/client/guest/guestEvents.ts";
-import { buildVitals, type PoolSource } from "../../../observe/client/poolSource.ts";
+import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { epochMs, now, systemRandom, wallMs } from "../../clock.ts";
 import type { SharedRaft } from "../../../view/cluster/sameCluster.ts";
 import { readKeysAgain } from "../../files/secretFiles.ts";
@@ -252,11 +251,6 @@ export class GuestPool extends FedPool implements PoolSource {
     void this.seedName?.recordResult(address, problem);
     if (problem?.kind === "wrongKey")
       void readKeysAgain(this.options.keyFile).then((keys) => this.driver.command({ kind: "keys", keys }));
-  }
-
-  protected override vitals(): Vitals {
-    const bytes = { in: this.driver.traffic.bytesIn, out: this.transport.traffic.bytesOut };
-    return buildVitals(this.transport.tally, this.observer.viewBuilder.rtts, { bytes });
   }
 
   protected traffic(): OwnTraffic {

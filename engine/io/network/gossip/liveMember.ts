@@ -7,7 +7,7 @@
 import type { Address } from "../../../base/address.ts";
 import type { SerfCommand, SerfEvent } from "../../../protocol/serf/events.ts";
 import { SerfNode, type SerfOptions } from "../../../protocol/serf/node.ts";
-import type { NodeTraffic } from "../../../protocol/wire/tally.ts";
+import type { NodeTraffic } from "../../../protocol/wire/traffic.ts";
 import { TracedMachine, type WireListener } from "../../../protocol/wire/tracedMachine.ts";
 import { systemRandom } from "../../clock.ts";
 import { Driver } from "./driver.ts";

@@ -19,13 +19,11 @@ import { reconnectTimeoutMs } from "../../../protocol/products/reconnectTimeout.
 import { isObserver, OBSERVER_TAGS } from "../../../protocol/products/tags.ts";
 import { laneOf, rangesToRead, type JoinIdentity } from "../../../observe/client/connection/admission.ts";
 import { MemberLink } from "../../../observe/client/connection/memberLink.ts";
-import { buildVitals } from "../../../observe/client/poolSource.ts";
 import { asObserver, consulLan, serfAgent, type SerfConfig } from "../../../protocol/serf/config.ts";
 import type { SerfEvent } from "../../../protocol/serf/events.ts";
 import type { SwimEvent } from "../../../protocol/swim/events.ts";
 import { lan, wan } from "../../../protocol/swim/config.ts";
 import type { OwnTraffic, PoolInfo, PoolProblem, PoolView } from "../../../view/pool/poolView.ts";
-import type { Vitals } from "../../../view/pool/vitals.ts";
 import { wallMs } from "../../clock.ts";
 import { GuestPool, type GuestPoolOptions } from "./guestPool.ts";
 import { LiveMember } from "./liveMember.ts";
@@ -257,15 +255,6 @@ export class MemberPool extends GuestPool {
     for (const key of ["packetsIn", "packetsOut", "bytesIn", "bytesOut", "streamsOut"] as const)
       sum[key] += this.member.traffic[key];
     return sum;
-  }
-
-  protected override vitals(): Vitals {
-    const { node, traffic } = this.member;
-    const { tally, healthScore: score } = node.swim;
-    return buildVitals(tally, this.observer.viewBuilder.rtts, {
-      bytes: { in: traffic.bytesIn, out: traffic.bytesOut },
-      health: { members: 1, worst: score, sum: score },
-    });
   }
 }
 

@@ -10,7 +10,6 @@ import type { Input, Machine, Outbox } from "../../../base/machine.ts";
 import type { Random } from "../../../base/random.ts";
 import type { Secret } from "../../../base/secret.ts";
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
-import { MESSAGE_TYPE } from "../../../protocol/wire/messages.ts";
 import { openPacket } from "../../../protocol/wire/packet.ts";
 import type { MemberProbe } from "../../../view/requests/poolProtocol.ts";
 import { MemberPaces, ReadingAllowance } from "./budget.ts";
@@ -107,10 +106,9 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     // Opening every packet of a flood would block the thread.
     if (!this.allowance.take(now)) return false;
 
-    const { options, transport } = this.context;
+    const { options } = this.context;
     const opened = openPacket(bytes, options.security);
     const messages = opened.ok ? opened.value.messages : [];
-    for (const { kind } of messages) transport.tally.countReceived(MESSAGE_TYPE[kind]);
 
     return (
       messages.some((message) => this.probes.handle(now, message, out)) ||

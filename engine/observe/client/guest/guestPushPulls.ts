@@ -170,11 +170,10 @@ export class GuestPushPulls {
   }
 
   private handleMessage(now: Instant, read: OpenRead, plain: Uint8Array, out: Out): void {
-    const { hasKey, poolProblems, reach, reads, rounds, transport } = this.context;
+    const { hasKey, poolProblems, reach, reads, rounds } = this.context;
     const { endpoint } = read;
     const rows = plain[0] === MESSAGE_TYPE.pushPull ? decodePushPullColumns(plain) : undefined;
     if (rows?.ok !== true) return this.unanswered(now, read, noState(endpoint.text, plain, hasKey), out);
-    transport.tally.countReceived(MESSAGE_TYPE.pushPull);
 
     // The address may belong to another pool by now. Its list would look like a merge.
     if (!rounds.fits(rows.value)) return this.misfit(now, read, out);

@@ -12,10 +12,9 @@ import type { Outbox, StreamId } from "../../../base/machine.ts";
 import { t } from "../../../base/message.ts";
 import type { Random } from "../../../base/random.ts";
 import { encodeMessage } from "../../../protocol/wire/messageCodec.ts";
-import { MESSAGE_TYPE, type StreamMessage } from "../../../protocol/wire/messages.ts";
+import type { StreamMessage } from "../../../protocol/wire/messages.ts";
 import { sealPacket, type PacketSecurity } from "../../../protocol/wire/packet.ts";
 import { RING_STREAM_START, sealStream, StreamReader } from "../../../protocol/wire/stream.ts";
-import { MessageTally } from "../../../protocol/wire/tally.ts";
 import { isAskedByDefault } from "../connection/listedServers.ts";
 import { refusalToContact } from "../connection/ranges.ts";
 
@@ -53,8 +52,6 @@ export interface TransportTraffic {
 
 export class GuestTransport {
   readonly traffic: TransportTraffic = { packetsOut: 0, bytesOut: 0, streamsOut: 0 };
-  /** Messages that the guest sent and received, by kind. */
-  readonly tally = new MessageTally();
   private readonly seeds: Set<string>;
   private readonly seedIsLoopback: boolean;
   /** The IP address of a seed that the pool has listed at the very address that the user gave. */
@@ -127,7 +124,6 @@ export class GuestTransport {
 
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += bytes.length;
-    this.tally.countSent(MESSAGE_TYPE[what.kind]);
     out.send(this.own(to), bytes);
   }
 
@@ -157,7 +153,6 @@ export class GuestTransport {
     const bytes = this.isRing ? Uint8Array.of(RING_STREAM_START, ...sealed) : sealed;
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += bytes.length;
-    this.tally.countSent(MESSAGE_TYPE[request.kind]);
     out.write(stream, bytes);
   }
 

@@ -18,15 +18,12 @@ import {
   type PoolInfo,
   type PoolView,
 } from "../../../view/pool/poolView.ts";
-import { RTT_BUCKETS, rttBucket } from "../../../view/pool/vitals.ts";
 import type { HeldBelief } from "./belief.ts";
 import { EVENTS_KEPT_MAX } from "../poolSource.ts";
 import { ViewTable } from "./viewTable.ts";
 
 export class ViewBuilder {
   readonly table = new ViewTable();
-  /** How many pings were answered, by round trip (`rttBucket`). */
-  readonly rtts: number[] = new Array<number>(RTT_BUCKETS).fill(0);
   /** How often the strings and tag sets were renumbered. */
   renumbered = 0;
   private reaped = 0;
@@ -146,8 +143,7 @@ export class ViewBuilder {
 
   setRtt(id: MemberId, rttMs: number, coordinate: Coordinate | undefined, nowMs: number): void {
     this.table.columns.rttMs[id] = rttMs;
-    const bucket = rttBucket(rttMs);
-    this.rtts[bucket] = (this.rtts[bucket] ?? 0) + 1;
+    this.set("answeredPings", (this.get("answeredPings") ?? 0) + 1);
     this.touched(id, nowMs);
     if (coordinate !== undefined) this.setCoordinate(id, coordinate);
   }

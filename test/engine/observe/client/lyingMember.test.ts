@@ -125,9 +125,17 @@ it("in a flood, no more packets are opened than our questions could ever bring b
   const seed = { ip: "10.1.0.1", port: 7946 };
   const transport = new GuestTransport({ label: "" }, [seed], []);
   const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
-  const options = { seed, security: { label: "" }, budget: guestBudget(5_000), ...times };
-  const guest = new Guest(transport, options, new SeededRandom(1));
   let unasked = 0;
+  // Whoever opens a packet must read the label.
+  const opened = new Set<number>();
+  const security = {
+    get label() {
+      opened.add(unasked);
+      return "";
+    },
+  };
+  const options = { seed, security, budget: guestBudget(5_000), ...times };
+  const guest = new Guest(transport, options, new SeededRandom(1));
   const out = {
     send: () => undefined,
     dial: () => 1,
@@ -138,5 +146,5 @@ it("in a flood, no more packets are opened than our questions could ever bring b
   const bytes = encodeMessage({ kind: "ping", seqNo: 1, node: "you" });
   for (let i = 0; i < 10_000; i += 1) guest.step(i / 5, { kind: "datagram", from: seed, bytes }, out);
   expect(unasked).toBe(10_000);
-  expect(transport.tally.received[0]).toBe(200);
+  expect(opened.size).toBe(200);
 });

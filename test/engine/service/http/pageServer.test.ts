@@ -188,6 +188,6 @@ it("listens on loopback unless an address is written out", () => {
 
 it("sends a snapshot as VS Code's webview gets it, typed arrays included", () => {
   const log = { fromMs: 1, dropped: 0, events: [], before: [] };
-  const push = encodePush({ kind: "snapshot", view: samplePool(500), log, vitals: [] });
+  const push = encodePush({ kind: "snapshot", view: samplePool(500), log, roundTrips: [] });
   expect(readTypedJson(typedJson({ kind: "push", push }))).toEqual({ kind: "push", push });
 });

@@ -1,5 +1,6 @@
 /** Each fault in virtual time: its effect, that it ends after its time, and that undoing it leaves nothing behind. */
 import { expect, it } from "vitest";
+import { openPacket } from "../../../../engine/protocol/wire/packet.ts";
 import type { Cluster } from "../../../../engine/simulate/testCluster/cluster.ts";
 import { isConverged } from "../../../../engine/simulate/testCluster/conditions.ts";
 import {
@@ -91,9 +92,14 @@ it("a member with a slow clock probes less often, and still answers", () => {
   const { cluster, runtime } = played();
   const slow = cluster.agent("dc1-client-1")?.nodes.get("lan");
   const probed = (forMs: number): number => {
-    const before = slow?.node.swim.tally.sent[0] ?? 0;
+    let pings = 0;
+    slow?.listen(({ way, bytes = new Uint8Array() }) => {
+      const opened = openPacket(bytes, { label: "" });
+      if (way === "out" && opened.ok)
+        pings += opened.value.messages.filter(({ kind }) => kind === "ping").length;
+    });
     runtime.runFor(forMs);
-    return (slow?.node.swim.tally.sent[0] ?? 0) - before;
+    return pings;
   };
   expect(probed(60_000)).toBe(60);
   cluster.inject({ fault: { kind: "clockSlow", targets: ["dc1-client-1"], rate: 0.25 }, forMs: 120_000 });
@@ -102,7 +108,7 @@ it("a member with a slow clock probes less often, and still answers", () => {
   expect(probed(60_000)).toBe(60);
 });
 
-it("a partition from all blocks both directions, and its targets still reach each other", () => {
+it("a partition from all blocks both ways, and its targets still reach each other", () => {
   const { cluster, runtime } = played();
   const from = ["dc1-client-1", "dc1-client-2"];
   cluster.inject({ fault: { kind: "partition", from, to: ["all"], isOneWay: false } });

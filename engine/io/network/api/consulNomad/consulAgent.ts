@@ -30,7 +30,6 @@ import type { RaftReport } from "../../../../observe/client/raft/raftAnswers.ts"
 import { tagValue, type ListedMember } from "../../../../protocol/serf/tags.ts";
 import type { AttachRequest } from "../../../../view/requests/poolProtocol.ts";
 import { SETTLED_MS } from "../../../../view/members/timings.ts";
-import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
 import { keyringWithheld, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { PoolProblem, Plane, RaftPeer } from "../../../../view/pool/poolView.ts";
 import { CatalogReader } from "./catalogReader.ts";
@@ -45,8 +44,6 @@ import { ServerPermit } from "./serverPermit.ts";
 
 /** Coordinates change slowly. */
 const COORDINATES_EVERY_MS = 30_000;
-/** How often the agent updates its metrics. Source: consul telemetry.go, the interval of the in-memory sink. */
-const METRICS_EVERY_MS = 10_000;
 
 export class ConsulAgent implements ApiAgent {
   private readonly failed = new FailedRequests();
@@ -55,8 +52,6 @@ export class ConsulAgent implements ApiAgent {
   private readonly catalog: CatalogReader | undefined;
   private readonly nodes: NodeReader | undefined;
   private coordinatesDueAt: Instant = -Infinity;
-  private metricsDueAt: Instant = -Infinity;
-  private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
   private lastList: readonly ListedMember[] | undefined;
   /** The last answer from /v1/catalog/datacenters. */
@@ -179,15 +174,6 @@ export class ConsulAgent implements ApiAgent {
       { reporter: this.http.url, self, ...(await this.withMesh(raft, now)) },
       ...(raft.otherReports ?? []),
     ];
-  }
-
-  /** The agent updates its metrics every ten seconds; until then we return the last answer. */
-  async metrics(now: Instant): Promise<Result<AgentMetrics, PoolProblem>> {
-    if (this.metricsHeld !== undefined && now < this.metricsDueAt) return this.metricsHeld;
-    this.metricsDueAt = now + METRICS_EVERY_MS;
-    const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.plane));
-    this.metricsHeld = metrics;
-    return metrics;
   }
 
   /** The request for the WAN pool takes the token to every datacenter, so it is sent only if all are proved ours. */

@@ -40,7 +40,6 @@ import {
   type Unreadable,
   type NomadStats,
 } from "../../../../protocol/products/agentJson.ts";
-import { readAgentMetrics } from "../../../../protocol/products/agentMetrics.ts";
 import { buildOf, isAtLeast } from "../../../../protocol/products/mergeGuards.ts";
 import {
   httpRefusal,
@@ -61,7 +60,6 @@ import { isWellFormed, type RaftStatus } from "../../../../protocol/products/sta
 import type { VivaldiCoordinate } from "../../../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../../../protocol/serf/tags.ts";
 import type { ClusterId, IdReading } from "../../../../view/pool/clusterIds.ts";
-import type { AgentMetrics } from "../../../../view/pool/vitals.ts";
 import { KEYRING_IN_CLEAR, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { Plane, PoolProblem } from "../../../../view/pool/poolView.ts";
 import { readTlsAgain, readTokenAgain } from "../../rotatedSecrets.ts";
@@ -447,13 +445,6 @@ export class ConsulHttp {
 
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
     return this.read(this.inPartition("/v1/coordinate/nodes?stale&"), readCoordinates, ASIDE_TIMEOUT_MS);
-  }
-
-  /** The agent's gossip counters of its last full interval of ten seconds. */
-  async metrics(plane: Plane): Promise<Result<AgentMetrics, PoolProblem>> {
-    const reader = (text: string): ReturnType<typeof readAgentMetrics> => readAgentMetrics(text, plane);
-    const read = await this.read("/v1/agent/metrics", reader, ASIDE_TIMEOUT_MS);
-    return read.ok ? ok({ agent: this.url, ...read.value }) : read;
   }
 
   /**

@@ -4,7 +4,7 @@ import { createConnection } from "node:net";
 import { networkInterfaces } from "node:os";
 import { afterEach, expect, it } from "vitest";
 import type { Input, Machine, Outbox } from "../../../../../engine/base/machine.ts";
-import { noTraffic } from "../../../../../engine/protocol/wire/tally.ts";
+import { noTraffic } from "../../../../../engine/protocol/wire/traffic.ts";
 import { Driver } from "../../../../../engine/io/network/gossip/driver.ts";
 import { freePort } from "../../../../../engine/io/network/transport/addresses.ts";
 import { eventually } from "../../../../support/agents/agents.ts";
