@@ -1,6 +1,6 @@
 /** Parses, formats and compares socket addresses and address ranges. ipaddr.js handles the IPs. */
 import ipaddr from "ipaddr.js";
-import { groupBy, memoize } from "./collections.ts";
+import { memoize } from "./collections.ts";
 import { HIDDEN } from "./hideSecrets.ts";
 import { fail, ok, type Result } from "./result.ts";
 import { t } from "./message.ts";
@@ -107,7 +107,7 @@ export function cidrContains(cidr: Cidr, ip: string): boolean {
 }
 
 const basesByPrefix = memoize((ranges: readonly Cidr[]) =>
-  [...groupBy(ranges, ({ prefixBits }) => prefixBits)].map(
+  [...Map.groupBy(ranges, ({ prefixBits }) => prefixBits)].map(
     ([prefixBits, same]) => [prefixBits, new Set(same.map(({ base }) => base))] as const,
   ),
 );

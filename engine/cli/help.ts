@@ -1,6 +1,5 @@
 /** Lays out a command's help: examples first, then its own options, and last the ways to connect that many commands share. */
 import { Help, Option, type Command, type HelpConfiguration } from "commander";
-import { groupBy } from "../base/collections.ts";
 import { EXAMPLES, EXIT_CODES, RIGHTS } from "./examples.ts";
 
 export const HELP: HelpConfiguration = { formatHelp, optionDescription };
@@ -49,7 +48,7 @@ function formatHelp(command: Command, help: Help): string {
   const connecting = options.some(({ long }) => long === "--via")
     ? CONNECTING.flatMap((name) => options.filter(({ long }) => long === name))
     : [];
-  const own = groupBy(
+  const own = Map.groupBy(
     options.filter((option) => !connecting.includes(option)),
     ({ helpGroupHeading }) => helpGroupHeading ?? "Options:",
   );

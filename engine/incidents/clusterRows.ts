@@ -51,7 +51,7 @@ export function unreadRow(name: string, why: Message, sinceMs?: number): Cluster
 }
 
 export function worstFirst<Row extends ClusterRow>(rows: readonly Row[]): Row[] {
-  return [...rows].sort((a, b) => byTone(a, b) || compareNames(a.name, b.name));
+  return rows.toSorted((a, b) => byTone(a, b) || compareNames(a.name, b.name));
 }
 
 /** `2 of 5 clusters are in trouble`. It is an all-clear only if every row is. */

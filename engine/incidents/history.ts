@@ -81,7 +81,7 @@ function unread(entry: JournalEntry): JournalEntry {
 /** Joins the gaps that overlap, and cuts off what lies before `sinceMs`. */
 function unwatched(gaps: readonly { fromMs: number; toMs: number }[], sinceMs: number): JournalEntry[] {
   const joined: { kind: "unwatched"; fromMs: number; toMs: number }[] = [];
-  for (const { fromMs, toMs } of [...gaps].sort((a, b) => a.fromMs - b.fromMs)) {
+  for (const { fromMs, toMs } of gaps.toSorted((a, b) => a.fromMs - b.fromMs)) {
     const last = joined.at(-1);
     if (last !== undefined && fromMs <= last.toMs) last.toMs = Math.max(last.toMs, toMs);
     else if (toMs > sinceMs) joined.push({ kind: "unwatched", fromMs: Math.max(fromMs, sinceMs), toMs });

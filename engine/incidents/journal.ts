@@ -11,7 +11,6 @@
  * from the result. An "incident" is one trouble followed across reports, and its "symptoms" are the problems that it
  * remembers.
  */
-import { groupBy } from "../base/collections.ts";
 import { msg, type Message } from "../base/message.ts";
 import type { PoolEvent } from "../view/pool/event.ts";
 import { durationText } from "../view/text/formatting.ts";
@@ -447,7 +446,7 @@ function isNewLeader(known: string | undefined, leader: string): boolean {
 }
 
 function trimEntries(entries: readonly JournalEntry[]): JournalEntry[] {
-  return [...groupBy(entries, ({ kind }) => kind).values()]
+  return [...Map.groupBy(entries, ({ kind }) => kind).values()]
     .flatMap((all) => all.filter((entry, at) => at >= all.length - ENTRIES_MAX || isOpen(entry)))
     .sort((a, b) => a.fromMs - b.fromMs);
 }

@@ -2,7 +2,7 @@
  * Counts the joins that were worked out, and lists the places that may hide others. An all-clear needs that
  * list to be empty.
  */
-import { groupBy, memoize } from "../base/collections.ts";
+import { memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
 import { hasRaft, PRODUCTS } from "../base/products.ts";
 import { settingsIn } from "./changes/referenceChains.ts";
@@ -121,7 +121,7 @@ function uncomparedAgents({ agents, contacts }: Fleet): UnreadLocation[] {
   const trials = agents.filter(({ isDev }) => isDev);
   if (trials.length === 0) return [];
 
-  const byProduct = groupBy(agents, ({ product }) => product);
+  const byProduct = Map.groupBy(agents, ({ product }) => product);
   const servers = agents.filter(({ isServer }) => isServer !== false);
   const joined = new Set(servers.flatMap((server) => contacts.of(server)).flatMap(({ owners }) => owners));
   const what = t`agents with \`-dev\` aren't compared with the others`;
@@ -262,7 +262,7 @@ function joinsBesidePort({ product, agents, servers }: ConfigLane, fleet: Fleet)
 /** Clients of a cluster without any server, beside servers of another name that state no address and so may be the ones joined. */
 function joinsWithoutServer(fleet: Fleet): UnreadLocation[] {
   const { lanes, contacts } = fleet;
-  const byFleet = groupBy(
+  const byFleet = Map.groupBy(
     lanes.filter(({ product }) => hasRaft(product)),
     ({ product, site }) => `${product}|${site}`,
   );
@@ -296,7 +296,7 @@ function joinsOnOneMachine({ agents, contacts }: Fleet): UnreadLocation[] {
   );
   if (claims.length === 0) return [];
 
-  const byHost = groupBy(claims, ({ host, agent }) => `${agent.product} ${host}`);
+  const byHost = Map.groupBy(claims, ({ host, agent }) => `${agent.product} ${host}`);
   const what = t`this join leads into another environment if both run on one machine`;
   return agents.flatMap((joiner) =>
     contacts.of(joiner).flatMap(({ join: { at, target }, owners }): UnreadLocation[] => {

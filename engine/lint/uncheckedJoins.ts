@@ -1,5 +1,4 @@
 /** Finds the joins that the linter can't follow, and that have another cluster to lead into. Only those fail a run. */
-import { groupBy } from "../base/collections.ts";
 import { findingAt, JOIN_NOT_CHECKED } from "./config/ruleNames.ts";
 import { gapsOf, type LintCoverage } from "./coverage.ts";
 import { byPosition, type LintFinding } from "./finding.ts";
@@ -24,7 +23,7 @@ export function uncheckedJoins(coverage: LintCoverage, fleet: Fleet, sourceOf: S
     return findingAt(source, JOIN_NOT_CHECKED, at.span, what);
   });
 
-  const byLine = groupBy(findings.sort(byPosition), ({ path, line }) => `${path}:${line}`);
+  const byLine = Map.groupBy(findings.sort(byPosition), ({ path, line }) => `${path}:${line}`);
   return [...byLine.values()].flatMap((ofLine) => ofLine.slice(0, 1));
 }
 
@@ -33,7 +32,7 @@ function isAmong(areSeveral: AreSeveral, coverage: LintCoverage, fleet: Fleet): 
   if (coverage.terraformEnvironments.length > 1) return () => true;
 
   const deployed = fleet.agents.filter(({ isDev }) => !isDev);
-  const alike = groupBy(deployed, ({ product, site }) => `${product} ${exampleOfSite(site)}`);
+  const alike = Map.groupBy(deployed, ({ product, site }) => `${product} ${exampleOfSite(site)}`);
   const amongSeveral = [...alike.values()].filter((agents) => areSeveral(agents, fleet)).flat();
 
   const paths = new Set(amongSeveral.flatMap(({ files }) => files));

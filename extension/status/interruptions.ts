@@ -45,7 +45,7 @@ export function unannounced<Merge extends PoolFinding>(
   merges: readonly Merge[],
   announced: readonly PoolFinding[],
 ): Merge[] {
-  const sorted = [...merges].sort((a, b) => Number(isCompared(a)) - Number(isCompared(b)));
+  const sorted = merges.toSorted((a, b) => Number(isCompared(a)) - Number(isCompared(b)));
   return sorted.filter(({ view }, at) =>
     [...announced, ...sorted.slice(0, at)].every(
       (other) => other.view.info.id === view.info.id || !showSamePool(other.view, view),

@@ -56,7 +56,7 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
     item.text = `$(${isAllTest ? "beaker" : icon}) ${text}`;
     item.backgroundColor = background && new vscode.ThemeColor(`statusBarItem.${background}Background`);
     item.tooltip = [
-      ...[...pools].sort((a, b) => compareNames(a.name, b.name)).map(poolText),
+      ...pools.toSorted((a, b) => compareNames(a.name, b.name)).map(poolText),
       ...running.map(({ session, request }) => t`Recording ${session.pool.name} to ${request.path}`),
     ].join("\n");
     item.accessibilityInformation = { label: `${t`Lanekeeper Pools`}: ${text}` };

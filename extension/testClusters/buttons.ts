@@ -28,7 +28,7 @@ export function commandOfButton(
 
   const { agents = [], faults = [] } = status ?? {};
   // Clients come after servers, and a sick client does the least harm.
-  const lastFirst = [...agents].reverse();
+  const lastFirst = agents.toReversed();
   const home = view && memberDatacenter(view, 0);
   if (button === "loseQuorum")
     return { kind: "fault", request: { fault: { kind: button, targets: [home ?? ""] } } };

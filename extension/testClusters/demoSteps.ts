@@ -241,7 +241,7 @@ const STEPS: readonly Step[] = [
 export function currentStep(
   seen: DemoProgress,
 ): Guide & { readonly action: DemoAction | undefined; readonly speed: number } {
-  const step = [...STEPS].reverse().find(({ when }) => when(seen)) ?? FIRST;
+  const step = STEPS.findLast(({ when }) => when(seen)) ?? FIRST;
   const [button, action] = step.button ?? [];
   return {
     id: STEPS.indexOf(step),

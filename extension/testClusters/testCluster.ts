@@ -183,7 +183,7 @@ export class TestCluster {
   }
 
   sessionOf(poolId: string): PoolSession | undefined {
-    return [...this.sessions.values()].find(({ pool }) => pool.id === poolId);
+    return this.sessions.values().find(({ pool }) => pool.id === poolId);
   }
 
   /** Attaches its detached pools again; resolves when the first of them has a view. */

@@ -35,7 +35,7 @@ export function datacenterFact(
 /** `2 failed`, `UDP blocked: 1 member` or `1 leftover`; "" if all of these members are well or have left. */
 export function worstMarkText(whole: WholeCluster, report: Report, rows: readonly MemberId[]): string {
   const marks = marksAt(memberMarks(whole, report).members, rows).filter(({ look }) => look !== "left");
-  const [worst] = [...marks].sort((a, b) => TROUBLED.indexOf(b.look) - TROUBLED.indexOf(a.look));
+  const [worst] = marks.toSorted((a, b) => TROUBLED.indexOf(b.look) - TROUBLED.indexOf(a.look));
   if (worst === undefined) return "";
 
   const alike = marks.filter(({ word }) => word === worst.word);

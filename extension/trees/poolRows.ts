@@ -170,7 +170,7 @@ function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
 /** A link has a row only while a problem is about it. */
 function linkRows({ own }: WholeCluster, report: Report): TreeRow[] {
   const links = report.problems.flatMap(({ subject }) => (subject.kind === "link" ? [subject.between] : []));
-  const byName = new Map(links.map((ends) => [[...ends].sort().join(" ↔ "), linkMark(report, ends)]));
+  const byName = new Map(links.map((ends) => [ends.toSorted().join(" ↔ "), linkMark(report, ends)]));
   return [...byName].map(([name, { tone, word }]) => ({
     ...plainRow(own.info.id, `link/${encodeURIComponent(name)}`, TONE_ICONS[tone], name, word),
     click: openDashboard(own.info.id, { page: "overview" }),

@@ -207,9 +207,9 @@ export class Runbooks implements vscode.Disposable {
   /** Drops the oldest runbook that is finished or only for practice. Any other may have rules in force. */
   private async makeRoom(): Promise<void> {
     if (this.entries.length < RUNBOOKS_MAX) return;
-    const spare = [...this.checked]
-      .reverse()
-      .find(({ status, journal }) => status.current === undefined || journal.case.isPractice);
+    const spare = this.checked.findLast(
+      ({ status, journal }) => status.current === undefined || journal.case.isPractice,
+    );
     if (spare === undefined) throw new Error(t`${RUNBOOKS_MAX} runbooks are open. Remove one of them first.`);
     await this.remove(spare.journal.case.id);
   }

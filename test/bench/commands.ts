@@ -53,7 +53,7 @@ process.exit();
 async function inTurns(dists: readonly string[], words: string[], env: NodeJS.ProcessEnv): Promise<number[]> {
   const builds = dists.map((dist) => ({ dist, times: [] as number[] }));
   for (let run = 0; run < RUNS; run += 1)
-    for (const { dist, times } of run % 2 === 0 ? builds : [...builds].reverse())
+    for (const { dist, times } of run % 2 === 0 ? builds : builds.toReversed())
       times.push(await timeOf([`${dist}/lanekeeper.cjs`, ...words], env));
   return builds.map(({ times }) => median(times));
 }

@@ -15,7 +15,7 @@ export async function compareWithEarlierBuild(
 
   const builds = ["dist", earlier].map((dist) => ({ dist, times: [] as number[] }));
   for (let pair = 0; pair < PAIRS; pair += 1)
-    for (const build of pair % 2 === 0 ? builds : [...builds].reverse())
+    for (const build of pair % 2 === 0 ? builds : builds.toReversed())
       build.times.push(await timeWith(build.dist));
 
   const [now = NaN, before = NaN] = builds.map(({ times }) => median(times));

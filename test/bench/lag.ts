@@ -91,7 +91,7 @@ for (const [what, values] of [
 
 /** Minimum, median and maximum. */
 function spread(values: readonly number[]): string {
-  const sorted = [...values].sort((a, b) => a - b);
+  const sorted = values.toSorted((a, b) => a - b);
   return [0, 0.5, 1].map((part) => seconds(quantile(sorted, part))).join(" / ") + " s";
 }
 

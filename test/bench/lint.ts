@@ -109,7 +109,7 @@ function cpuMs(rounds: number, run: () => unknown): number {
 }
 
 function percentile(values: readonly number[], share: number): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length * share)] ?? NaN;
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length * share)] ?? NaN;
 }
 
 interface Measure {

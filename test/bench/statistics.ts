@@ -3,7 +3,7 @@ import type { Random } from "../../engine/base/random.ts";
 
 export function median(values: readonly number[]): number {
   return quantile(
-    [...values].sort((a, b) => a - b),
+    values.toSorted((a, b) => a - b),
     0.5,
   );
 }
@@ -47,8 +47,8 @@ export function ratioInterval(
 
 /** The Kolmogorov–Smirnov distance D: the largest difference of the two distribution functions. */
 export function ksDistance(a: readonly number[], b: readonly number[]): number {
-  const left = [...a].sort((x, y) => x - y);
-  const right = [...b].sort((x, y) => x - y);
+  const left = a.toSorted((x, y) => x - y);
+  const right = b.toSorted((x, y) => x - y);
   let i = 0;
   let j = 0;
   let distance = 0;

@@ -96,7 +96,7 @@ async function keystroke(): Promise<Times> {
 }
 
 async function crash(dashboard: Frame): Promise<Times> {
-  const victim = agents.filter(({ name }) => !failedAtMs.has(name)).at(-1);
+  const victim = agents.findLast(({ name }) => !failedAtMs.has(name));
   if (victim === undefined) throw new Error("no agent is left");
   const failed = `${failedAtMs.size + 1} failed`;
   // The extra reads for the last victim must be over.

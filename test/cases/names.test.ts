@@ -46,7 +46,7 @@ afterAll(() => {
 
 /** Whether the address stands in the rules, alone or in a range. */
 function isNamed(rules: string, ip: string): boolean {
-  return [...rules.matchAll(/\b10\.2\.\d+\.\d+(?:\/\d+)?/g)].some(([text]) => {
+  return rules.matchAll(/\b10\.2\.\d+\.\d+(?:\/\d+)?/g).some(([text]) => {
     const range = parseCidr(text);
     return range.ok && cidrContains(range.value, ip);
   });

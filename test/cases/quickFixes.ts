@@ -34,7 +34,7 @@ export function quickFixes(
 }
 
 function replaced(text: string, replacements: readonly v.InferOutput<typeof Replacement>[]): string {
-  const lastFirst = [...replacements].sort((a, b) => b.deletedRegion.charOffset - a.deletedRegion.charOffset);
+  const lastFirst = replacements.toSorted((a, b) => b.deletedRegion.charOffset - a.deletedRegion.charOffset);
   return lastFirst.reduce((now, { deletedRegion: { charOffset, charLength }, insertedContent }) => {
     return now.slice(0, charOffset) + insertedContent.text + now.slice(charOffset + charLength);
   }, text);

@@ -47,7 +47,12 @@ it.skipIf(isSkipped)("logs in once, in a terminal if ssh must ask, and logs out 
   const detach = async (): Promise<void> => {
     await workbench.run("Lanekeeper: Detach from Pool");
     await eventually("ssh to end", () =>
-      Promise.resolve(![...bastion.processes().values()].some((command) => /^\S*ssh /.test(command))),
+      Promise.resolve(
+        !bastion
+          .processes()
+          .values()
+          .some((command) => /^\S*ssh /.test(command)),
+      ),
     );
   };
   await workbench.showViews();

@@ -222,7 +222,7 @@ class Drawing {
   private merge(atS: number): Episode {
     const dead = this.some(within(TWIN, HOME, "server"), this.pick([0, 1]));
     const untilS = atS + this.between(240, 400);
-    const leaving = [...TWIN].reverse().filter((name) => !dead.includes(name));
+    const leaving = TWIN.toReversed().filter((name) => !dead.includes(name));
     return [
       { atS, kind: "merge", agents: TWIN },
       ...dead.flatMap((name) => pair("crash", "prune", [name], atS + this.between(20, 150), untilS)),

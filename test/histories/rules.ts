@@ -1,5 +1,4 @@
 /** The four rules that hold what we said against the truth. */
-import { groupBy } from "../../engine/base/collections.ts";
 import { overlap, ROWS, TROUBLES as SCENE_TROUBLES } from "../scenes/rules.ts";
 import { HOME, identify } from "./acts.ts";
 import { mayExplain, tellsOf } from "./claims.ts";
@@ -61,7 +60,7 @@ export function findFailures(source: Source, course: Course): Failure[] {
   const spans = spansOf(moments, isDown);
   const spansAtUrl = spansOf(momentsAtUrl, isDown);
   const pageable = spans.filter(({ trouble }) => mayPage(trouble));
-  const incidents = [...groupBy(pages, ({ incident }) => incident).values()];
+  const incidents = [...Map.groupBy(pages, ({ incident }) => incident).values()];
 
   return [
     ...checks.flatMap((check) => wrongGoodNews(check, spansAtUrl, source)),
@@ -271,7 +270,7 @@ function isToldAt(atS: number, trouble: Trouble, pages: readonly Page[]): boolea
 }
 
 function claimsAt({ updates, endedAtS }: Page, atS: number): readonly Claim[] {
-  return atS >= endedAtS ? [] : (updates.filter((update) => update.atS <= atS).at(-1)?.claims ?? []);
+  return atS >= endedAtS ? [] : (updates.findLast((update) => update.atS <= atS)?.claims ?? []);
 }
 
 function topicOf(page: Page): Claim["topic"] {

@@ -401,5 +401,5 @@ function shown(pool: PoolSource): MemberRow[] {
 }
 
 function sorted<T extends { readonly name: string }>(list: readonly T[]): T[] {
-  return [...list].sort((a, b) => (a.name < b.name ? -1 : 1));
+  return list.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }

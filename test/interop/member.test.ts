@@ -124,9 +124,7 @@ it.skipIf(isSkipped)("has a coordinate from which agents estimate the same round
         .command("rtt", "a1", "m11")
         .catch(() => "");
       const theirs = Number(/rtt: ([\d.]+) ms/.exec(shown)?.[1] ?? NaN);
-      const a1 = told(m11, "coordinateHeard")
-        .filter(({ name }) => name === "a1")
-        .at(-1)?.coordinate;
+      const a1 = told(m11, "coordinateHeard").findLast(({ name }) => name === "a1")?.coordinate;
       if (a1 === undefined) return false;
       const ours = 1_000 * estimatedRttSeconds(m11.node.vivaldi.coordinate, a1);
       return Math.abs(ours - theirs) < 2;

@@ -43,7 +43,7 @@ it.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not installe
     const view = await again(memory);
     const [merge] = view?.findings.map((finding) => namedFinding(view, finding)) ?? [];
     expect(merge?.certainty).toBe("certain");
-    expect([...(merge?.sides?.here ?? [])].sort()).toEqual(own.map(({ name }) => name));
+    expect((merge?.sides?.here ?? []).toSorted()).toEqual(own.map(({ name }) => name));
     expect(merge?.sides?.unknown).toContain("late");
     expect(await again(memory, [`${host}/32`])).toBeUndefined();
 

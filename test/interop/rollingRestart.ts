@@ -151,7 +151,7 @@ export class Cluster {
 
   /** Writes through the server that has run the longest. */
   private async write(): Promise<boolean> {
-    const ip = [...this.agents.keys()].find((each) => this.ips.includes(each)) ?? "";
+    const ip = this.agents.keys().find((each) => this.ips.includes(each)) ?? "";
     const route = this.product === "consul" ? "/v1/kv/probe" : "/v1/var/probe";
     const body = { Items: { at: String(Date.now()) } };
     return (await this.security.ask({ ip }, route, { body })).status === 200;

@@ -74,8 +74,8 @@ export function shownAsListed(pool: GuestPool): ListedMember[] {
 }
 
 export function byName(listed: readonly ListedMember[]): ListedMember[] {
-  return [...listed]
-    .sort(nameOrder)
+  return listed
+    .toSorted(nameOrder)
     .map(({ name, address, status, tags }) => ({ name, address, status, tags }));
 }
 

@@ -15,7 +15,7 @@ export async function setLink(
   state: "blocked" | "open",
   only = RPC_PORT,
 ): Promise<void> {
-  for (const [from, to] of [SITES, [...SITES].reverse()]) {
+  for (const [from, to] of [SITES, SITES.toReversed()]) {
     const between = ["-s", `${lab.ip(`${from}1`)}/24`, "-d", `${lab.ip(`${to}1`)}/24`];
     const rule = ["FORWARD", ...between, ...only, "-j", "REJECT"];
     expect((await lab.exec("rt", "iptables", [state === "blocked" ? "-I" : "-D", ...rule])).code).toBe(0);

@@ -22,7 +22,7 @@ describe.skipIf(isSkipped)("two secured clusters", { timeout: TIMEOUT_MS }, () =
         await expect.poll(() => clusters.put(site, `${site}1`, "restarted"), PATIENCE).toBe(true);
       }
       await clusters.api("a", "a1", `agent/join/${clusters.lab.ip("b1")}`, "-XPUT");
-      await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).toEqual([...clusters.hosts].sort());
+      await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).toEqual(clusters.hosts.toSorted());
 
       const operator = new Operator(clusters.driven);
       const save = async (host: string, command: string): Promise<string> => {

@@ -71,7 +71,7 @@ export class SerfLab {
     const alive = [...(await this.statuses(host))]
       .filter(([, status]) => status === "alive")
       .map(([name]) => name);
-    return alive.sort().join() === [...wanted].sort().join();
+    return alive.sort().join() === wanted.toSorted().join();
   }
 
   /** Whether the host lists every member of the other side with one of these statuses. */

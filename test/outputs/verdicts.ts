@@ -1,5 +1,4 @@
 /** Scripts and alerts rely on these values. One changes only if it was wrong, and the changelog then says so. */
-import { groupBy } from "../../engine/base/collections.ts";
 import type { Outputs, VerdictJson } from "./said.ts";
 
 export const LEGEND = [
@@ -24,7 +23,7 @@ export function verdictValues({ check, observe, json, metrics }: Outputs): strin
 function poolTexts(pools: Outputs["json"]["pools"]): string[] {
   const all = Object.entries(pools);
   if (all.length === 1) return [];
-  return [...groupBy(all, ([, json]) => verdictText(json))]
+  return [...Map.groupBy(all, ([, json]) => verdictText(json))]
     .map(
       ([text, alike]) =>
         `${alike

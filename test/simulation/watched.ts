@@ -112,7 +112,7 @@ export class Watched {
     const member =
       this.way === "seed" || listed.size === 0
         ? this.pool.members[0]
-        : [...there].reverse().sort((a, b) => this.lastRead(a) - this.lastRead(b))[0];
+        : there.toReversed().sort((a, b) => this.lastRead(a) - this.lastRead(b))[0];
     const table = member === undefined ? undefined : ownTable(member.node);
     if (member === undefined || table === undefined) return;
     this.readAt.set(member.node.name, this.pool.world.now);

@@ -19,8 +19,7 @@ export function deltaBetween(sent: PoolView, now: PoolView): ViewDelta | undefin
     now.count >= sent.count &&
     beginsWith(now.strings, sent.strings) &&
     beginsWith(now.tagSets, sent.tagSets) &&
-    (now.coordinates === sent.coordinates ||
-      [...sent.coordinates.keys()].every((id) => now.coordinates.has(id)));
+    (now.coordinates === sent.coordinates || sent.coordinates.keys().every((id) => now.coordinates.has(id)));
   const parts = goesOn ? changedFields(wholeParts(sent), wholeParts(now)) : undefined;
   if (parts === undefined) return undefined;
 

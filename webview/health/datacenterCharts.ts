@@ -98,7 +98,7 @@ function whileHeard(
 ): Series["values"] {
   const turns = log.events.filter(({ kind }) => kind === "poolSilent" || kind === "poolAnswers");
   return times.map((atMs) => {
-    const isSilent = turns.filter((turn) => turn.atMs <= atMs).at(-1)?.kind === "poolSilent";
+    const isSilent = turns.findLast((turn) => turn.atMs <= atMs)?.kind === "poolSilent";
     return isSilent || (isStale && atMs >= view.atMs) ? undefined : valueAt(atMs);
   });
 }

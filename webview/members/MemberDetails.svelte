@@ -1,7 +1,6 @@
 <script lang="ts">
   /** All that is known of one member: who accuses it, what each asked member says, what happened, what differs. */
   import type { Snippet } from "svelte";
-  import { groupBy } from "../../engine/base/collections.ts";
   import { beliefsOf } from "../../engine/view/members/beliefs.ts";
   import { shownName, memberRow, type MemberId, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText, durationText, momentText } from "../../engine/view/text/formatting.ts";
@@ -24,7 +23,7 @@
   const member = $derived(memberRow(view, id));
   const mark = $derived(dashboard.marks?.members.get(dashboard.whole?.rowOf({ view, id }) ?? -1));
   const accusations = $derived(view.accusations.filter(({ accused }) => accused === id));
-  const beliefs = $derived(groupBy(beliefsOf(view, id), ({ state }) => state));
+  const beliefs = $derived(Map.groupBy(beliefsOf(view, id), ({ state }) => state));
   const tags = $derived(tagRows(view, id));
   const versions = $derived.by(() => {
     const [wireMin = 0, wireMax = 0, wire = 0, serfMin = 0, serfMax = 0, serf = 0] = member.versions;

@@ -44,7 +44,7 @@ export function sortIds(
   const nameRanks = ranksOfNames(view);
   let ranks = nameRanks;
   let sorted: MemberId[] = [];
-  for (const sort of [...sorts].reverse()) {
+  for (const sort of sorts.toReversed()) {
     if (sorted.length > 0) ranks = ranksOf(view.count, sorted);
     sorted = sortOnce(view, ids, sort, sort.key === "name" ? nameRanks : ranks, named);
   }

@@ -66,7 +66,7 @@
     />
   </header>
   <ul>
-    {#each [...faults].reverse() as { id, text, sinceMs } (id)}
+    {#each faults.toReversed() as { id, text, sinceMs } (id)}
       {#snippet words()}
         {t`Active fault: ${text}`}
         <Button

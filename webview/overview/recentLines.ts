@@ -8,7 +8,6 @@
  * An incident of the cluster's story has a line. A member is in one line, with the last thing that happened to it, and
  * shares it with the members to which the same happened at about that time. Pure.
  */
-import { groupBy } from "../../engine/base/collections.ts";
 import type { Lead } from "../../engine/incidents/lead.ts";
 import { entryText, type JournalEntry } from "../../engine/incidents/journal.ts";
 import { endingText, RECENT_MS, type RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
@@ -97,7 +96,7 @@ export function recentLines(happenings: Happenings, nowMs: number): RecentLine[]
 /** At most `count` of the lines, in their order. What is over gives way to what goes on. */
 export function mostUrgent(lines: readonly RecentLine[], count: number): RecentLine[] {
   const lasts = ({ kind }: RecentLine): number => Number(kind === "broken" || kind === "degraded");
-  const kept = [...lines].sort((a, b) => lasts(b) - lasts(a)).slice(0, count);
+  const kept = lines.toSorted((a, b) => lasts(b) - lasts(a)).slice(0, count);
   return lines.filter((line) => kept.includes(line));
 }
 
@@ -205,7 +204,7 @@ function alike(episodes: readonly Episode[]): Episode[][] {
     [outcome, isOverWan, suspicion?.fromMs === undefined].join();
 
   const runs: Episode[][] = [];
-  for (const same of groupBy(episodes, keyOf).values()) {
+  for (const same of Map.groupBy(episodes, keyOf).values()) {
     let lastMs = -Infinity;
     for (const episode of same.sort((a, b) => a.atMs - b.atMs)) {
       if (episode.atMs - lastMs > ALIKE_MS) runs.push([]);
@@ -237,7 +236,7 @@ function ofEpisodes(episodes: readonly Episode[]): RecentLine[] {
 
 /** One bar of each kind, from the first start to the last end. */
 function joined(bars: readonly Bar[]): Bar[] {
-  return [...groupBy(bars, ({ kind }) => kind)].map(([kind, same]) => ({
+  return [...Map.groupBy(bars, ({ kind }) => kind)].map(([kind, same]) => ({
     kind,
     fromMs: Math.min(...same.map(({ fromMs }) => fromMs)),
     toMs: Math.max(...same.map(({ toMs }) => toMs)),

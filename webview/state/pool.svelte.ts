@@ -132,7 +132,7 @@ export class MomentState {
     const fromMs = this.atMs ?? Infinity;
     const { events } = this.pool.log;
     const next =
-      by === 1 ? events.find(({ atMs }) => atMs > fromMs) : events.filter(({ atMs }) => atMs < fromMs).at(-1);
+      by === 1 ? events.find(({ atMs }) => atMs > fromMs) : events.findLast(({ atMs }) => atMs < fromMs);
     if (next !== undefined) this.moveTo(next.atMs);
     else if (by === 1) this.goLive();
   }

@@ -163,14 +163,14 @@ export function endOf(entry: JournalEntry): number | undefined {
 
 /** The span at a moment; undefined outside of the lane's time. */
 export function spanAt(lane: Swimlane, atMs: number): StateSpan | undefined {
-  return lane.spans.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs).at(-1);
+  return lane.spans.findLast(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
 }
 
 /** Time of the next event of a lane after a moment (1), or of the one before it (-1). */
 export function neighbourMs(lane: Swimlane, atMs: number, by: 1 | -1): number | undefined {
   return by === 1
     ? lane.events.find((event) => event.atMs > atMs)?.atMs
-    : lane.events.filter((event) => event.atMs < atMs).at(-1)?.atMs;
+    : lane.events.findLast((event) => event.atMs < atMs)?.atMs;
 }
 
 /** The time span that is shown. */
@@ -190,7 +190,7 @@ export function swimlanesWithin(
     const [first] = inside;
     return first === undefined ? [] : [{ lane, changes: inside.length, firstMs: first.atMs }];
   });
-  const busiest = [...counted].sort((a, b) => b.changes - a.changes).slice(0, most);
+  const busiest = counted.toSorted((a, b) => b.changes - a.changes).slice(0, most);
   const shown = busiest.sort((a, b) => a.firstMs - b.firstMs).map(({ lane }) => lane);
   return { shown, left: counted.length - shown.length };
 }

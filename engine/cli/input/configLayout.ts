@@ -1,5 +1,4 @@
 /** `lanekeeper firewall --allow DIR`: takes a cluster's ports from its agent configs. Join addresses never count. */
-import { groupBy } from "../../base/collections.ts";
 import { portIn } from "../../base/hostPort.ts";
 import { listed, t } from "../../base/message.ts";
 import { federationListOf, hasRaft, productNamed, PRODUCTS } from "../../base/products.ts";
@@ -79,7 +78,7 @@ function whyNotOneCluster(agents: readonly Agent[]): string | undefined {
   if (distinct("system").length > 1)
     return t`These files configure ${listed(distinct("system"))}. Name the files of one.`;
 
-  for (const [name, namesakes] of groupBy(agents, clusterOf)) {
+  for (const [name, namesakes] of Map.groupBy(agents, clusterOf)) {
     const sites = [...new Set(namesakes.flatMap(({ site }) => site || []))];
     if (sites.length > 1)
       return t`${name ?? t`The pool`} exists in ${listed(sites)}. Name the folder of one environment.`;

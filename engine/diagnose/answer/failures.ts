@@ -7,7 +7,6 @@
  * - The log shows neither. The failure is kept without `isCurrent`, and only keeps us from saying that all is well.
  */
 import { ipOf } from "../../base/hostPort.ts";
-import { groupBy } from "../../base/collections.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { OF_TLS, type Failure } from "../evidence/failure.ts";
 import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
@@ -29,7 +28,7 @@ export function openFailures(text: Paste, history: LogHistory, evidence: Evidenc
   });
 
   // Repeats are counted by kind of error: one timeout to each of three hosts counts like three timeouts to one host.
-  return [...groupBy(open, ({ failure }) => failure.error).values()].flatMap((alike) => {
+  return [...Map.groupBy(open, ({ failure }) => failure.error).values()].flatMap((alike) => {
     const repeats = alike.reduce((sum, { course }) => sum + course.countAtEnd, 0);
 
     return alike.map(({ failure, course: { countAtEnd, lastTime, logs, isBefore } }): Failure => {

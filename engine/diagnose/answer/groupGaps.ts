@@ -11,7 +11,7 @@
  *
  * A `Case` is the whole parsed input, and its `pools` are the pasted member lists.
  */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { either, joinMessages, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -75,7 +75,7 @@ export const unrelatedLists = memoize(({ pools }: Case): Member[][][] => {
     let found: Map<string, Member>[] = [];
     for (const { present } of ofKind) {
       const own = new Map(present.map((member) => [memberKey(member), member]));
-      const same = found.filter((pool) => [...own.keys()].some((key) => pool.has(key)));
+      const same = found.filter((pool) => own.keys().some((key) => pool.has(key)));
       found = [
         ...found.filter((pool) => !same.includes(pool)),
         new Map([...same.flatMap((pool) => [...pool]), ...own]),
@@ -94,7 +94,7 @@ const POOLS_NAMED_MAX = 4;
  */
 export function askAboutSeparate(given: Case): CensusQuestion | undefined {
   const pools = unrelatedLists(given)
-    .flatMap((ofKind) => [...groupBy(ofKind, clustersOf).values()])
+    .flatMap((ofKind) => [...Map.groupBy(ofKind, clustersOf).values()])
     .find(({ length }) => length > 1);
   if (pools === undefined || given.lanes.length > 0) return undefined;
 

@@ -318,10 +318,7 @@ export class LogHistory {
    * server alive, because the list may be older than the log, or of another cluster.
    */
   private listedLeader(run: AgentRun): string | undefined {
-    const { log } =
-      this.laterRunsOf(run)
-        .filter((other) => isSameAgent(run, other))
-        .at(-1) ?? run;
+    const { log } = this.laterRunsOf(run).findLast((other) => isSameAgent(run, other)) ?? run;
     return log && this.leaders.find(({ ip }) => lastEventOf(log, ip)?.kind === "memberJoined")?.name;
   }
 }
@@ -357,7 +354,7 @@ const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
   );
 
   return messages.runs.map((run) => {
-    const hasInfo = [...run.latest.keys()].some((key) => infoKeys.has(key));
+    const hasInfo = run.latest.keys().some((key) => infoKeys.has(key));
     const moments = [...run.latest.values()].flatMap((peers) => [...peers.values()]);
     const times = moments.flatMap(({ atMs }) => atMs ?? []).sort((a, b) => a - b);
     return {

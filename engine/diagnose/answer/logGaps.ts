@@ -220,7 +220,7 @@ function singleEvents(events: readonly LoggedMemberEvent[]): LoggedMemberEvent[]
  */
 const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
   const events = memberEvents(log);
-  const firstKinds = new Map([...events].reverse().map(({ name, kind }) => [name, kind]));
+  const firstKinds = new Map(events.toReversed().map(({ name, kind }) => [name, kind]));
   const isNew = ({ name }: LoggedMemberEvent): boolean => firstKinds.get(name) === "memberJoined";
 
   // Don't count a newcomer from a new network at the very end of the log: a whole other pool may be about to follow it.

@@ -8,7 +8,6 @@
  * `--lane 10.1.0.0/16 --lane 10.2.0.0/16`, a snapshot that has both web-1 (10.1.0.4) and db-1 (10.2.0.7) is a problem.
  */
 import { formatAddress } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
@@ -72,7 +71,7 @@ function troubleOf(
 ): Trouble | undefined {
   const { path, members } = file;
   // Datacenters and regions share a WAN pool on purpose, so lanes are compared only within each datacenter or region.
-  const mixed = [...groupBy(members, ({ datacenter }) => datacenter).values()]
+  const mixed = [...Map.groupBy(members, ({ datacenter }) => datacenter).values()]
     .map((group) => onePerLane(group, lanes))
     .find(({ length }) => length > 1);
   if (mixed !== undefined) return { path, sentence: t`it names both ${listed(mixed)}` };

@@ -3,7 +3,6 @@
  * nothing, because only the user knows whether `blue-*` and `green-*` are meant to be one cluster. Its groups
  * are also the sides that firewall rules and runbooks offer.
  */
-import { groupBy } from "../../base/collections.ts";
 import { expectedServers, isClient, isServer, type Member } from "../evidence/member.ts";
 import { groupNames } from "../../view/text/groupNames.ts";
 import type { RaftPeer } from "../../view/pool/poolView.ts";
@@ -64,7 +63,7 @@ export function takeCensus(
 }
 
 function partition(members: readonly Member[], { trait, keyOf }: GroupKey): Partition {
-  const parts = groupBy(members, keyOf);
+  const parts = Map.groupBy(members, keyOf);
   parts.delete("");
   // Clients may have any number of names and networks. Then only the groups with servers count.
   const isTooMany = parts.size > GROUPS_MAX;

@@ -3,7 +3,6 @@
  * whole isn't always enough for that: any two Serf agents could be a pool, but `web-*` and `db-*` are hardly
  * two.
  */
-import { groupBy } from "../../base/collections.ts";
 import { isNamedAtStart, startOfPeer } from "../../view/members/ringRoles.ts";
 import { isAfterPause, joinedHere } from "../evidence/arrivals.ts";
 import type { Pause } from "../evidence/evidence.ts";
@@ -39,7 +38,7 @@ export function wholeInstallations(
   own = "",
 ): [release: string, members: Member[]][] {
   const arePeers = !members.some((member) => isServer(member) || isIngester(member));
-  return [...groupBy(members, ({ release = "" }) => release)]
+  return [...Map.groupBy(members, ({ release = "" }) => release)]
     .filter(([release, group]) => !["", NO_POD].includes(release) && (arePeers || isWhole(group, members)))
     .sort(
       ([a, one], [b, other]) =>
@@ -59,7 +58,7 @@ export function sidesOfPause(
 ): Record<"own" | "came", Members> | undefined {
   if (pauses.length === 0 || sidesByOrigin(present) !== undefined) return undefined;
 
-  for (const members of groupBy(present, clusterName).values())
+  for (const members of Map.groupBy(present, clusterName).values())
     for (const pause of pauses) {
       const came = members.filter(({ firstSeenMs = 0 }) => isAfterPause(firstSeenMs, [pause]));
       if (came.length === 0 || !isWhole(came, members)) continue;

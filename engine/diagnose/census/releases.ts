@@ -2,7 +2,6 @@
  * Matches a pool's members with Kubernetes pods: which release each member runs in, and whose address has gone
  * to a pod of another release. An address alone proves nothing, because pod addresses are reused.
  */
-import { groupBy } from "../../base/collections.ts";
 import { hostOf, RING_SYSTEMS, startOfPeer } from "../../view/members/ringRoles.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { installationOf, NO_POD, podName, type Pod, type PodList } from "../evidence/pods.ts";
@@ -103,7 +102,7 @@ export function canJoin(program: string, { agent }: Pod): boolean {
 function podsByAddress(pods: readonly Pod[]): ReadonlyMap<string, Pod> {
   const claims = pods.flatMap((pod) => (pod.isHostNetwork ? [] : pod.ips.map((ip) => ({ ip, pod }))));
   const podAt = new Map<string, Pod>();
-  for (const [ip, sharing] of groupBy(claims, (claim) => claim.ip)) {
+  for (const [ip, sharing] of Map.groupBy(claims, (claim) => claim.ip)) {
     const [newest, ...others] = sharing
       .map(({ pod }) => pod)
       .sort((a, b) => (b.createdAtMs ?? 0) - (a.createdAtMs ?? 0));
@@ -143,7 +142,7 @@ function releaseNamer(
 ): (pod: Pod) => string {
   const serversIn = (some: readonly Pod[]): Pod[] => some.filter(({ agent }) => agent?.isServer === true);
   const inPool = new Set(hasUnseenServers ? [] : serversIn(ownPods).map(installationOf));
-  const byNamespace = groupBy(serversIn(pods), ({ namespace }) => namespace);
+  const byNamespace = Map.groupBy(serversIn(pods), ({ namespace }) => namespace);
   return (pod) => {
     const sets = new Set(byNamespace.get(pod.namespace)?.map(installationOf));
     if (sets.has(installationOf(pod))) return installationOf(pod);

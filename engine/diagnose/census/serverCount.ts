@@ -2,7 +2,6 @@
  * Whether the servers of one datacenter are enough for two clusters. A merge doesn't end when a server dies, so those
  * that have failed or left count too. The count proves nothing: servers that are being replaced look the same.
  */
-import { groupBy } from "../../base/collections.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { hasLeft } from "../../view/members/memberStates.ts";
 import type { SecondSet } from "../../view/pool/census.ts";
@@ -62,7 +61,7 @@ export function wereTwoSets(servers: Members): boolean {
 
 /** The groups that each held a first election of their own, by the tags `expect` and `bootstrap`. */
 function setsByTags(servers: Members): Member[][] {
-  return [...groupBy(servers, expectedServers)]
+  return [...Map.groupBy(servers, expectedServers)]
     .flatMap(([expect, set]) => (expect === 1 ? set.map((server) => [server]) : [set]))
     .filter(couldBootstrap);
 }

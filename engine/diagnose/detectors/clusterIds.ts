@@ -1,5 +1,4 @@
 /** Two clusters in one datacenter or region, by their IDs: those that its servers have now, and the remembered ones. */
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import {
   areSeveral,
@@ -60,7 +59,7 @@ interface RememberedSide {
 function rememberedSides({ present }: Pool, { cluster, own, others }: Surprise): RememberedSide[] {
   const homes = new Map([own, ...others].flatMap((home) => home.nodeIds.map((id) => [id, home])));
   const here = present.filter((member) => clusterName(member) === cluster);
-  const byHome = groupBy(here, ({ agent }) => homes.get(agent.nodeId));
+  const byHome = Map.groupBy(here, ({ agent }) => homes.get(agent.nodeId));
   return [own, ...others].map((home) => ({ label: home.name, members: byHome.get(home) ?? [] }));
 }
 
@@ -126,7 +125,7 @@ function* twoIds(reading: IdReading, group: RaftGroup, pool: Pool, all: Pools): 
   if (!areSeveral(tested.map(({ id }) => id))) return;
 
   const known = [reading.own ?? [], ...tested.map(({ id }) => id)];
-  const byId = groupBy(tested, ({ id }) => known.find((each) => isSameId(each, id)) ?? id);
+  const byId = Map.groupBy(tested, ({ id }) => known.find((each) => isSameId(each, id)) ?? id);
   const sets = known.flatMap((id) => {
     const servers = byId.get(id)?.map(({ server }) => server);
     byId.delete(id);

@@ -121,7 +121,7 @@ function* joinedPool(log: AgentLog, lanes: readonly Lane[], plane: Plane): Gener
     if (own === undefined || first === undefined) continue;
 
     const latest = new Map(members.map(({ name, kind }) => [name, kind]));
-    const isThere = [...latest.values()].some((kind) => kind === "memberJoined" || kind === "serverSeen");
+    const isThere = latest.values().some((kind) => kind === "memberJoined" || kind === "serverSeen");
     yield {
       ...merge(plane === "wan" ? "federation" : "pools", own.lane.name, lane.name),
       subject: aboutSidesInLog(log, plane),

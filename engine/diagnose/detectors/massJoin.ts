@@ -82,7 +82,7 @@ function wasPool(log: AgentLog, { newcomers, isFromOtherNetworks }: MassJoin): b
   // b-srv-1 took the lead from a-srv-1, which is still there.
   const joinedAt = newcomers[0]?.line ?? 0;
   const elections = factsOf(log, "leaderElected");
-  const old = elections.filter(({ line }) => line < joinedAt).at(-1)?.leader;
+  const old = elections.findLast(({ line }) => line < joinedAt)?.leader;
   const next = elections.find(({ line }) => line > joinedAt)?.leader;
   const isOldGone = log.facts.some(
     (fact) => "name" in fact && fact.name === old && fact.kind !== "memberJoined" && fact.line > joinedAt,

@@ -121,9 +121,7 @@ function* inLog(
 }
 
 function isGoneFromOldAddress({ name, mine }: Conflict, log: AgentLog): boolean {
-  const last = memberEvents(log)
-    .filter((event) => event.name === name && event.ip === ipOf(mine))
-    .at(-1);
+  const last = memberEvents(log).findLast((event) => event.name === name && event.ip === ipOf(mine));
   return last !== undefined && last.kind !== "memberJoined";
 }
 
@@ -138,7 +136,7 @@ function moveInLan(
 
   const addressIn = (run: AgentLog): string | undefined =>
     [mine, theirs].find((address) => ipOf(address) === lastEventOf(run, node)?.ip);
-  const before = logs.filter(({ from, run }) => from === log.from && run < log.run).at(-1);
+  const before = logs.findLast(({ from, run }) => from === log.from && run < log.run);
   const old = before?.isOutdated && addressIn(before);
   const now = addressIn(log);
   return old === undefined || now === undefined || old === now ? undefined : { old, now };

@@ -124,7 +124,7 @@ function* serversAfterPause(pool: Pool, all: Pools): Generator<Detection> {
 function sharedName(pool: Pool, { own, came }: SidesByOrigin<Member>): string | undefined {
   const here = byCluster(pool, own);
   const there = byCluster(pool, came);
-  return here.size + there.size === 0 ? "" : [...there.keys()].find((each) => here.has(each));
+  return here.size + there.size === 0 ? "" : there.keys().find((each) => here.has(each));
 }
 
 /** The kind of merge. Undefined for a federation or a foreign datacenter, which the tags show. */

@@ -155,9 +155,9 @@ function foreignLeader(log: AgentLog): Detection | undefined {
 
 /** Whether the log shows that the leader failed or left before this line. Consul then forgets the server's address. */
 function hadGone({ facts }: AgentLog, { leader, line }: FactOf<"leaderUntracked">): boolean {
-  const last = facts
-    .filter((fact) => fact.line < line && "ip" in fact && fact.ip === ipOf(leader) && fact.plane !== "wan")
-    .at(-1);
+  const last = facts.findLast(
+    (fact) => fact.line < line && "ip" in fact && fact.ip === ipOf(leader) && fact.plane !== "wan",
+  );
   return last !== undefined && last.kind !== "memberJoined" && last.kind !== "serverSeen";
 }
 

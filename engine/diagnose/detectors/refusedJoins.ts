@@ -1,6 +1,6 @@
 /** A join that an agent refused. Usually one agent has a wrong setting; otherwise the address is another pool's. */
 import { hostIn } from "../../base/hostPort.ts";
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { isMismatch, refusalOf } from "../catalog/facts.ts";
 import { matchCauses } from "../catalog/causes.ts";
@@ -45,7 +45,7 @@ type Refused = FactOf<"joinFailed" | "refusedHere">;
 
 /** The reasons whose messages are all over. */
 const pastRefusals = memoize(({ warnings }: Evidence): Refusal[] =>
-  [...groupBy(warnings, ({ first }) => refusalOf(first.text))]
+  [...Map.groupBy(warnings, ({ first }) => refusalOf(first.text))]
     .filter(([, alike]) => alike.every(({ end }) => end !== undefined))
     .map(([refusal]) => refusal),
 );

@@ -1,6 +1,5 @@
 /** Instances in the rings of Loki, Tempo and Mimir that don't work, and what that means for writes. */
 import { formatAddress } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { hostOf } from "../../view/members/ringRoles.ts";
@@ -41,7 +40,7 @@ export const ringInstances: Detector = {
 /** loki-0 and loki-1 both run, and have entered 172.17.0.2:9095. `sharedAddress.ts` finds that on a pasted page. */
 function sharedAddresses({ from, role, working }: JudgedRing): Detection[] {
   const located = working.filter(({ ip }) => ip !== "" && role === "ingester");
-  return [...groupBy(located, formatAddress)]
+  return [...Map.groupBy(located, formatAddress)]
     .filter(([, members]) => members.length > 1)
     .map(([address, members]) => ({
       id: `address/${address}`,
@@ -61,7 +60,7 @@ function oddAddresses(rings: readonly JudgedRing[], { evidence }: Pools): Detect
     list.pods.flatMap(({ name, ips }) => ips.map((ip) => ({ name, ip }))),
   );
   const compared = rings.flatMap(({ from, working, members }) => {
-    const byHost = groupBy([...members, ...pods], ({ name }) => hostOf(name));
+    const byHost = Map.groupBy([...members, ...pods], ({ name }) => hostOf(name));
     return working.flatMap((instance) => {
       const ips = (byHost.get(instance.name) ?? []).map(({ ip }) => ip).filter((ip) => ip !== "");
       return instance.ip === "" || ips[0] === undefined
@@ -155,7 +154,7 @@ function deadAmong(members: readonly Member[], evidence: Evidence): DeadInstance
 /** Instances that unregister leave a ring that looks healthy. One zone or instance is enough only with factor 1. */
 function leftTogether(ring: JudgedRing): Detection[] {
   const { from, takesWrites, replicas, instances } = ring;
-  const departed = [...(ring.departed ?? [])].sort((a, b) => compareNames(a.name, b.name));
+  const departed = (ring.departed ?? []).toSorted((a, b) => compareNames(a.name, b.name));
   const { all, down } = placesOf({ instances: [...instances, ...departed], idle: departed });
   if (!takesWrites || replicas !== undefined || instances.length !== 1 || down < 2 || all - down > 1)
     return [];

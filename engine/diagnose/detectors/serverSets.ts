@@ -3,7 +3,6 @@
  * that they are separate, the sets may share one Raft.
  */
 import { subnetOf } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Certainty } from "../../view/kinds/findingKinds.ts";
@@ -209,7 +208,9 @@ function differentExpectations({ servers, listed: all }: RaftGroup, pool: Pool):
 
 /** prod-1 to prod-3 beside qa-1. Failed and left servers count, since half a set may be gone. */
 function twoEnvironments(group: RaftGroup, _: Pool, { evidence }: Pools): Sign | undefined {
-  const byEnvironment = groupBy(group.listed, (one) => environmentOf(`${one.name} ${String(tagsOf(one))}`));
+  const byEnvironment = Map.groupBy(group.listed, (one) =>
+    environmentOf(`${one.name} ${String(tagsOf(one))}`),
+  );
   if (byEnvironment.size < 2 || byEnvironment.has("")) return undefined;
 
   // A whole set has an odd number of servers.

@@ -1,6 +1,5 @@
 /** Members that advertise one address, or one that others can't reach. */
 import { isDockerBridge, isLoopback, isUnspecified } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { hasWanPool, poolKindOf } from "../../base/products.ts";
 import { CLI } from "../../view/text/commandWords.ts";
@@ -29,7 +28,7 @@ export const sharedAddress: Detector = {
         yield { ...unspecified(ip, pool.from, onHost), subject: aboutMembers(onHost), members: onHost };
       // A catalog has no ports, and several agents may run on one host.
       else if (onHost.length > 1 && pool.isCatalog !== true)
-        for (const sharing of groupBy(onHost, ({ port }) => port).values())
+        for (const sharing of Map.groupBy(onHost, ({ port }) => port).values())
           yield* atOneAddress(ip, sharing, pool, all);
     }
   },

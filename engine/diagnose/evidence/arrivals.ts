@@ -77,7 +77,7 @@ export function fullestWindow<Item>(
   timeOf: (item: Item) => number,
   widthMs: number,
 ): Item[] {
-  const sorted = [...items].sort((a, b) => timeOf(a) - timeOf(b));
+  const sorted = items.toSorted((a, b) => timeOf(a) - timeOf(b));
   let best = { from: 0, to: 0 };
   let from = 0;
   for (const [to, item] of sorted.entries()) {

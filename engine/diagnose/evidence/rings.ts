@@ -1,6 +1,6 @@
 /** The rings of Loki, Tempo and Mimir in one form, whether gossip, a URL, Kubernetes or pasted text has shown them. */
 import { inBrackets } from "../../base/hostPort.ts";
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import {
@@ -39,10 +39,10 @@ function liveRings(evidence: Evidence): SeenRing[] {
   const mayRun = (instance: RingEntry): boolean => askedAt(instance, evidence).every(({ runs }) => runs);
   const held = copies.flatMap((copy) => copy.rings.map((ring) => ({ ring, copy })));
 
-  return [...groupBy(held, ({ ring }) => ring.role).values()].flatMap((all) => {
+  return [...Map.groupBy(held, ({ ring }) => ring.role).values()].flatMap((all) => {
     // In a split, one side may lack a whole component. That is news only if the component holds the data.
     const inUse = all.filter((each) => ownsData(each.ring) || workingIn(each).length > 0);
-    const [worst] = [...(inUse.length > 0 ? inUse : all)].sort(worstFirst);
+    const [worst] = (inUse.length > 0 ? inUse : all).toSorted(worstFirst);
     if (worst === undefined) return [];
 
     const { ring, copy } = worst;

@@ -1,5 +1,4 @@
 /** Sums up a pool's census for people: its main groups, and the question that they may raise. */
-import { groupBy } from "../../base/collections.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import type { CensusGroup, CensusQuestion, CensusView } from "../../view/pool/census.ts";
@@ -63,7 +62,7 @@ function findInOneDatacenter(
   members: readonly Member[],
   raft: readonly RaftConfiguration[],
 ): ClusterGrouping | undefined {
-  return [...groupBy(members, clusterName).values()].flatMap(
+  return [...Map.groupBy(members, clusterName).values()].flatMap(
     (own) => findClusters(own, takeCensus(own, raft)) ?? [],
   )[0];
 }
@@ -83,7 +82,7 @@ function ask(
 ): Omit<CensusQuestion, "caution"> {
   const sides = clusters.map(({ selector }) => selector);
   return {
-    id: `census/${[...sides].sort().join("/")}`,
+    id: `census/${sides.toSorted().join("/")}`,
     sentence: joinMessages([
       isAroundPause ? msg`Members joined while Lanekeeper couldn't read the pool.` : "",
       msg`${listed(sideLabels(clusters, by))} could each be a cluster. Are they meant to be one pool?`,

@@ -1,6 +1,6 @@
 /** The census of each pool that the evidence shows: in a list, or else in a Raft configuration or a log. */
 import { cidrContains, formatCidr, parseIp, rangeAround } from "../../base/address.ts";
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { joinMessages, listed, msg } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { CensusQuestion, CensusView, Departure, SecondSet } from "../../view/pool/census.ts";
@@ -55,7 +55,7 @@ function takeCensuses(all: Pools): PoolCensus[] {
     return counted.size > before;
   };
 
-  const lists = [...pools].sort((a, b) => b.members.length - a.members.length);
+  const lists = pools.toSorted((a, b) => b.members.length - a.members.length);
   const fromLists = lists.filter((pool) =>
     countIfNew([`${pool.kind} ${String(pool.members.map(memberKey).sort())}`]),
   );
@@ -177,7 +177,7 @@ function enoughForTwo(pool: Pool, evidence: Evidence, lanes: readonly Lane[], fu
 
 /** The servers that count, for each datacenter or region. */
 function serversInPool({ members }: Pool, { raft }: Evidence): Member[][] {
-  const sets = groupBy(members.filter(isServer), ({ agent }) => agent.region || agent.datacenter);
+  const sets = Map.groupBy(members.filter(isServer), ({ agent }) => agent.region || agent.datacenter);
   return [...sets.values()].map((servers) => countedServers(servers, raft));
 }
 
@@ -215,7 +215,7 @@ function askAboutServers(
 ): CensusQuestion {
   const counts = sets.map(
     (set) =>
-      msg`${namesOf([...set].sort((a, b) => (a.name < b.name ? -1 : 1)))} are ${set.length} in all, enough for two clusters.`,
+      msg`${namesOf(set.toSorted((a, b) => (a.name < b.name ? -1 : 1)))} are ${set.length} in all, enough for two clusters.`,
   );
   const ifMerged = {
     text: msg`An upgrade looks like this until the old servers leave. If nobody added servers, stop none, and copy Raft's folder on each:`,

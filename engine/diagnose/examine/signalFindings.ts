@@ -73,7 +73,7 @@ function toDetection(
   tally: Tally,
 ): Detection {
   return {
-    id: `${facts.kind}:${about ?? [...members].sort().join(",")}`,
+    id: `${facts.kind}:${about ?? members.toSorted().join(",")}`,
     members: tally.named(members),
     affected: tally.named(affected),
     plane: tally.pool.plane,

@@ -60,7 +60,7 @@ function explanations(
 ): Document {
   if (messages === 0) return [paragraph(t`Nothing to explain: the text is empty.`)];
 
-  const sorted = [...explained].sort((a, b) => rankOf(a, isWell) - rankOf(b, isWell));
+  const sorted = explained.toSorted((a, b) => rankOf(a, isWell) - rankOf(b, isWell));
   const logged = sorted.filter(({ isFrame }) => !isFrame);
   const unusual = logged.filter((one) => rankOf(one, isWell) < RANK.normal);
   // Routine lines are listed only if nothing is unusual, and banners only if nothing was logged.

@@ -1,5 +1,5 @@
 /** Troubles on the paths between members: loss, a block between two groups, or one broken link. */
-import { addTo, groupBy, memoize } from "../../base/collections.ts";
+import { addTo, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
 import { clusterName } from "../evidence/member.ts";
@@ -24,7 +24,7 @@ const PINGS_MIN = 3;
 
 const linksOf = memoize((tally: Tally): Link[] => {
   const all = tally.all("probe").filter(({ from, over }) => from !== THIS_MACHINE && over === "udp");
-  const byEnds = groupBy(all, ({ from, to }) => [from, to].sort().join("\n"));
+  const byEnds = Map.groupBy(all, ({ from, to }) => [from, to].sort().join("\n"));
   return [...byEnds].map(([key, pings]) => ({ ends: key.split("\n"), pings, status: statusOf(pings) }));
 });
 

@@ -1,5 +1,4 @@
 /** Distinguishes a faulty member from those that only report it, and a pattern from coincidence. */
-import { groupBy } from "../../base/collections.ts";
 import type { Probe } from "../evidence/signals.ts";
 import { sendersOf, targetsOf, type Complaint } from "../model/tally.ts";
 
@@ -38,8 +37,8 @@ export function assignBlame(complaints: readonly Complaint[], poolSize: number):
 }
 
 function mostInvolved(complaints: readonly Complaint[], poolSize: number): Culprit | undefined {
-  const sent = groupBy(complaints, ({ from }) => from);
-  const received = groupBy(complaints, ({ to }) => to);
+  const sent = Map.groupBy(complaints, ({ from }) => from);
+  const received = Map.groupBy(complaints, ({ to }) => to);
   const peers = ({ accusers, accused }: Culprit): number => new Set([...accusers, ...accused]).size;
   const accusesMost = ({ accused }: Culprit): boolean =>
     accused.length >= 3 && (2 * accused.length >= poolSize || accused.length >= 8);

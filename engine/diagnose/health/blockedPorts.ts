@@ -1,5 +1,4 @@
 /** Members that answer one kind of request and never another, and those that only this machine misses. */
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/text/commandWords.ts";
@@ -22,9 +21,7 @@ type Transport = Probe["over"];
 
 /** The probes since the last answer over `over`. */
 function sinceLastAnswer(probes: readonly Probe[], over: Transport): Probe[] {
-  return probes.slice(
-    probes.map((probe) => probe.over === over && !isUnanswered(probe)).lastIndexOf(true) + 1,
-  );
+  return probes.slice(probes.findLastIndex((probe) => probe.over === over && !isUnanswered(probe)) + 1);
 }
 
 /**
@@ -169,7 +166,7 @@ export function pathsWithoutUdp(tally: Tally): Complaint[] {
   if (PRODUCTS[tally.pool.kind].isTcpOnly) return [];
 
   // With packet loss, only a small share of the failed pings ends with this warning.
-  return [...groupBy(tally.all("tcpOnly"), ({ from, to }) => `${from}\n${to}`).values()].flatMap(
+  return [...Map.groupBy(tally.all("tcpOnly"), ({ from, to }) => `${from}\n${to}`).values()].flatMap(
     (warnings) => {
       const { from = "", to = "" } = warnings[0] ?? {};
       const missed = tally.peerProbes(to, "udp").filter((probe) => probe.from === from).length;
@@ -214,7 +211,7 @@ function udpBlockedInLogs(tally: Tally): NamedDetection[] {
     }),
 
     // Only web-1 says it of web-3, so either end may be at fault.
-    ...[...groupBy(rest, ({ to }) => to)]
+    ...[...Map.groupBy(rest, ({ to }) => to)]
       .filter(([, warnings]) => warnings.length >= 3)
       .map(([member, warnings]): NamedDetection => {
         const reporters = sendersOf(warnings);

@@ -64,7 +64,7 @@ function isLarge({ failed, running }: Losses): boolean {
 
 /** Failures that follow each other closely are one wave, if they are enough. All others together may be a slow one. */
 function wavesAmong(lost: readonly HealthMember[], running: number): Losses[] {
-  const oldestFirst = [...lost].sort((a, b) => (b.forMs ?? 0) - (a.forMs ?? 0));
+  const oldestFirst = lost.toSorted((a, b) => (b.forMs ?? 0) - (a.forMs ?? 0));
   const starts = oldestFirst.flatMap(({ forMs = 0 }, at) =>
     (oldestFirst[at - 1]?.forMs ?? Infinity) - forMs > NEWS_MS ? at : [],
   );

@@ -1,6 +1,5 @@
 /** Finds networks whose members have all failed together, unlike clients that were terminated here and there. */
 import { networkBase, subnetOf } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { isGone } from "../../view/members/memberStates.ts";
 import { clusterName, isPresent, isServer } from "../evidence/member.ts";
 import type { HealthMember, States } from "../evidence/signals.ts";
@@ -44,7 +43,9 @@ export function emptyNetworks(members: readonly HealthMember[]): EmptyNetwork[] 
   // Each member that is gone belongs to the widest range around it in which none runs.
   const subnets = new Set(present.map(({ ip }) => subnetOf(ip)));
   const inhabited = new Set([...subnets].flatMap(rangesAround));
-  const byRange = groupBy(gone, ({ ip }) => rangesAround(subnetOf(ip)).find((each) => !inhabited.has(each)));
+  const byRange = Map.groupBy(gone, ({ ip }) =>
+    rangesAround(subnetOf(ip)).find((each) => !inhabited.has(each)),
+  );
   byRange.delete(undefined);
 
   return [...byRange.values()].map((inRange) => {
@@ -93,5 +94,5 @@ function rangesAround(subnet: string): string[] {
 
 function smallestRange(members: readonly HealthMember[]): string {
   const [first = [], ...others] = [...new Set(members.map(({ ip }) => subnetOf(ip)))].map(rangesAround);
-  return first.filter((range) => others.every((ranges) => ranges.includes(range))).at(-1) ?? "";
+  return first.findLast((range) => others.every((ranges) => ranges.includes(range))) ?? "";
 }

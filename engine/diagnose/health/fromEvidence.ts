@@ -1,7 +1,6 @@
 /** Turns member lists and logs into signals. */
 import { nameStem } from "../../base/names.ts";
 import { subnetOf } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { gossipPortOf, hasRaft } from "../../base/products.ts";
 import { isRandomName } from "../../view/pool/peerName.ts";
@@ -28,7 +27,7 @@ const STRETCH_MS = 1_800_000;
 
 export function signalsOf({ kind, plane, lists, logs }: PoolEvidence): PoolSignals {
   const members = membersOf(lists, logs, hasRaft(kind) ? gossipPortOf(kind, plane) : 0);
-  const byIp = groupBy([...members.values()], ({ ip }) => ip);
+  const byIp = Map.groupBy([...members.values()], ({ ip }) => ip);
 
   const signalsPerLog = logs.map((log, at) => {
     const writer = writerOf(log, members) ?? unknownWriter(log, at);
@@ -77,7 +76,7 @@ export function statesOf(lists: readonly MemberList[], { raft, failures }: Evide
     b.missed - a.missed || b.present.length - a.present.length;
 
   const worstWith = new Map<string, Ranked>();
-  for (const list of [...ranked].sort(worstFirst))
+  for (const list of ranked.toSorted(worstFirst))
     for (const key of list.present) if (!worstWith.has(key)) worstWith.set(key, list);
   const states = ranked
     .filter((list) => list.present.every((key) => worstFirst(worstWith.get(key) ?? list, list) === 0))
@@ -235,7 +234,7 @@ function withoutEchoes(logs: readonly (readonly Signal[])[]): Signal[] {
     signal.kind === "failed" || signal.kind === "returned" ? signal.member : "";
   const fullest = new Map<string, { readonly log: readonly Signal[]; readonly count: number }>();
   for (const log of logs) {
-    for (const [member, { length: count }] of groupBy(log, memberOf))
+    for (const [member, { length: count }] of Map.groupBy(log, memberOf))
       if (count > (fullest.get(member)?.count ?? 0)) fullest.set(member, { log, count });
   }
   return logs.flatMap((log) =>

@@ -1,5 +1,4 @@
 /** A member whose gossip key differs from the pool's, usually because it missed a key rotation. */
-import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import type { NamedDetection } from "../model/detector.ts";
@@ -52,7 +51,7 @@ function refusesOurKey(tally: Tally): Suspect[] {
 
 /** web-3 answers with the old key. Most members use the new one, and can't reach it. */
 function usesOtherKey(tally: Tally): Suspect[] {
-  const [most = [], ...others] = [...groupBy(tally.all("primaryKey"), ({ key }) => key).values()]
+  const [most = [], ...others] = [...Map.groupBy(tally.all("primaryKey"), ({ key }) => key).values()]
     .map((uses) => [...new Set(uses.map(({ member }) => member))])
     .sort((a, b) => b.length - a.length);
   const minority = others.flatMap((users) => (users.length < most.length ? users : []));

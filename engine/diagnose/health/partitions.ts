@@ -1,5 +1,4 @@
 /** Members that are healthy but don't reach each other: two sides, or two pools. */
-import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
 import type { Listing } from "../evidence/signals.ts";
@@ -13,7 +12,7 @@ const LISTS_MAX = 50;
 
 function distinctLists(tally: Tally): Listing[] {
   const latest = new Map(tally.all("list").map((list, at) => [list.reporter || at, list]));
-  const byMembers = new Map([...latest.values()].map((list) => [[...list.alive].sort().join("\n"), list]));
+  const byMembers = new Map([...latest.values()].map((list) => [list.alive.toSorted().join("\n"), list]));
   return [...byMembers.values()]
     .map((list) => ({ ...list, alive: list.alive.filter((name) => !tally.explained.has(name)).sort() }))
     .filter(({ alive }) => alive.length > 0)
@@ -121,7 +120,7 @@ function groupsOf(tally: Tally): Message[] {
   const all = [...new Set(lists.flatMap(seenBy))].sort();
   const unexplained = lists.filter(({ reporter }) => !tally.explained.has(reporter));
 
-  return [...groupBy(unexplained, (list) => seenBy(list).join("\n")).values()].map((group) => {
+  return [...Map.groupBy(unexplained, (list) => seenBy(list).join("\n")).values()].map((group) => {
     const seen = new Set(group.flatMap(seenBy));
     const reporters = [...new Set(group.map(({ reporter }) => reporter))];
     const who = msg`${tally.names(reporters)} ${reporters.length}{sees|see}`;

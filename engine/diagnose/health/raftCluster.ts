@@ -1,6 +1,5 @@
 /** What the answers of one cluster's servers add up to: its leader, its peers, and who follows. */
 import { ipOf } from "../../base/hostPort.ts";
-import { groupBy } from "../../base/collections.ts";
 import { isGone } from "../../view/members/memberStates.ts";
 import type { RaftAnswer, RaftPeer } from "../../view/pool/raft.ts";
 import { isPresent, isServer, isWanSelf } from "../evidence/member.ts";
@@ -62,7 +61,7 @@ export function raftClusterOf(
   isComplete: boolean,
 ): RaftCluster | undefined {
   const removed = answers.filter((answer) => isOfRemovedServer(answer, answers, servers));
-  const [best] = [...answers].sort((a, b) => compareAuthority(a, b, removed));
+  const [best] = answers.toSorted((a, b) => compareAuthority(a, b, removed));
   if (best === undefined) return undefined;
   const { peers, hasOnlyAddresses = false } = best;
 
@@ -77,7 +76,7 @@ export function raftClusterOf(
   const missing = peers.filter((peer) => ["gone", "unlisted"].includes(statusOf(peer)));
 
   const running = servers.filter(isPresent);
-  const byStatus = groupBy(running, (server) => followerStatus(server, answers));
+  const byStatus = Map.groupBy(running, (server) => followerStatus(server, answers));
   const moved = running.filter((server) => hasMoved(server, best, answers, unlisted));
   const leader = leaderName(best, servers);
   return {

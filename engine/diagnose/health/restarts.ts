@@ -1,5 +1,4 @@
 /** Members that come and go: those that keep restarting, or flap for an unknown reason. */
-import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { aboutMembers } from "../evidence/subjects.ts";
 import type { NamedDetection } from "../model/detector.ts";
@@ -33,7 +32,7 @@ function restarting(members: readonly string[], who: Message, evidence: readonly
 
 /** Four agents joined at 10.1.0.3:7946 in five minutes. Alertmanager and the rings take a new name at each start. */
 function* startsAtOneAddress(tally: Tally): Generator<NamedDetection> {
-  for (const [address, all] of groupBy(tally.all("started"), (start) => start.address)) {
+  for (const [address, all] of Map.groupBy(tally.all("started"), (start) => start.address)) {
     const lastMs = all.at(-1)?.atMs ?? 0;
     const starts = all.filter(({ atMs = 0 }) => lastMs - atMs <= STARTS_WITHIN_MS);
     if (starts.length < STARTS_MIN) continue;

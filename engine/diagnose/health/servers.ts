@@ -1,6 +1,6 @@
 /** The one model of a cluster's servers. What they say about Raft outranks any count from gossip. */
 import { nameStem } from "../../base/names.ts";
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { textOf } from "../../base/message.ts";
 import { hasRaft, rpcPortOf } from "../../base/products.ts";
 import type { StepFacts } from "../../view/kinds/findingKinds.ts";
@@ -157,7 +157,7 @@ export function serversIn(states: States): Servers[] {
   if (states.members.length === 0) return [withoutMembers("", states.raft, states)];
   // An observer has no datacenter, and would pass for a cluster without servers.
   const agents = states.members.filter(({ agent }) => agent.isObserver !== true);
-  const byName = groupBy(agents, clusterName);
+  const byName = Map.groupBy(agents, clusterName);
   const untagged = (byName.get("") ?? []).filter(
     (member) => member.ip === "" && !isPresent(member) && states.nonVoters?.has(member.name) !== true,
   );

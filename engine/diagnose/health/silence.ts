@@ -62,7 +62,7 @@ function isUnreachedInLogs(tally: Tally, member: string): boolean {
 
 function isUnreachedFromHere(tally: Tally, member: string): boolean {
   const signals = tally.about(member);
-  const lastContact = signals.map(reachesHost).lastIndexOf(true);
+  const lastContact = signals.findLastIndex(reachesHost);
   const since = signals.slice(lastContact + 1);
 
   // Pings with the wrong key get no answer either, so TCP must have failed too.

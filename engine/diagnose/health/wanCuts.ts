@@ -5,7 +5,7 @@
  *     fra misses sfo-1, ams misses sfo-2, sfo misses fra-3     sfo
  *     fra misses sfo-1 and sfo-2                               the link, until a third datacenter tells
  */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { isDown, isInPool } from "../../view/members/memberStates.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
 import { datacentersAt, passes } from "../evidence/linkTrial.ts";
@@ -97,12 +97,7 @@ export function isStopped(tally: Tally, { servers }: Site): boolean {
 
 /** Whether its host has refused a connection, and it hasn't answered since. An earlier restart says nothing about a cut. */
 function isStillStopped(tally: Tally, name: string): boolean {
-  return (
-    tally
-      .ownProbes(name)
-      .filter(({ outcome }) => outcome !== "silent")
-      .at(-1)?.outcome === "refused"
-  );
+  return tally.ownProbes(name).findLast(({ outcome }) => outcome !== "silent")?.outcome === "refused";
 }
 
 export function namesIn({ servers }: Pick<Site, "servers">): string[] {
@@ -203,10 +198,10 @@ const sitesOf = memoize((tally: Tally): readonly Site[] => {
   const listed = tally.pool.members.filter(
     (server) => clusterName(server) !== "" && isInPool(server.state) && !tally.explained.has(server.name),
   );
-  const byName = groupBy(listed, clusterName);
+  const byName = Map.groupBy(listed, clusterName);
   if (byName.size < 2) return [];
 
-  const read = groupBy(currentDoubts(tally), ({ reporter }) =>
+  const read = Map.groupBy(currentDoubts(tally), ({ reporter }) =>
     tally.named([reporter]).map(clusterName).join(),
   );
   return [...new Set([...read.keys(), ...byName.keys()])].flatMap((name) => {
@@ -231,7 +226,7 @@ function doubtsIn(tally: Tally): readonly Omit<Doubts, "kind">[] {
 }
 
 function missedByMost(lists: readonly Pick<Doubts, "missed">[]): Set<string> {
-  const votes = groupBy(
+  const votes = Map.groupBy(
     lists.flatMap(({ missed }) => missed),
     (name) => name,
   );
@@ -276,7 +271,7 @@ const firstSilenceMs = memoize((tally: Tally): number => {
 /** Undefined for a server that answers this machine, or never has. */
 function silentSinceMs(tally: Tally, name: string): number | undefined {
   const probes = tally.ownProbes(name);
-  const answered = probes.map(isAnswered).lastIndexOf(true);
+  const answered = probes.findLastIndex(isAnswered);
   return answered >= 0 && missedLastProbe(tally, name) ? probes[answered + 1]?.atMs : undefined;
 }
 

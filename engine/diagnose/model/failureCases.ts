@@ -1,7 +1,7 @@
 /** Sorts the open failures into cases. Each failure is in exactly one, whatever the order of the lines. */
 import { hostIn } from "../../base/hostPort.ts";
 import { isLoopback, isPrivateIp, isUnspecified, parseIp } from "../../base/address.ts";
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { CONSUL, NOMAD } from "../../base/products.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { networkOf, PREFIXES } from "../census/traits.ts";
@@ -25,10 +25,10 @@ export type FailureCase =
 
 /** In each case, the most frequent failure comes first. */
 export const failuresByCase = memoize((all: Pools): ReadonlyMap<FailureCase, readonly Failure[]> => {
-  const sorted = [...all.evidence.failures].sort(
+  const sorted = all.evidence.failures.toSorted(
     (a, b) => b.count - a.count || compareNames(`${a.to} ${a.port}`, `${b.to} ${b.port}`),
   );
-  return groupBy(sorted, (failure) => caseOf(failure, all));
+  return Map.groupBy(sorted, (failure) => caseOf(failure, all));
 });
 
 function caseOf(failure: Failure, all: Pools): FailureCase {

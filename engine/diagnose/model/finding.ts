@@ -152,7 +152,7 @@ export function toPlain(finding: Finding): PlainFinding {
 
 /** The kind and the id of a merge. The id is the same whichever side reports it. */
 export function merge(kind: MergeKind, ...sides: readonly string[]): Pick<Finding, "id" | "kind"> {
-  return { id: `mix/${KIND_LETTERS[kind]}/${[...sides].sort().join("/")}`, kind };
+  return { id: `mix/${KIND_LETTERS[kind]}/${sides.toSorted().join("/")}`, kind };
 }
 
 /** How many log lines an answer quotes. */

@@ -1,5 +1,5 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
-import { flattened, groupBy, memoize } from "../../base/collections.ts";
+import { flattened, memoize } from "../../base/collections.ts";
 import { isWanPool, PRODUCTS, type Product, type ProductId } from "../../base/products.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
 import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/members/ringRoles.ts";
@@ -180,7 +180,7 @@ export function grouped<Item>(
   members: readonly Item[],
   nameOf: (member: Item) => string,
 ): ReadonlyMap<string, Item[]> {
-  const groups = groupBy(members, nameOf);
+  const groups = Map.groupBy(members, nameOf);
   groups.delete("");
   return groups;
 }

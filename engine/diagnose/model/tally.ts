@@ -1,5 +1,4 @@
 /** A pool's signals, indexed for the questions that detectors ask. */
-import { groupBy } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isDown } from "../../view/members/memberStates.ts";
@@ -42,8 +41,8 @@ export class Tally {
       (signal) => !explained.has(subjectOf(signal)) && !("from" in signal && explained.has(signal.from)),
     );
     this.members = membersByName(pool);
-    this.byKind = groupBy(signals, ({ kind }) => kind);
-    this.bySubject = groupBy(signals, subjectOf);
+    this.byKind = Map.groupBy(signals, ({ kind }) => kind);
+    this.bySubject = Map.groupBy(signals, subjectOf);
     this.subjects = [...this.bySubject.keys()].filter((name) => name !== "");
     this.probed = this.subjects.filter((name) => this.about(name).some(({ kind }) => kind === "probe"));
   }
@@ -121,7 +120,7 @@ export class Tally {
     const isThese = (servers: readonly HealthMember[]): boolean =>
       servers.length === names.length && servers.every(({ name }) => names.includes(name));
     if (this.pool.plane !== "wan" || names.length < 2) return "";
-    return [...groupBy(listed, clusterName)].find(([, servers]) => isThese(servers))?.[0] ?? "";
+    return [...Map.groupBy(listed, clusterName)].find(([, servers]) => isThese(servers))?.[0] ?? "";
   }
 
   address(member: string): Message {

@@ -11,7 +11,6 @@
  * names the pasted text, such as a file, that has it. The "catalog" is our list of known log messages (`../catalog`).
  */
 import { formatAddress } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { hasWanPool, poolKindOf } from "../../base/products.ts";
 import type { FindingKind } from "../../view/kinds/findingKinds.ts";
@@ -300,7 +299,7 @@ function warningsBeside(own: RepeatedLine, ownTopic: string, { evidence }: Pools
  * adds one line each from `srv-2.log` and `srv-3.log`. `warnings` must be sorted with the worst first.
  */
 export function quotesOutside(name: string, warnings: readonly LoggedWarning[]): Message[] {
-  const byText = groupBy(
+  const byText = Map.groupBy(
     warnings.filter((each) => mayBeClue(each) && each.level !== "DEBUG"),
     ({ first }) => first.from,
   );

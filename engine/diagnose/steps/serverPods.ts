@@ -3,7 +3,6 @@
  * pods. `firstStep.ts` puts these sentences before the rest of the advice. For example: "Pod consul-server-2 is Pending. For
  * details:", followed by the `kubectl describe` command.
  */
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg } from "../../base/message.ts";
 import { isServer } from "../evidence/member.ts";
 import { installationOf, kubectlLine } from "../evidence/pods.ts";
@@ -25,7 +24,7 @@ export function podsOfMissing({ podList, members = [] }: StepSituation): Parts {
   );
   const podless = names.filter((name) => !pods.some((pod) => pod.name === name));
 
-  const states = [...groupBy(pods, ({ status = "" }) => status)].map(
+  const states = [...Map.groupBy(pods, ({ status = "" }) => status)].map(
     ([status, same]) =>
       msg`${same.length}{Pod|Pods} ${listed(same.map(({ name }) => name))} ${same.length}{is|are} ${status}.`,
   );

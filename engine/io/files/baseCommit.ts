@@ -1,7 +1,6 @@
 /** Reads files as a commit has them. */
 import { createHash } from "node:crypto";
 import path from "node:path";
-import { groupBy } from "../../base/collections.ts";
 import { ok, type Result } from "../../base/result.ts";
 import { git } from "./git.ts";
 import { decodeConfig, repositoryOf } from "./workspaceFiles.ts";
@@ -41,7 +40,7 @@ export class BaseCommit {
     let failure: string | undefined;
     const known = this.contents;
     const contents = new Map<string, string | undefined>();
-    for (const [root, own] of groupBy(files, (each) => each.root)) {
+    for (const [root, own] of Map.groupBy(files, (each) => each.root)) {
       const tree = await this.treeOf(root);
       if (!tree.ok) failure = tree.error;
       if (!tree.ok || tree.value === undefined) continue;

@@ -1,5 +1,4 @@
 /** Finds the pools in a namespace, or in a whole cluster. */
-import { groupBy } from "../../base/collections.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { kubeProblem, noPools } from "../../observe/client/kubernetes/kubeProblems.ts";
 import { findPools, parseKubeTarget, type KubePool } from "../../observe/client/kubernetes/kubeTarget.ts";
@@ -24,7 +23,7 @@ export async function findKubePools(
   if (!kubectl.ok) return kubectl;
   const pods = await kubectl.value.pods(parsed?.value ?? {});
   if (!pods.ok) return pods;
-  const byNamespace = [...groupBy(pods.value, ({ namespace }) => namespace).values()];
+  const byNamespace = [...Map.groupBy(pods.value, ({ namespace }) => namespace).values()];
   const pools = byNamespace.flatMap((own) => findPools(own, parsed?.value.name));
   return pools.length === 0
     ? fail(noPools(target ?? kubectl.value.context))

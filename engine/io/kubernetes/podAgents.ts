@@ -45,7 +45,7 @@ export class PodAgents {
     for (const name of this.agents.keys()) if (!names.has(name)) this.agents.delete(name);
     const isCurrent = (pod: Pod): boolean => pod.name === this.first?.name;
     let problem: PoolProblem | undefined;
-    const currentFirst = [...pool.pods].sort((a, b) => Number(isCurrent(b)) - Number(isCurrent(a)));
+    const currentFirst = pool.pods.toSorted((a, b) => Number(isCurrent(b)) - Number(isCurrent(a)));
     for (const pod of currentFirst.slice(0, TRIES_MAX)) {
       const reading = await this.ask(now, pod);
       if (!reading.ok || !isCurrent(pod)) this.agreed = undefined;

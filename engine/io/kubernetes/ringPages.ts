@@ -1,5 +1,4 @@
 /** Finds and reads the pages of an installation's rings. Each is served by only some of its components. */
-import { groupBy } from "../../base/collections.ts";
 import { podName, proxyPath, type Pod, type SeenRing } from "../../diagnose/evidence/pods.ts";
 import {
   needsReplicas,
@@ -63,7 +62,7 @@ async function findPage<Value>(
   paths: readonly string[],
   parse: (body: string) => Value | undefined,
 ): Promise<{ pod: Pod; path: string; value: Value } | undefined> {
-  const tried = [...groupBy(pods, componentOf).values()]
+  const tried = [...Map.groupBy(pods, componentOf).values()]
     .flatMap((same) => same.slice(0, 1))
     .sort((a, b) => Number(b.name.includes(role)) - Number(a.name.includes(role)));
   for (const pod of tried.slice(0, TRIES_MAX))

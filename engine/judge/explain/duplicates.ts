@@ -26,7 +26,7 @@ export function withoutDuplicates(reasons: readonly Reason[], cluster: WholeClus
   const kept = new Set(reasons);
   const accounts = reasons.filter(({ kind, finding }) => finding !== undefined || kind === "question");
 
-  for (const reason of [...accounts].reverse()) {
+  for (const reason of accounts.toReversed()) {
     const others = accounts.filter((other) => kept.has(other) && sourceOf(other) !== sourceOf(reason));
     if (others.some((other) => repeats(reason, other, cluster))) kept.delete(reason);
   }

@@ -5,14 +5,13 @@
  *
  * Nothing is removed here. `rate/severity.ts` later hides the explained problems, unless their rule has `keepsRow`.
  */
-import { groupBy } from "../../base/collections.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { EXPLANATIONS } from "./explanations.ts";
 import type { Reason } from "../reason.ts";
 import { SHARED } from "./sharedSubjects.ts";
 
 export function explain(reasons: readonly Reason[]): Reason[] {
-  const byKind = groupBy(reasons, ({ kind }) => kind);
+  const byKind = Map.groupBy(reasons, ({ kind }) => kind);
   const explained = new Map<Reason, Reason>();
   const unexplained = (kinds: readonly ProblemKind[]): Reason[] =>
     kinds.flatMap((kind) => byKind.get(kind) ?? []).filter((reason) => !explained.has(reason));

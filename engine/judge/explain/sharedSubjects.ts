@@ -128,7 +128,7 @@ function isAboutAskedAgent(cause: Reason, effect: Reason): boolean {
 }
 
 function isOnRoute(cause: Reason, { route = [] }: Reason): boolean {
-  const [to = "", from] = [...route].reverse();
+  const [to = "", from] = route.toReversed();
   // A request from fra to the leader of fra crosses no link.
   if (cause.subject?.kind === "link") return to !== from && cause.subject.between.includes(to);
   return route.includes("") || placesOf(cause).some((place) => route.includes(place));

@@ -1,5 +1,4 @@
 /** The doubts about peers of a ring or of Alertmanager that the user didn't name, but that the pool lists. */
-import { groupBy } from "../../base/collections.ts";
 import { ipOf } from "../../base/hostPort.ts";
 import { listed, msg } from "../../base/message.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
@@ -49,7 +48,7 @@ function notNamed(views: readonly PoolView[]): Reason[] {
 
 function differentConfigs(asked: readonly AskedPeer[]): Reason[] {
   const known = asked.filter(({ configHash }) => configHash !== undefined);
-  const groups = [...groupBy(known, ({ configHash = "" }) => configHash).values()];
+  const groups = [...Map.groupBy(known, ({ configHash = "" }) => configHash).values()];
   const [own, ...others] = groups.map((peers) => peers.map(({ ip }) => ip).sort());
   if (own === undefined || others.length === 0) return [];
 

@@ -10,7 +10,6 @@
  * the combined table, and a "place" is the same member in the table of one pool. A pool's `reporters` are the agents that we
  * asked for their member lists.
  */
-import { groupBy } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isMissed, isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isGone } from "../../view/members/memberStates.ts";
@@ -115,7 +114,7 @@ export function stateReason(kind: StateKind, place: MemberRef, cluster: WholeClu
  */
 export function joinStates(reasons: readonly Reason[]): Reason[] {
   const causes = [...new Set(reasons.map(({ explainedBy }) => explainedBy))];
-  const groups = groupBy(reasons, (reason) =>
+  const groups = Map.groupBy(reasons, (reason) =>
     reason.member === undefined
       ? reason
       : `${reason.kind} ${reason.effect?.status} ${causes.indexOf(reason.explainedBy)} ${reason.keepsRow}`,

@@ -259,12 +259,14 @@ export function isSilent({ view, isStale, isFailing }: ClusterPool): boolean {
  */
 function withLeaderName(servers: Leadership, wan: PoolView | undefined): Leadership {
   if (wan === undefined) return servers;
-  const id = [...Array(wan.count).keys()].find(
-    (each) =>
-      memberDatacenter(wan, each) === servers.cluster &&
-      stateOf(wan.columns.state[each]) === "alive" &&
-      rpcAddressOf(wan, each) === servers.leader,
-  );
+  const id = Array(wan.count)
+    .keys()
+    .find(
+      (each) =>
+        memberDatacenter(wan, each) === servers.cluster &&
+        stateOf(wan.columns.state[each]) === "alive" &&
+        rpcAddressOf(wan, each) === servers.leader,
+    );
   return id === undefined ? servers : { ...servers, leader: memberName(wan, id) };
 }
 

@@ -13,7 +13,6 @@
  *   couldn't find out.
  * - "Accepted" members and datacenters are absent, but the user has said with `--accept` that this is known.
  */
-import { groupBy } from "../../base/collections.ts";
 import { worstMark, type Mark } from "../../base/document.ts";
 import { distinct, joinMessages, listed, msg, series, textOf, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
@@ -179,7 +178,7 @@ function ofEach(
   const isNamed = isRemote || rows.length > 1;
 
   const unread = rows.flatMap(({ place, omissions = [] }) => omissions.map((each) => ({ ...each, place })));
-  const omissions = [...groupBy(unread, ({ what }) => textOf(what)).values()].map((alike) => {
+  const omissions = [...Map.groupBy(unread, ({ what }) => textOf(what)).values()].map((alike) => {
     const { what = "", how, why } = alike[0] ?? {};
     const isEverywhere = alike.length === rows.length;
     return {
@@ -201,7 +200,7 @@ function ofEach(
  */
 function inOneLine(each: RowFacts): RowFacts {
   const { status } = each;
-  const lines = [...each.lines].sort((a, b) => Number(b.status === status) - Number(a.status === status));
+  const lines = each.lines.toSorted((a, b) => Number(b.status === status) - Number(a.status === status));
   const joined = (wordsOf: (line: Fact) => Message): Message => {
     const [same = "", other] = distinct(lines.map(wordsOf));
     if (other === undefined) return same;

@@ -309,10 +309,12 @@ class Replaced {
     if (places === undefined) return facts;
 
     const isKept = ({ span }: Location, products?: readonly string[]): boolean =>
-      ![...places.values()].some(
-        ({ at, product }) =>
-          overlaps(at.span, span) && (product === undefined || (products?.includes(product) ?? true)),
-      );
+      !places
+        .values()
+        .some(
+          ({ at, product }) =>
+            overlaps(at.span, span) && (product === undefined || (products?.includes(product) ?? true)),
+        );
 
     const remainder = this.remainders.get(facts) ?? {
       ...facts,

@@ -148,7 +148,7 @@ function comparing(isInBoth: boolean): Filter {
 function sort(items: Value[], args: Value[], named: Dict): Value[] | undefined {
   if (args.length + named.size > 0 || items.some((item) => knownString(item) === undefined)) return undefined;
   const keyOf = (item: Value): string => knownString(item)?.toLowerCase() ?? "";
-  return [...items].sort((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
+  return items.toSorted((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
 }
 
 function flatten(items: Value[]): Value[] | undefined {

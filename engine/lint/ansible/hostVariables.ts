@@ -66,7 +66,7 @@ export class HostVariables {
       );
     if (name === "group_names")
       return isListed
-        ? [...host.groups].sort().map((each) => textOf(each))
+        ? host.groups.toSorted().map((each) => textOf(each))
         : new Lookup(
             () => UNKNOWN,
             (key) => host.groups.includes(key) || undefined,

@@ -157,7 +157,7 @@ class PlayRunner {
   /** Those without a machine, in which a play that configures other inventories has hosts too. */
   private skippedInventories(machines: readonly ProvisionedHost[]): Inventory[] {
     const used = new Set(machines.map(({ inventory }) => inventory));
-    const plays = [...this.runs].filter(([, tried]) => [...tried].some((each) => used.has(each)));
+    const plays = [...this.runs].filter(([, tried]) => !tried.isDisjointFrom(used));
     return this.project.inventories
       .filter((inventory) => !used.has(inventory))
       .filter((inventory) =>

@@ -85,7 +85,7 @@ class Renderer {
     private readonly path?: string,
   ) {
     const frameOf = (name: string): Frame | undefined =>
-      this.frames.filter(({ locals }) => locals.has(name)).at(-1);
+      this.frames.findLast(({ locals }) => locals.has(name));
     this.context = {
       budget: variables.budget,
       origin,

@@ -331,7 +331,7 @@ export class TaskWalker {
     const written = name instanceof TracedString ? name.string : "";
     const [, variable, rest = written] = /^\{\{ (role_path|playbook_dir) \}\}\/(.*)/.exec(written) ?? [];
     const folders =
-      variable === "playbook_dir" ? [this.play.folder] : [...[...roles].reverse(), folder, this.play.folder];
+      variable === "playbook_dir" ? [this.play.folder] : [...roles.toReversed(), folder, this.play.folder];
     return this.play.project.read(
       ...folders.flatMap((each) => [joinPath(each, `${part}/${rest}`), joinPath(each, rest)]),
     );

@@ -84,7 +84,7 @@ export function isInRole(path: string): boolean {
 export function mainPiece(pieces: readonly TracedRun[]): TracedRun | undefined {
   const rank = ({ origin, kind }: TracedRun): number =>
     origin === undefined ? 0 : 1 + (isInRole(origin.path) ? 0 : 2) + (kind === "frame" ? 0 : 1);
-  return [...pieces].sort((a, b) => rank(b) - rank(a) || b.text.length - a.text.length)[0];
+  return pieces.toSorted((a, b) => rank(b) - rank(a) || b.text.length - a.text.length)[0];
 }
 
 /** The string of a text that is fully known. */

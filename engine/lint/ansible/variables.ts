@@ -63,7 +63,7 @@ function readLayer({ node, source }: Written): Layer {
       .map(({ keys, value }) => [keys[0]?.text ?? "", { node: value, source }]),
   );
   const at = source.at(node.span);
-  if (parts.every(({ kind }) => kind === "object") && [...variables.keys()].every((name) => NAME.test(name)))
+  if (parts.every(({ kind }) => kind === "object") && variables.keys().every((name) => NAME.test(name)))
     return { variables, at };
   return isEncrypted(source)
     ? opaque(source.firstLine(), t`this file is encrypted, and may set a join`)
@@ -132,7 +132,7 @@ export class Scope implements Variables {
 
   private find(name: string): Value {
     if (MAGIC.test(name)) return this.fallback(name);
-    const index = this.layers.map(({ variables }) => variables.has(name)).lastIndexOf(true);
+    const index = this.layers.findLastIndex(({ variables }) => variables.has(name));
     const variable = this.layers[index]?.variables.get(name);
     const provided = variable === undefined ? this.fallback(name) : undefined;
     // A fact about the host outranks files of variables.

@@ -3,7 +3,7 @@
  * environment another's value, or all environments the same one, and the new environment that keeps another's.
  * What it doesn't find proves nothing.
  */
-import { addTo, changeBetween, groupBy, memoize } from "../../base/collections.ts";
+import { addTo, changeBetween, memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { findingAt, JOIN_HARD_CODED, VALUE_COPIED } from "../config/ruleNames.ts";
 import type { FindingLocation, LintFinding, ResolvedFix } from "../finding.ts";
@@ -112,7 +112,7 @@ export class ChangedValues {
   private isInOldEnvironment(path: string): boolean {
     const folders = [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index + 1));
     const top = folders.find((folder) => environmentOfPath(folder) === environmentOfPath(path));
-    return top !== undefined && [...this.base.keys()].some((each) => each.startsWith(top));
+    return top !== undefined && this.base.keys().some((each) => each.startsWith(top));
   }
 
   private sourceBefore(path: string): SourceText | undefined {
@@ -125,7 +125,7 @@ export class ChangedValues {
 /** Pairs each statement with its version in the base commit. New statements are left out. */
 function compare(source: SourceText, base: SourceText): Map<ConfigStatement, Edited> {
   const byKey = (each: SourceText) =>
-    groupBy(statementsOf(each), ({ name, within, branch }) => [...within, branch, name].join("\n"));
+    Map.groupBy(statementsOf(each), ({ name, within, branch }) => [...within, branch, name].join("\n"));
   const old = byKey(base);
   const pairs = [...byKey(source)].flatMap(([key, now]) => {
     const was = old.get(key) ?? [];

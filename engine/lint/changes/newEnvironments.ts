@@ -1,5 +1,4 @@
 /** A new environment usually begins as a copy of another. This finds the join values that it has kept. */
-import { groupBy } from "../../base/collections.ts";
 import { parseIp } from "../../base/address.ts";
 import { withoutPort } from "../../base/hostPort.ts";
 import { isAnsweredNearby, isLoopbackHost, isShortName } from "../model/host.ts";
@@ -23,14 +22,14 @@ export interface KeptValue {
 
 /** One value for each variable of a new environment, however many files set it. */
 export function keptValues(joins: readonly ChainLink[], isNew: (link: ChainLink) => boolean): KeptValue[] {
-  const old = groupBy(
+  const old = Map.groupBy(
     joins.filter((link) => !isNew(link)),
     ({ name }) => withoutEnvironment(name),
   );
 
   const namesakesOf = ({ name }: ChainLink): readonly ChainLink[] => old.get(withoutEnvironment(name)) ?? [];
 
-  const kept = [...groupBy(joins.filter(isNew), joinOf).values()].flatMap((ofJoin) => {
+  const kept = [...Map.groupBy(joins.filter(isNew), joinOf).values()].flatMap((ofJoin) => {
     // With `tag_value=${team}-${stage}`, one value of its own is enough. In a list, each address counts.
     const hasOwnPart = ofJoin.some((own) =>
       literalsOf(own).some((value) => !namesakesOf(own).some((other) => says(other, value))),
@@ -46,7 +45,7 @@ export function keptValues(joins: readonly ChainLink[], isNew: (link: ChainLink)
     );
   });
 
-  const byName = groupBy(kept, ({ own }) => `${environmentOf(own)} ${own.name}`);
+  const byName = Map.groupBy(kept, ({ own }) => `${environmentOf(own)} ${own.name}`);
   return [...byName.values()].flatMap((same) => same.slice(0, 1));
 }
 

@@ -16,7 +16,7 @@ import {
 } from "../finding.ts";
 import type { ChangedValues } from "../changes/changedValues.ts";
 import type { AgentCluster } from "../model/clusters.ts";
-import { addTo, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
+import { addTo, memoize, memoizeByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { SourceText, SourceOf } from "../model/source.ts";
 import { memberlistLabelMissing } from "../rules/memberlist-label-missing.ts";
@@ -71,7 +71,7 @@ export function filterFindings(
 
 /** Reports each edit once: drops the finding on a conflict's unedited side, and change warnings beside a rule's. */
 function blameEdits(findings: readonly LintFinding[], edited: readonly LintFinding[]): LintFinding[] {
-  const byLine = groupBy(edited, lineOf);
+  const byLine = Map.groupBy(edited, lineOf);
   return findings.filter((finding) => {
     const here = byLine.get(lineOf(finding));
     if (here === undefined) return otherSideOf(finding, byLine) === undefined;

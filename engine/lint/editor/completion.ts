@@ -202,7 +202,7 @@ function settingsBlock(
   language: Language,
   product: GossipProduct | undefined,
 ): Block | undefined {
-  const ring = keys.map((key) => RING_BLOCK.test(key)).lastIndexOf(true);
+  const ring = keys.findLastIndex((key) => RING_BLOCK.test(key));
   if (ring >= 0) return { product: "memberlist", key: keys.slice(ring + 1).join(".") };
   // The other products read no YAML: such a file is a chart's values, or starts the agent.
   if (product === undefined || product === "memberlist" || language === "yaml") return undefined;

@@ -75,7 +75,7 @@ function shownOf(lane: ConfigLane, sourceOf: SourceOf): Shown {
 }
 
 function worstFirst(conflicts: readonly LaneConflict[]): LaneConflict[] {
-  return [...conflicts].sort((a, b) => Number(b.severity === "error") - Number(a.severity === "error"));
+  return conflicts.toSorted((a, b) => Number(b.severity === "error") - Number(a.severity === "error"));
 }
 
 function laneSummary(lane: ConfigLane, sourceOf: SourceOf): Shown["summary"] {

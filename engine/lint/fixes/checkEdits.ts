@@ -188,7 +188,7 @@ function keepsOtherParts(
   before: readonly Part[],
   after: readonly Part[],
 ): boolean {
-  const sorted = [...edits].sort((a, b) => a.span.start - b.span.start || a.span.end - b.span.end);
+  const sorted = edits.toSorted((a, b) => a.span.start - b.span.start || a.span.end - b.span.end);
   const written: Span[] = [];
   let shift = 0;
   for (const { span, text } of sorted) {
@@ -251,7 +251,7 @@ export function isSettingTaken(
 
     // The files of one agent don't repeat settings, so a file that does belongs to another agent.
     const isOthers = fleet.agents.some(({ files, isClosed }) => isClosed && files.includes(path));
-    return !isOthers && ![...own].some((key) => others.has(key));
+    return !isOthers && own.isDisjointFrom(others);
   });
 }
 

@@ -195,10 +195,8 @@ export function moveJoin(
 
 /** The agent's list of that name in the join's file, even if it is empty. */
 export function listBeside(join: Join, key: JoinKey, { settings }: Agent): Location | undefined {
-  return settings
-    .history(key)
-    .filter(({ node, at }) => node.kind === "list" && at.path === join.at.path)
-    .at(-1)?.at;
+  return settings.history(key).findLast(({ node, at }) => node.kind === "list" && at.path === join.at.path)
+    ?.at;
 }
 
 function addList(origin: SettingLocation, key: string, address: string, texts: Texts): TextEdit {
@@ -348,7 +346,7 @@ export function applyFixes(fixes: readonly Fix[], textOf: (path: string) => stri
 /** Applies edits that do not overlap, in any order. */
 export function applyEdits(text: string, edits: readonly TextEdit[]): string {
   let result = text;
-  const fromTheEnd = [...edits].sort((a, b) => b.span.start - a.span.start || b.span.end - a.span.end);
+  const fromTheEnd = edits.toSorted((a, b) => b.span.start - a.span.start || b.span.end - a.span.end);
   for (const { span, text: inserted } of fromTheEnd) {
     result = result.slice(0, span.start) + inserted + result.slice(span.end);
   }

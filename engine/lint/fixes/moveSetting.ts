@@ -77,9 +77,7 @@ function moveEdits(
   const text = texts.text(file);
   if (setting.isVerbatim !== true) return [];
 
-  const block = neighbors
-    .filter(({ key, node }) => node.kind === "object" && path.startsWith(`${key}.`))
-    .at(-1);
+  const block = neighbors.findLast(({ key, node }) => node.kind === "object" && path.startsWith(`${key}.`));
   const missing = path.split(".").slice(block?.key.split(".").length ?? 0, -1);
   const isJson = /^\s*\{/.test(setting.document.text);
   const entry = text.slice(span.start, span.end).replaceAll(`\n${indentAt(text, span.start)}`, "\n");

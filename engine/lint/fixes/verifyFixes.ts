@@ -9,7 +9,7 @@ import { UNUSED_SUPPRESSION } from "../config/ruleNames.ts";
 import { changesAsDeclared, isSettingTaken, readForEdits, type ParsedFile } from "./checkEdits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { LintFinding, ResolvedEdit, ResolvedFix } from "../finding.ts";
-import { addTo, groupBy } from "../../base/collections.ts";
+import { addTo } from "../../base/collections.ts";
 import type { SourceText } from "../model/source.ts";
 import type { FleetSession } from "../session.ts";
 
@@ -152,7 +152,7 @@ export function isFixable(finding: LintFinding): finding is Fixable {
 
 /** Batches of fixes that may reveal the same rules. In a mixed batch, one fix would excuse another's new findings. */
 function byReveals(findings: readonly Fixable[]): Fixable[][] {
-  return [...groupBy(findings, ({ fix }) => String(fix.reveals)).values()];
+  return [...Map.groupBy(findings, ({ fix }) => String(fix.reveals)).values()];
 }
 
 /** By path, in the order of the text. Two findings may ask for the very same edit. */

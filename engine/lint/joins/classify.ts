@@ -1,5 +1,5 @@
 /** Classifies each join once: whose address it is, how surely, and what stops it. The rules only put that into words. */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { clusterOf, isSpellingVariant, whyNoWanPool, type Agent } from "../model/agent.ts";
 import { areDeclaredFederated, isStrayWanJoin, type Fleet } from "../model/fleet.ts";
 import { acceptsJoin, canGossipTogether } from "../model/gossip.ts";
@@ -37,7 +37,7 @@ export function hasNeighbors(agent: Agent, fleet: Fleet): boolean {
 const clusterNames = memoize((fleet: Fleet): ReadonlyMap<string, number> => {
   const lanes = fleet.lanes.filter(({ agents }) => !agents.every((agent) => misnamedIn(fleet).has(agent)));
   return new Map(
-    [...groupBy(lanes, fleetKey)].map(([key, own]) => [
+    [...Map.groupBy(lanes, fleetKey)].map(([key, own]) => [
       key,
       new Set(own.map(({ name, site }) => `${name}|${site}`)).size,
     ]),
@@ -58,7 +58,7 @@ const classified = memoize((fleet: Fleet) => {
     owner === "neighbor" && (misnamed.has(agent) || (other !== undefined && misnamed.has(other)));
   return {
     misnamed,
-    byOutcome: groupBy(
+    byOutcome: Map.groupBy(
       all.filter((crossing) => !isExplained(crossing)),
       outcomeOf,
     ),

@@ -2,7 +2,7 @@
  * Finds agents whose datacenter or region is misspelled or missing. All their joins seem to lead into another cluster, but
  * the line to change is the name.
  */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { hasRaft } from "../../base/products.ts";
 import { closestName } from "../config/ruleNames.ts";
 import { clusterLocation, clusterOf, expectedServers, type Agent } from "../model/agent.ts";
@@ -25,8 +25,8 @@ export function findMisnamed(all: readonly Crossing[], fleet: Fleet): Map<Agent,
       site === agent.site &&
       (evidence === "address" || evidence === "seed"),
   );
-  const from = groupBy(crossings, ({ agent }) => agent);
-  const to = groupBy(
+  const from = Map.groupBy(crossings, ({ agent }) => agent);
+  const to = Map.groupBy(
     crossings.filter(({ evidence }) => evidence === "address"),
     ({ other }) => other,
   );

@@ -1,5 +1,4 @@
 /** The parts that the reports about joins have in common. */
-import { groupBy } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { addBefore, setValue } from "../fixes/edits.ts";
@@ -11,7 +10,7 @@ import type { Crossing } from "./crossing.ts";
 
 /** One crossing for each cluster, kind of list, and environment that it reaches. A copied folder has dozens. */
 export function firstOfEachPair(crossings: readonly Crossing[]): Crossing[] {
-  const pairs = groupBy(crossings, ({ agent, join, site }) =>
+  const pairs = Map.groupBy(crossings, ({ agent, join, site }) =>
     [agent.product, clusterOf(agent), agent.site, site, join.list].join("|"),
   );
   return [...pairs.values()].flatMap(

@@ -1,6 +1,6 @@
 /** Works out whose a seed is, if several clusters join it and no file describes an agent there. */
 import { subnetOf } from "../../base/address.ts";
-import { groupBy, memoize, memoizeByText } from "../../base/collections.ts";
+import { memoize, memoizeByText } from "../../base/collections.ts";
 import { clusterOf, type Agent } from "../model/agent.ts";
 import { seedKey } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -42,7 +42,7 @@ const usesIn = memoize(({ clusters, contacts }: Fleet) =>
           .of(agent)
           .flatMap((contact) => (contact.seed === seed && !agent.isDev ? { agent, join: contact.join } : [])),
       );
-    return [...groupBy(all, ({ agent }) => clusters.of(agent)).values()]
+    return [...Map.groupBy(all, ({ agent }) => clusters.of(agent)).values()]
       .flatMap((uses) => ["lan", "rpc"].flatMap((list) => uses.find(({ join }) => join.list === list) ?? []))
       .sort((one, other) => claimOf(other) - claimOf(one));
   }),

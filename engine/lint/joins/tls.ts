@@ -1,5 +1,5 @@
 /** Compares each agent's TLS settings with those of the servers that it must call. */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { keyLocation, type Agent } from "../model/agent.ts";
@@ -51,7 +51,9 @@ const oddOnesIn = memoize(({ sets, joined }: Division) =>
   sets
     .filter((cluster) => cluster.some(demandsTls))
     .flatMap((cluster) =>
-      [...groupBy(cluster.filter(isComparable), (agent) => joined.get(agent)).values()].flatMap(oddOnesAmong),
+      [...Map.groupBy(cluster.filter(isComparable), (agent) => joined.get(agent)).values()].flatMap(
+        oddOnesAmong,
+      ),
     ),
 );
 

@@ -2,7 +2,6 @@
  * Compares the configured fleet with live pools. The result is available as facts, as findings, per lane, and
  * as a Markdown page.
  */
-import { groupBy } from "../../base/collections.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { joinMessages, msg, series, t, type Message } from "../../base/message.ts";
 import { list, pageTitle, paragraph, stressed, title, type Text } from "../../base/document.ts";
@@ -50,7 +49,7 @@ interface Indexed {
 }
 
 function byIp({ members }: LivePool): ReadonlyMap<string, readonly LivePoolMember[]> {
-  return groupBy(members, ({ ip }) => ip);
+  return Map.groupBy(members, ({ ip }) => ip);
 }
 
 function seedFact(

@@ -233,7 +233,7 @@ export function segmentsOf(agent: Agent): readonly Segment[] {
       if (item.kind !== "object") return [];
 
       const at = (key: string): Located<Scalar> | undefined => {
-        const found = item.entries.filter(({ keys }) => keys.length === 1 && keys[0]?.text === key).at(-1);
+        const found = item.entries.findLast(({ keys }) => keys.length === 1 && keys[0]?.text === key);
         return found === undefined
           ? undefined
           : readScalar(found.value, document, entry, `segments › ${key}`);

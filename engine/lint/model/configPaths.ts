@@ -92,7 +92,7 @@ function scoreOf(
  * agent/config/builder.go.
  */
 export function filesIn(folder: string, index: ConfigIndex): Fragment[] {
-  return [...(index.byFolder.get(folder) ?? [])].sort((a, b) => (a.path < b.path ? -1 : 1));
+  return (index.byFolder.get(folder) ?? []).toSorted((a, b) => (a.path < b.path ? -1 : 1));
 }
 
 export interface MountedFiles {

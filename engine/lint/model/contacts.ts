@@ -115,7 +115,7 @@ export class Ownership {
       target.kind !== "host" ||
       !target.isName ||
       owners.some(({ addresses }) => addresses.some(({ host }) => host === target.host)) ||
-      [...this.ips.keys()].some((key) => key.endsWith(`|${target.host}`));
+      this.ips.keys().some((key) => key.endsWith(`|${target.host}`));
     return isExact ? { certainty: "certain" } : { certainty: "likely" };
   }
 

@@ -5,7 +5,7 @@
 import { folderOf, fromParent } from "../fileNames.ts";
 import type { AgentAddress, AgentSource, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import { addTo, areSame, flattened, groupBy, memoize } from "../../base/collections.ts";
+import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
 import { copiedFiles, mountedFiles, indexByName, findConfigFiles, type ConfigIndex } from "./configPaths.ts";
 import type { FileFacts, Fragment, Install, Launch } from "./facts.ts";
 import { installsByFile, withInstalls } from "./installs.ts";
@@ -456,7 +456,7 @@ function rivalsAmong(files: readonly Fragment[]): ReadonlySet<Fragment> {
   const claims = flattened(files, (file) =>
     [...claimsOf(file)].map(([key, value]) => ({ file, key, value })),
   );
-  const disputed = [...groupBy(claims, ({ key }) => key).values()].filter(
+  const disputed = [...Map.groupBy(claims, ({ key }) => key).values()].filter(
     (alike) => new Set(alike.map(({ file, value }) => (hasMainFile ? (value ?? file) : file))).size > 1,
   );
   return new Set(disputed.flat().map(({ file }) => file));

@@ -34,7 +34,7 @@ export function areTwoSystems(one: Agent, other: Agent): boolean {
   if (one.system !== other.system || one.site !== other.site) return true;
   const here = namespacesOf(one);
   const there = namespacesOf(other);
-  return here.size > 0 && there.size > 0 && ![...here].some((namespace) => there.has(namespace));
+  return here.size > 0 && there.size > 0 && here.isDisjointFrom(there);
 }
 
 /** Whether both use an operator's `additionalPeers` to span Kubernetes clusters within one environment. */

@@ -3,7 +3,7 @@
  * are separate clusters, and may reuse addresses. Files outside such a folder are in the site `""`.
  */
 import { environmentInFiles } from "../../base/names.ts";
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { folderOf, fromParent } from "../fileNames.ts";
 import type { AgentSource } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
@@ -115,7 +115,7 @@ function refineByCopies(sites: Sites, drafts: readonly Draft[], below: Layout["b
 
   const whole = placed.filter(({ role }) => role !== undefined);
   const copied = new Set<string>();
-  for (const alike of groupBy(whole, ({ site, role }) => `${exampleOfSite(site)}|${role}`).values()) {
+  for (const alike of Map.groupBy(whole, ({ site, role }) => `${exampleOfSite(site)}|${role}`).values()) {
     const own = [...new Set(alike.map(({ named }) => named))];
     const words = own.flatMap((site) => environmentWord(site) ?? []);
     // Beside production and another environment, the rest is what they share.
@@ -248,7 +248,7 @@ function withoutEnvironments(folders: readonly string[]): readonly string[] {
       .split("/")
       .filter((name) => environmentWord(name) === undefined)
       .join("/");
-  const copies = [...groupBy(folders, rest).values()]
+  const copies = [...Map.groupBy(folders, rest).values()]
     .filter((alike) => alike.length > 1 && alike.some((folder) => folder.split("/").some(isRealEnvironment)))
     .flat();
   return copies.length * 2 >= folders.length ? folders.filter((folder) => !copies.includes(folder)) : folders;

@@ -134,7 +134,7 @@ class Rendering {
 
   private inTemplate({ start, end }: Span): Span {
     const characterAt = (offset: number): Span => {
-      const run = this.runs.filter((each) => each.start <= offset).at(-1);
+      const run = this.runs.findLast((each) => each.start <= offset);
       if (run === undefined || run.isFiller) return run?.from ?? { start: 0, end: 0 };
       const at = run.from.start + offset - run.start;
       return { start: at, end: Math.min(at + 1, run.from.end) };

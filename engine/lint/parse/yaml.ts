@@ -17,7 +17,6 @@ import {
   type Scalar,
   type YAMLMap,
 } from "yaml";
-import { groupBy } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import {
   Problems,
@@ -179,7 +178,9 @@ class DocumentReader {
     if (merged.length === 0) return own;
     const names = new Set(own.map(({ keys }) => keys[0]?.text));
     // Of several merged mappings with the same key, the first one counts.
-    const inherited = [...groupBy(merged, ({ keys }) => keys[0]?.text)].filter(([name]) => !names.has(name));
+    const inherited = [...Map.groupBy(merged, ({ keys }) => keys[0]?.text)].filter(
+      ([name]) => !names.has(name),
+    );
     return [...inherited.flatMap(([, entries]) => entries.slice(0, 1)), ...own];
   }
 

@@ -70,8 +70,8 @@ function firstDifference(one: string, other: string): number {
 
 /** Where a secret may begin even if its line is mistyped: after a secret's name, and at a long run of base64. */
 function possibleSecrets(line: string): number[] {
-  const name = [...line.matchAll(/([\w-]+)[\s"'=:]*/g)].find(([, word = ""]) => isSecretName(word));
-  const run = [...line.matchAll(/[A-Za-z\d+/]{16,}/g)].find(([word]) => /\d/.test(word));
+  const name = line.matchAll(/([\w-]+)[\s"'=:]*/g).find(([, word = ""]) => isSecretName(word));
+  const run = line.matchAll(/[A-Za-z\d+/]{16,}/g).find(([word]) => /\d/.test(word));
   return [name && name.index + name[0].length, run?.index].filter((at) => at !== undefined);
 }
 

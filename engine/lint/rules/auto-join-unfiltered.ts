@@ -28,7 +28,7 @@ function* reportsOf(
 ): Iterable<RuleReport> {
   const { provider, repeated, values } = autoJoin;
   // A placeholder in a value hides only that value, but a bare placeholder may expand to the whole filter.
-  if ([...values.keys()].some((key) => !/^[a-z0-9_]+$/i.test(key)) || hasPlaceholder(provider)) return;
+  if (values.keys().some((key) => !/^[a-z0-9_]+$/i.test(key)) || hasPlaceholder(provider)) return;
 
   if (repeated.includes("provider")) {
     yield {

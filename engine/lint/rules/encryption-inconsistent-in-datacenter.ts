@@ -1,5 +1,5 @@
 /** GM402: agents of one pool with different gossip keys. */
-import { groupBy, majorityOf, memoize } from "../../base/collections.ts";
+import { majorityOf, memoize } from "../../base/collections.ts";
 import { msg, t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { copyKey } from "../fixes/edits.ts";
@@ -23,7 +23,9 @@ export const encryptionInconsistentInDatacenter: Rule = {
       const isBetweenClusters = crossingsFor("lan-join-second-cluster", fleet).some(
         ({ agent, barrier }) => barrier === "key" && agents.includes(agent),
       );
-      const pools = isBetweenClusters ? groupBy(agents, (agent) => clusters.of(agent)).values() : [agents];
+      const pools = isBetweenClusters
+        ? Map.groupBy(agents, (agent) => clusters.of(agent)).values()
+        : [agents];
       for (const pool of pools) yield* reportsOf(pool, fleet);
     }
   },
@@ -32,7 +34,7 @@ export const encryptionInconsistentInDatacenter: Rule = {
 /** Agents with a cluster name are one pool if they share a folder. Serf agents without one must join each other. */
 const poolsWithSeveralKeys = memoize(({ components, joined }: Division): Agent[][] => {
   const agents = [...components.keys()].filter(({ isDev }) => !isDev);
-  const pools = groupBy(
+  const pools = Map.groupBy(
     agents,
     (agent) => `${agent.site}|${(agent.cluster.kind === "unknown" ? joined : components).get(agent)}`,
   );

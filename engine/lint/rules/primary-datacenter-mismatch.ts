@@ -1,5 +1,5 @@
 /** GM307: a federation that disagrees about its primary. */
-import { groupBy, memoize, majorityOf } from "../../base/collections.ts";
+import { memoize, majorityOf } from "../../base/collections.ts";
 import { msg, t, type Message } from "../../base/message.ts";
 import { federationListOf, hasRaft } from "../../base/products.ts";
 import { setValue } from "../fixes/edits.ts";
@@ -92,8 +92,8 @@ const hasAlternatives = memoize((opinions: readonly Opinion[]): boolean => {
       .filter(({ host, isName }) => !isName && !isLoopbackHost(host))
       .map(({ host }) => ({ host, cluster: datacenterKey(server) })),
   );
-  const byHost = groupBy(claims, ({ host }) => host);
-  return [...byHost.values()].some((same) => same.some(({ cluster }) => cluster !== same[0]?.cluster));
+  const byHost = Map.groupBy(claims, ({ host }) => host);
+  return byHost.values().some((same) => same.some(({ cluster }) => cluster !== same[0]?.cluster));
 });
 
 /** Without a majority, only servers that join a server with another primary are reported. */

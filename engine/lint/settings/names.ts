@@ -199,5 +199,5 @@ const SHORT_NAME = 8;
 function nearestTo(key: string, paths: readonly string[]): string[] {
   const near = paths.filter((path) => outermost(path) === outermost(key));
 
-  return [...(near.length > 0 ? near : paths)].sort((a, b) => a.split(".").length - b.split(".").length);
+  return (near.length > 0 ? near : paths).toSorted((a, b) => a.split(".").length - b.split(".").length);
 }

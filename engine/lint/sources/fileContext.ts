@@ -160,7 +160,10 @@ export class Neighborhood {
       if (influence.isWithoutRing) this.withoutRing.push(source.path);
       const owner = ownerOf(source.path);
       const known = [this.syntaxes.get(owner), influence.syntax];
-      this.syntaxes.set(owner, SYNTAXES.filter((syntax) => known.includes(syntax)).at(-1));
+      this.syntaxes.set(
+        owner,
+        SYNTAXES.findLast((syntax) => known.includes(syntax)),
+      );
       // Earlier variables of the folder stay unless this file sets them; an unknown one stays even then.
       const kept = [...(this.values.get(folder) ?? [])].filter(
         ([name, value]) => !value || !influence.values.has(name),

@@ -81,7 +81,7 @@ export function productsOfPart(root: ObjectNode, path = ""): GossipProduct[] {
 function bestFirst(products: readonly GossipProduct[], assignments: readonly Assignment[]): GossipProduct[] {
   const fit = (product: GossipProduct): number =>
     assignments.filter(({ key }) => SETTINGS[product].has(key)).length;
-  return [...products].sort((one, other) => fit(other) - fit(one));
+  return products.toSorted((one, other) => fit(other) - fit(one));
 }
 
 function isIdentified(product: GossipProduct, root: ObjectNode): boolean {

@@ -277,7 +277,7 @@ function systemOf(file: string, around: readonly ObjectNode[], path: readonly st
   const beside = around.flatMap(({ entries }) => entries.map(({ keys }) => keys[0]?.text ?? ""));
   const keys = new Set([...path, ...beside]);
   // In the values of an umbrella chart, the nearest name above the block is that of its own chart.
-  const above = [...path].reverse().flatMap((key) => ringNamed(key) ?? []);
+  const above = path.toReversed().flatMap((key) => ringNamed(key) ?? []);
   const named =
     above[0] ?? RING_SYSTEMS.find((system) => keys.has(system) || file.toLowerCase().includes(system));
   if (named !== undefined) return named;

@@ -267,7 +267,7 @@ function withoutReplaced(assignments: readonly Assignment[]): Assignment[] {
   return ["server.server_join", "client.server_join"].reduce<Assignment[]>(
     (kept, block) => {
       const isBlock = ({ key, from }: Assignment): boolean => from === "file" && key === block;
-      const last = kept.map(isBlock).lastIndexOf(true);
+      const last = kept.findLastIndex(isBlock);
       return kept.filter(
         ({ key, from }, index) => from !== "file" || index >= last || !key.startsWith(`${block}.`),
       );

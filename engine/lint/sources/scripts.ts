@@ -2,7 +2,6 @@
  * Finds agent and join commands in unit files, supervisord programs, Dockerfiles, shell scripts, and texts
  * that embed one.
  */
-import { groupBy } from "../../base/collections.ts";
 import { AGENT_KINDS } from "../../base/products.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Mount, GossipProduct } from "../model/agent.ts";
@@ -40,7 +39,7 @@ export function readLaunches(source: SourceText, commands: readonly ScriptComman
   });
 
   // Several edits of one file add up, unless they are in different branches.
-  const edits = groupBy(
+  const edits = Map.groupBy(
     commands.flatMap((command) => readEdit(source, command).map((edit) => ({ edit, command }))),
     ({ edit, command }) => `${edit.lines[0]?.configPaths[0]?.path} ${command.rivals?.span.start}`,
   );

@@ -1,5 +1,4 @@
 /** Turns the results of a check into evidence. */
-import { groupBy } from "../../base/collections.ts";
 import { ALL_READ, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
@@ -15,7 +14,7 @@ import type { Results } from "./results.ts";
 export function evidenceOf(results: Results): Evidence {
   const { kind, unsettledLists } = results;
   // In a healthy pool all lists agree, and one stands for them.
-  const distinct = [...groupBy(results.lists, contentOf).values()].flatMap(
+  const distinct = [...Map.groupBy(results.lists, contentOf).values()].flatMap(
     (alike) => alike.find(({ isSettled }) => isSettled) ?? alike.slice(0, 1),
   );
 

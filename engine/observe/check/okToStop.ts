@@ -3,7 +3,6 @@
  * wasn't read never does.
  */
 import { formatAddress } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
@@ -189,9 +188,9 @@ function byVotes(asked: Asked): StopAnswer {
  * as alive, and in Nomad also as left.
  */
 function aboutToLoseVote({ self, cluster, servers }: Asked): StopAnswer | undefined {
-  const atOneAddress = [...groupBy(servers.filter(isPresent), formatAddress).values()].find(
-    ({ length }) => length > 1,
-  );
+  const atOneAddress = Map.groupBy(servers.filter(isPresent), formatAddress)
+    .values()
+    .find(({ length }) => length > 1);
   if (atOneAddress !== undefined)
     return no(
       msg`${listed(atOneAddress.map(({ name }) => name))} are listed as alive at one address, so Raft can drop either.`,

@@ -141,10 +141,10 @@ function choose(results: Results, checked: readonly Peer[], random: Random): Pee
   const doubt = ({ member, peer }: (typeof candidates)[number]): number =>
     results.missesOf(peer) + (member.state === "alive" ? 0 : 2);
   // A high incarnation proves no suspicion, so it only breaks ties.
-  const suspects = [...candidates]
-    .sort((a, b) => doubt(b) - doubt(a) || b.member.incarnation - a.member.incarnation)
+  const suspects = candidates
+    .toSorted((a, b) => doubt(b) - doubt(a) || b.member.incarnation - a.member.incarnation)
     .slice(0, SUSPECTS_MAX);
-  const healthyFirst = [...candidates].sort((a, b) => doubt(a) - doubt(b));
+  const healthyFirst = candidates.toSorted((a, b) => doubt(a) - doubt(b));
   return [...new Set([...named, ...suspects, ...healthyFirst])]
     .slice(0, CHECKED_MAX - checked.length)
     .map(({ peer }) => peer);

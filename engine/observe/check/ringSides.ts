@@ -1,5 +1,4 @@
 /** Finds the other side of a split ring. Its pool has forgotten those members, but its rings still have their instances. */
-import { groupBy } from "../../base/collections.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import { hostOf } from "../../view/members/ringRoles.ts";
 import {
@@ -62,7 +61,7 @@ function entriesIn({ rings }: LiveMemberList): RingEntry[] {
 
 /** Each address's last copy of the rings, or why it gave none. */
 export function ringsRead(exchanges: readonly SentRequest[]): RingReadings {
-  const byAddress = [...groupBy(exchanges, ({ request }) => request.to.endpoint.text).values()];
+  const byAddress = [...Map.groupBy(exchanges, ({ request }) => request.to.endpoint.text).values()];
   const copies = byAddress.flatMap((asked) => asked.flatMap(({ list }) => copyIn(list)).slice(-1));
 
   const unanswered = byAddress.flatMap((asked) => {

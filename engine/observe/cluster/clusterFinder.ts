@@ -38,7 +38,7 @@ export class ClusterFinder {
   find<Own extends Session>(all: readonly Own[], nowMs: number): SessionGroup<Own>[] {
     const { peers } = this;
     peers.update(all);
-    const sorted = [...all].sort(
+    const sorted = all.toSorted(
       (a, b) => precedence(a) - precedence(b) || Number(peers.isFirst(b)) - Number(peers.isFirst(a)),
     );
 

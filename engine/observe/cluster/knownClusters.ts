@@ -7,7 +7,7 @@
  * pool has a surprise or looks merged. Nomad's rotated keys are no surprise, but keys that were one never pass as
  * rotated later. Datacenters and regions are never compared with each other.
  */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { hasRaft, isWanPool } from "../../base/products.ts";
 import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { takesPart } from "../../view/members/memberStates.ts";
@@ -164,7 +164,7 @@ export class KnownClusters {
     if (own === undefined) return undefined;
 
     const all = this.inPlace(seen);
-    const homes = groupBy(strangersTo(own, seen), (nodeId) => all.find((each) => has(each, nodeId)));
+    const homes = Map.groupBy(strangersTo(own, seen), (nodeId) => all.find((each) => has(each, nodeId)));
     // With the same ID, the other is a copy from a snapshot. Only its servers are a second cluster: clients may be moving over.
     const others = all.filter(
       (each) =>

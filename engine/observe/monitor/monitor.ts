@@ -85,7 +85,7 @@ export class Monitor<Own extends MonitoredSession> {
     earlier: (cluster: MonitoredCluster<Own>) => readonly Incident[] = () => [],
   ): ClusterEvent<Own>[] {
     // An address that is silent at the start leaves its journal to one that answers.
-    const answeringFirst = [...clusters].sort((a, b) => Number(!a.whole) - Number(!b.whole));
+    const answeringFirst = clusters.toSorted((a, b) => Number(!a.whole) - Number(!b.whole));
     const events = answeringFirst.flatMap((cluster) =>
       this.continueJournal(cluster, earlier(cluster)).map((event) => ({ cluster, event })),
     );

@@ -1,6 +1,5 @@
 /** Previews firewall rules for a live pool: who would be blocked from whom, or what must be answered first. */
 import { formatCidr } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { series, t, textOf } from "../../base/message.ts";
 import { clusterName } from "../../diagnose/evidence/member.ts";
 import { isOver } from "../../view/members/poolFacts.ts";
@@ -121,7 +120,10 @@ function questionOf({ kind, message, advice, members }: PolicyRefusal, { a, b }:
     };
   if (kind !== "unassigned" && kind !== "contested") return { text, answers: [] };
 
-  const [group = []] = groupBy(members, (member) => `${clusterName(member)}\n${member.clue ?? ""}`).values();
+  const [group = []] = Map.groupBy(
+    members,
+    (member) => `${clusterName(member)}\n${member.clue ?? ""}`,
+  ).values();
   return {
     text: t`Choose the side of ${namesText(group)}. A member that gossips with both sides keeps them connected.`,
     answers: [

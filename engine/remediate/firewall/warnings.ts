@@ -1,6 +1,5 @@
 /** Warnings to read before a rule set is applied, one sentence each. */
 import { cidrContains } from "../../base/address.ts";
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, t, textOf } from "../../base/message.ts";
 import { isAlertmanager } from "../../view/members/ringRoles.ts";
 import type { Roster } from "./roster.ts";
@@ -94,7 +93,7 @@ function observer(side: Side, there: Side, { observerIps, ports }: PolicyOptions
 }
 
 function sharedAddresses({ members, name }: Side): string[] {
-  return [...groupBy(members, ({ ip }) => ip)]
+  return [...Map.groupBy(members, ({ ip }) => ip)]
     .filter(([ip, sharing]) => ip !== "" && sharing.length > 1)
     .slice(0, 10)
     .map(

@@ -11,7 +11,7 @@
  * `whole` is the cluster with all its gossip pools. A `row` is a member's index in the cluster's combined list, and
  * `placesOf(row)` gives its entry in each pool: a Consul server has one in its LAN pool and one in the WAN pool.
  */
-import { addTo, groupBy } from "../../base/collections.ts";
+import { addTo } from "../../base/collections.ts";
 import { listed, t } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
@@ -91,13 +91,15 @@ export function cleanUpSheet(
   const answers = rows.map((row) => ({ row, reason: reasonOf(row) }));
   const removable = answers.flatMap(({ row, reason }) => (reason === undefined ? row : []));
 
-  const warnings = [...groupBy(answers, ({ reason }) => JSON.stringify(reason)).values()].flatMap((alike) => {
-    const names = alike.map(({ row }) => lineText(memberName(whole.view, row))).sort(compareNames);
-    const reason = alike[0]?.reason;
-    return reason === undefined ? [] : leftOutText(names, reason);
-  });
+  const warnings = [...Map.groupBy(answers, ({ reason }) => JSON.stringify(reason)).values()].flatMap(
+    (alike) => {
+      const names = alike.map(({ row }) => lineText(memberName(whole.view, row))).sort(compareNames);
+      const reason = alike[0]?.reason;
+      return reason === undefined ? [] : leftOutText(names, reason);
+    },
+  );
   const { testCluster } = whole.own.info;
-  const groups = [...groupBy(removable, (row) => shownDatacenter(whole.view, row))]
+  const groups = [...Map.groupBy(removable, (row) => shownDatacenter(whole.view, row))]
     .sort(([a], [b]) => compareNames(a, b))
     .flatMap(([datacenter, own]) => {
       if (testCluster === undefined) return commandsIn(datacenter, own, whole);

@@ -247,9 +247,7 @@ export class PoolWords {
 
   private get hasGossipEntry(): boolean {
     const { named, plane } = this.access;
-    return (
-      named?.plane === plane && [...named.fallbacks.keys()].some((address) => apiOf(address) === undefined)
-    );
+    return named?.plane === plane && named.fallbacks.keys().some((address) => apiOf(address) === undefined);
   }
 
   private get plane(): string {

@@ -116,7 +116,7 @@ const STORED_NAMES_MAX = 30;
 
 /** `earlierAlerts.ts` reads it back. People see it too, so of a wave it has only the latest count, and the first names. */
 function storedText(incident: Incident, owner: AlertOwner | undefined): string {
-  const wave = incident.symptoms.filter(({ kind }) => kind === "clientsDown").at(-1);
+  const wave = incident.symptoms.findLast(({ kind }) => kind === "clientsDown");
   const symptoms = incident.symptoms
     .filter((each) => each.kind !== "clientsDown" || each === wave)
     .map(shortened);

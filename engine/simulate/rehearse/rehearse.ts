@@ -1,5 +1,4 @@
 /** Simulates what a fleet of config files would do once deployed: which pools would merge, by which line, and how fast. */
-import { groupBy } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { applyFixes } from "../../lint/fixes/edits.ts";
 import { filterFindings, type Refine } from "../../lint/config/filterFindings.ts";
@@ -85,7 +84,7 @@ export function rehearse(session: FleetSession): Rehearsal {
   const coverage = session.coverage();
   const { members, crossings: contacts, skipped, assumptions } = planRehearsal(fleet);
 
-  const allGroups = [...groupBy(contacts, likenessOf).values()];
+  const allGroups = [...Map.groupBy(contacts, likenessOf).values()];
   const groups = allGroups.slice(0, CROSSINGS_MAX);
   const representatives = groups.flatMap((group) => group.slice(0, 1));
   const crossings = representatives.map((contact, index) => ({

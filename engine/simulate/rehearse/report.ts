@@ -11,7 +11,6 @@ import {
 } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";
 import { toTerminal } from "../../base/terminal.ts";
-import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import type { PlannedPool } from "./plan.ts";
 import {
@@ -122,7 +121,7 @@ function describeAlike({ alike }: SimulatedJoin): Message {
 }
 
 function fixedParts({ fixes, rehearsal }: NonNullable<RehearsedTwice["fixed"]>): Block[] {
-  const titles = [...groupBy(fixes, (fix) => fix.title)].map(([fix, same]) => {
+  const titles = [...Map.groupBy(fixes, (fix) => fix.title)].map(([fix, same]) => {
     const places = same.map(({ place }) => place);
     return msg`${series(places, PLACES_SHOWN)}: ${fix}`;
   });

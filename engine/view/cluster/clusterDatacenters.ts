@@ -4,7 +4,7 @@
  * into one member list. A "row" is a member's index in that list, and a "view" is the data of one pool. `whole.own` is
  * the main pool, from which the others were found.
  */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { listed, series, textOf } from "../../base/message.ts";
 import { ownDatacenter, shownDatacenter, type MemberGroup } from "../members/datacenters.ts";
 import { compareNames } from "../text/nameOrder.ts";
@@ -20,7 +20,7 @@ export interface Datacenter extends MemberGroup {
 
 const idsByDatacenter = memoize((view: PoolView) => {
   const ids = allIds(view).filter((id) => stateOf(view.columns.state[id]) !== "reaped");
-  return groupBy(ids, (id) => shownDatacenter(view, id));
+  return Map.groupBy(ids, (id) => shownDatacenter(view, id));
 });
 
 /** The cluster's datacenters: first the one that it is observed from, then the others by name. */

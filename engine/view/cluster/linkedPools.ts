@@ -7,7 +7,7 @@
  * federation.
  */
 import type { Address } from "../../base/address.ts";
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { hasWanPool, productOfRole } from "../../base/products.ts";
 import { ownDatacenter } from "../members/datacenters.ts";
 import { isInPool } from "../members/memberStates.ts";
@@ -69,7 +69,7 @@ export function lanAddressesOf(wan: PoolView, lan: PoolView | undefined): Map<st
   );
   const addressOf = ({ ip, port, state }: MemberRow): Address[] =>
     state === "alive" && isPort(port - portOffset) ? [{ ip, port: port - portOffset }] : [];
-  const datacenters = [...groupBy(servers, ({ datacenter }) => datacenter)].slice(0, DATACENTERS_MAX);
+  const datacenters = [...Map.groupBy(servers, ({ datacenter }) => datacenter)].slice(0, DATACENTERS_MAX);
   return new Map(datacenters.map(([name, all]) => [name, all.flatMap(addressOf)]));
 }
 

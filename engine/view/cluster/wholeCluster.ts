@@ -9,7 +9,7 @@
  * A `row` is a member's id in the combined list. `placesOf(row)` gives the same member in the member table (`PoolView`)
  * of each pool that lists it, since firewall rules and commands are made for one pool.
  */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { isWanPool } from "../../base/products.ts";
 import {
@@ -113,7 +113,7 @@ export class WholeCluster {
   constructor(own: ObservedPool, others: readonly ObservedPool[] = []) {
     const isWan = ({ view }: ObservedPool): number => Number(view.info.plane === "wan");
     this.own = own.view;
-    this.pools = [own, ...[...others].sort((a, b) => isWan(a) - isWan(b))].map(toClusterPool);
+    this.pools = [own, ...others.toSorted((a, b) => isWan(a) - isWan(b))].map(toClusterPool);
 
     const source = this.pools.find(({ view, isStale }) => view.federated !== undefined && !isStale)?.view;
     this.federated = source?.federated;
@@ -225,7 +225,7 @@ export class WholeCluster {
     const log = view && logs[view.info.id];
     if (view === undefined || log === undefined) return NO_EVENTS;
 
-    const changes = groupBy(told.filter(stateAfter), ({ member }) => member);
+    const changes = Map.groupBy(told.filter(stateAfter), ({ member }) => member);
     const events = log.events.filter(stateAfter).filter(({ member, atMs }) => {
       const row = this.rowOf({ view, id: findMember(view, member) ?? -1 });
       if (row === undefined) return false;

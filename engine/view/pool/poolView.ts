@@ -10,7 +10,7 @@
  * Many optional fields are absent in an older recording: a file with a pool's history, which the user can play back. A "ring"
  * is a hash ring that Loki, Mimir or Tempo keep in their pool.
  */
-import { areSame, groupBy } from "../../base/collections.ts";
+import { areSame } from "../../base/collections.ts";
 import { withPort } from "../../base/hostPort.ts";
 import type { Message } from "../../base/message.ts";
 import type { PoolKind, Plane } from "../../base/products.ts";
@@ -510,7 +510,7 @@ export const idsByName = whileSameMembers((view): ReadonlyMap<string, MemberId> 
 
 /** Members can share a shown name, such as two that ran in the same pod. */
 export const idsByShownName = whileSameMembers((view): ReadonlyMap<string, readonly MemberId[]> =>
-  groupBy(allIds(view), (id) => shownName(view, id)),
+  Map.groupBy(allIds(view), (id) => shownName(view, id)),
 );
 
 /** `addressOf` of each member, by id. */

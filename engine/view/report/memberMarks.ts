@@ -13,7 +13,7 @@
  * A "leftover" is a client that failed long ago, or at an unknown time, and is still listed. A "row" is a member's id
  * in the cluster's combined member list.
  */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { memoize } from "../../base/collections.ts";
 import { t, textOf } from "../../base/message.ts";
 import { shownDatacenter } from "../members/datacenters.ts";
 import { countsServers, hasTwoSides, titleOf } from "../kinds/findingKinds.ts";
@@ -342,7 +342,7 @@ export function forgottenPeers(
 /** `1 cut off`, `2 leftovers`: how many members have each mark, the worst first. */
 export function markCounts(marks: readonly MemberMark[]): string[] {
   const urgencyOf = ([, [first]]: [string, MemberMark[]]): number => TROUBLED.indexOf(first?.look ?? "alive");
-  return [...groupBy(marks, ({ word }) => word)]
+  return [...Map.groupBy(marks, ({ word }) => word)]
     .sort((a, b) => urgencyOf(b) - urgencyOf(a))
     .map(([word, { length }]) => countOfMark(word, length));
 }

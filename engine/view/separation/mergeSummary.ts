@@ -65,7 +65,7 @@ export function firstContact(
   fromMs: number,
 ): FirstContact | undefined {
   const { firstSeenMs, origin } = view.columns;
-  const [id, next] = [...members].sort((a, b) => (firstSeenMs[a] ?? 0) - (firstSeenMs[b] ?? 0));
+  const [id, next] = members.toSorted((a, b) => (firstSeenMs[a] ?? 0) - (firstSeenMs[b] ?? 0));
   if (id === undefined) return undefined;
 
   const { name, address, firstSeenMs: atMs } = memberRow(view, id);
@@ -152,7 +152,7 @@ function endOf(runbook: RunbookView | undefined): number {
 }
 
 function doneLines({ steps, record, isolation }: RunbookView, isRedacted: boolean): string[] {
-  if (!isRedacted) return [...record].reverse().map(({ atMs, text }) => `${utcText(atMs)} ${text}`);
+  if (!isRedacted) return record.toReversed().map(({ atMs, text }) => `${utcText(atMs)} ${text}`);
   const done = steps
     .filter(({ state }) => state === "done")
     .map(({ title, verifiedAtMs }) => t`${utcText(verifiedAtMs)} ${title}: done`);

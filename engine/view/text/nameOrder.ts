@@ -48,5 +48,5 @@ export function ranksOfNames(view: PoolView): Uint32Array {
 
 export function sortedByName(view: PoolView, ids: readonly MemberId[]): MemberId[] {
   const ranks = ranksOfNames(view);
-  return [...ids].sort((a, b) => (ranks[a] ?? 0) - (ranks[b] ?? 0));
+  return ids.toSorted((a, b) => (ranks[a] ?? 0) - (ranks[b] ?? 0));
 }

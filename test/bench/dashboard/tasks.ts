@@ -97,7 +97,7 @@ export async function firstOverviewRow(members: number): Promise<void> {
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
   try {
     for (let round = 0; round < ROUNDS; round += 1)
-      for (const { dist, host, times } of round % 2 === 0 ? builds : [...builds].reverse()) {
+      for (const { dist, host, times } of round % 2 === 0 ? builds : builds.toReversed()) {
         const { page, first } = await load(browser, host, members, dist);
         times.push(first.reduce((all, ms) => all + ms, 0));
         await page.close();

@@ -77,7 +77,7 @@ export async function waits(): Promise<WaitTimes> {
   const begin = (name: string): number => parts.push({ name, atMs: performance.now() });
   const observer = new PerformanceObserver((list) => {
     for (const { duration, startTime } of list.getEntries()) {
-      const during = parts.filter(({ atMs }) => atMs <= startTime + duration / 2).at(-1)?.name ?? "";
+      const during = parts.findLast(({ atMs }) => atMs <= startTime + duration / 2)?.name ?? "";
       if (duration > longestTask.ms && during !== "") longestTask = { ms: duration, during };
     }
   });

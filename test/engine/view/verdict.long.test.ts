@@ -287,6 +287,6 @@ it("can't tell anywhere about two groups that could each be a cluster, until the
   const { id = "", sides = [] } = view.census?.question ?? {};
   const after = (answer: MeantPool): Outcome => outcomeOf(reportOn({ view, meant: [answer] }));
   expect(after({ finding: id, sides })).toBe("well");
-  expect(after({ finding: "a merge", sides: [...sides].reverse() })).toBe("well");
+  expect(after({ finding: "a merge", sides: sides.toReversed() })).toBe("well");
   expect(after({ finding: "a merge", sides: [...sides.slice(1), "red-*"] })).toBe("unknown");
 });

@@ -50,7 +50,7 @@ it("leads from the first pause to separate pools, and never counts backwards", (
   expect(steps.map(({ action }) => action)).toEqual(story.map(([, action]) => action));
   expect(steps.map(({ speed }) => speed > 1)).toEqual(story.map(([, action]) => action === undefined));
   const numbers = steps.map(({ number = 0 }) => number);
-  expect(numbers).toEqual([...numbers].sort((a, b) => a - b));
+  expect(numbers).toEqual(numbers.toSorted((a, b) => a - b));
   expect(numbers.at(-1)).toBe(steps[0]?.count);
 });
 

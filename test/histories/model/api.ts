@@ -80,7 +80,7 @@ export class Api {
       `The model has no route ${pathname}. Add it here, and to the questions of real/scripts.ts.`,
     );
 
-    const agent = [...this.model.network.hosts.values()].find(({ ip }) => ip === hostname);
+    const agent = this.model.network.hosts.values().find(({ ip }) => ip === hostname);
     if (agent === undefined || isStopped(agent)) return REFUSED;
     if (agent.state === "frozen") return HANGS;
     return {

@@ -123,7 +123,7 @@ function followMoves(
   const moves: { atS: number; to: string }[] = [];
   stderr.on("data", (printed: Buffer) => {
     const [, url] = /doesn't answer, so .* reads (\S+)/.exec(String(printed)) ?? [];
-    const host = [...network.hosts.values()].find(({ name }) => urlOf({ asked: name }) === url);
+    const host = network.hosts.values().find(({ name }) => urlOf({ asked: name }) === url);
     if (host === undefined) return;
     truth.asked = host;
     moves.push({ atS: secondsSoFar(), to: host.name });

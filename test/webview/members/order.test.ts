@@ -53,7 +53,7 @@ it("sorts by a second column within the first, and by name within both", () => {
   const clients = rows.slice(0, -3);
   expect(rows.slice(-3).map(({ name }) => name.slice(0, 3))).toEqual(["srv", "srv", "srv"]);
   const incarnations = clients.map(({ incarnation }) => incarnation);
-  expect(incarnations).toEqual([...incarnations].sort((a, b) => a - b));
+  expect(incarnations).toEqual(incarnations.toSorted((a, b) => a - b));
   const first = clients.filter(({ incarnation }) => incarnation === incarnations[0]);
   expect(first.map(({ name }) => name)).toEqual(
     sortIds(

@@ -1,5 +1,4 @@
 /** `lanekeeper cluster start`: runs a cluster until it is told to stop, and prints what happens in it. */
-import { groupBy } from "../../../base/collections.ts";
 import { jsonText } from "../../../base/json.ts";
 import { byRoleOf } from "../../poolOutput.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -94,7 +93,7 @@ function printIntroduction(run: ClusterRun, tookMs: number): void {
   const seconds = (tookMs / 1_000).toFixed(1);
   warn(`test cluster "${name}" is running ${how}: ${agents.length} members, ready after ${seconds} s`);
 
-  const byDatacenter = [...groupBy(agents, (agent) => agent.datacenter).values()];
+  const byDatacenter = [...Map.groupBy(agents, (agent) => agent.datacenter).values()];
   if (runs === "sockets") {
     const options = run.guestOptions();
     for (const [first] of byDatacenter)

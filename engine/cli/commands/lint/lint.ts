@@ -24,7 +24,6 @@ import { isUncheckedJoin, JOIN_NOT_CHECKED } from "../../../lint/config/ruleName
 import { isErrorOrWarning, type LintFinding, type Severity } from "../../../lint/finding.ts";
 import { excerptOf, type Excerpt } from "../../../lint/report/excerpt.ts";
 import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
-import { groupBy } from "../../../base/collections.ts";
 import { hasFollowedJoin } from "../../../lint/changes/referenceChains.ts";
 import { gapsOf, type LintCoverage } from "../../../lint/coverage.ts";
 import {
@@ -245,7 +244,7 @@ function uncheckedPlaces(
     ...unreadable.map((file) => ({ ...file, line: 1, holdsJoin: false, isWatched: false, isSkipped: true })),
   ];
 
-  return [...groupBy(places, ({ path, line }) => `${path}:${line}`).values()].flatMap((ofLine) =>
+  return [...Map.groupBy(places, ({ path, line }) => `${path}:${line}`).values()].flatMap((ofLine) =>
     ofLine.slice(0, 1),
   );
 }

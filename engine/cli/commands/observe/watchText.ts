@@ -9,7 +9,6 @@
  *
  *     18:29:20  ams  ams-1 and ams-2 are back
  */
-import { groupBy } from "../../../base/collections.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { marked, type Block, type Mark } from "../../../base/document.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../../base/message.ts";
@@ -56,7 +55,7 @@ export class Changes {
     const placed = events
       .filter(({ sequel }) => sequel !== "confirms")
       .map((event) => ({ event, isBack: this.isReturn(event), ...whoAndWhere(event.member, view) }));
-    const alike = groupBy(placed, ({ event, isBack, place }) =>
+    const alike = Map.groupBy(placed, ({ event, isBack, place }) =>
       stateAfter(event) === undefined
         ? event
         : JSON.stringify([event.kind, isBack, place, accuserOf(event), event.detail]),

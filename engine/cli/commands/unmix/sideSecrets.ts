@@ -75,7 +75,7 @@ export async function withSideSecrets(
       mayBeGateway: assigned !== undefined || address === inherited.value.address,
     };
   };
-  const hasAny = [...owners.values()].some(({ login }) => hasSecret(login));
+  const hasAny = owners.values().some(({ login }) => hasSecret(login));
 
   return ok(
     requests.map((request) => {

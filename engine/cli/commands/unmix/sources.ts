@@ -1,5 +1,4 @@
 /** The sources that `unmix next` and `unmix status` read, and how their readings get into the journal. */
-import { groupBy } from "../../../base/collections.ts";
 import { joinMessages, listed, msg, t, textOf } from "../../../base/message.ts";
 import { hasRaft } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -161,7 +160,7 @@ export function warnOfProblems(
   const hints = {
     forbidden: joinMessages([msg`To give one, ${sideSecretsHint(runbookCase, way)}.`, assigned ?? ""]),
   };
-  const groups = groupBy(problems, ({ problem: { kind, cause, advice } }) =>
+  const groups = Map.groupBy(problems, ({ problem: { kind, cause, advice } }) =>
     cause === "withheld" ? textOf(advice) : kind,
   );
   for (const [first, ...others] of groups.values()) {

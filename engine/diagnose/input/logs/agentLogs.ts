@@ -343,7 +343,7 @@ function isInformative({ facts, unread, mentioned, product, program, hasStart, r
 function oldestFirst<Dated extends Pick<LogFact, "atMs">>(facts: readonly Dated[]): readonly Dated[] {
   const isReversed = (facts.at(0)?.atMs ?? 0) > (facts.at(-1)?.atMs ?? 0);
   if (!isReversed || facts.some(({ atMs }) => atMs === undefined)) return facts;
-  return [...facts].reverse().sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+  return facts.toReversed().sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
 }
 
 const keyOf = memoize((fact: BareFact) => JSON.stringify(fact));

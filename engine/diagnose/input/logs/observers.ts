@@ -54,7 +54,7 @@ export class ObserversInLog {
 
     const { member, reason = "" } = match.names;
     if (member === undefined)
-      return [...this.byName.values()].find(({ endpoint }) => reason.includes(endpoint))?.line ?? parsed;
+      return this.byName.values().find(({ endpoint }) => reason.includes(endpoint))?.line ?? parsed;
 
     // At another address, an agent has this name.
     const [fact] = parsed.facts;

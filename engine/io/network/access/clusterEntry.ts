@@ -5,7 +5,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { parseCidr, parseHostPort } from "../../../base/address.ts";
-import { groupBy } from "../../../base/collections.ts";
 import { looksLikeIp } from "../../../base/hostPort.ts";
 import { msg, series, t } from "../../../base/message.ts";
 import { PRODUCTS } from "../../../base/products.ts";
@@ -94,7 +93,7 @@ export function entryAccess(
   }: ClusterEntry,
   words = name,
 ): { readonly addresses: string[]; readonly options: Partial<PoolAccess> } {
-  const kinds = groupBy(addresses, (address) =>
+  const kinds = Map.groupBy(addresses, (address) =>
     hasFallbacks ? Object.keys(apiOf(address) ?? {}).join() : address,
   );
   const fallbacks = new Map([...kinds.values()].map(([first = "", ...others]) => [first, others]));

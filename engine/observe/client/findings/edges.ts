@@ -68,7 +68,7 @@ function groupsOf(pool: Pool): ReadonlyMap<string, readonly Member[]> {
 }
 
 function edge(plane: Plane, from: string, to: string, members: readonly Member[]): EdgeRow {
-  const [first] = [...members].sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
+  const [first] = members.toSorted((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
   // A Consul server under its LAN name does not belong in a WAN pool.
   const isExpected =
     plane === "wan" &&

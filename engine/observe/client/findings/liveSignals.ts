@@ -120,7 +120,7 @@ export class LiveSignals {
 
     const isMissed = ({ member, signal: old }: Recorded): boolean =>
       member === to && old.kind === "probe" && old.over === "udp" && old.outcome === "silent";
-    const at = this.recorded.map(isMissed).lastIndexOf(true);
+    const at = this.recorded.findLastIndex(isMissed);
     const missed = this.recorded[at];
     if (missed === undefined) return;
 
@@ -138,7 +138,7 @@ export class LiveSignals {
    */
   private forgetClosedUdp(): void {
     const probes: Probe[] = [];
-    for (const { signal } of [...this.recorded].reverse()) {
+    for (const { signal } of this.recorded.toReversed()) {
       if (signal.kind !== "probe") continue;
       if (signal.over === "udp" && signal.outcome !== "silent") break;
       probes.unshift(signal);

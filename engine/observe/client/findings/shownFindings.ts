@@ -26,7 +26,7 @@ export class ShownFindings {
 
   /** Whether a finding ends now, even if nothing has changed. */
   isDue(nowMs: number): boolean {
-    return [...this.known.values()].some(({ endsAtMs = Infinity }) => endsAtMs <= nowMs);
+    return this.known.values().some(({ endsAtMs = Infinity }) => endsAtMs <= nowMs);
   }
 
   /** Takes the current findings and returns the rows to show. The previous findings were valid until `heldAtMs`. */

@@ -2,7 +2,6 @@
  * Follows the network coordinates that Consul's servers store. Every ack moves an agent's coordinate, and the agent
  * keeps sending it to the leader, so one that stands still no longer arrives.
  */
-import { groupBy } from "../../../base/collections.ts";
 import { isActive } from "../../../view/members/memberStates.ts";
 import type { AgentReading } from "../members/answer.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
@@ -42,7 +41,7 @@ export class StoredCoordinates {
     if (coordinates.length === 0) return;
 
     // A server has one for each network segment.
-    const read = [...groupBy(coordinates, ([name]) => name)].map(([name, own]) => {
+    const read = [...Map.groupBy(coordinates, ([name]) => name)].map(([name, own]) => {
       const value = JSON.stringify(own);
       const before = this.byName.get(name);
       return { name, value, before, hasMoved: before !== undefined && before.value !== value };

@@ -153,7 +153,7 @@ export class GuestPushPulls {
   }
 
   private isBeingRead({ text }: Endpoint): boolean {
-    return [...this.open.values()].some(({ endpoint }) => endpoint.text === text);
+    return this.open.values().some(({ endpoint }) => endpoint.text === text);
   }
 
   private end(now: Instant, read: OpenRead): void {

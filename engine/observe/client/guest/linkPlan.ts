@@ -1,5 +1,4 @@
 /** Which pings try the link between two datacenters. A watch and a check send them, each at its own pace. */
-import { groupBy } from "../../../base/collections.ts";
 import {
   MISSES_MIN,
   type LinkEnd,
@@ -54,7 +53,7 @@ export class LinkPlan {
 
   /** Each pair of datacenters once. `home` is the first end of its links. */
   links(home: string): Ends[] {
-    const ends = [...groupBy(this.servers, ({ datacenter }) => datacenter)]
+    const ends = [...Map.groupBy(this.servers, ({ datacenter }) => datacenter)]
       .sort(([a], [b]) => Number(b === home) - Number(a === home) || compareNames(a, b))
       .map(([datacenter, servers]) => ({ datacenter, servers: servers.map(({ name }) => name) }));
     return ends.flatMap((one, at) => ends.slice(at + 1).map((other): Ends => [one, other]));

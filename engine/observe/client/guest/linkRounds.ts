@@ -100,7 +100,7 @@ export class LinkRounds {
     const plan = this.servers.plan(now);
     this.renew(plan);
 
-    const inDoubt = [...this.links.values()].find((link) => link.isInDoubt);
+    const inDoubt = this.links.values().find((link) => link.isInDoubt);
     const ping = inDoubt?.next(plan) ?? (this.hadLastPing ? undefined : this.nextInTurn(plan));
     this.hadLastPing = ping !== undefined;
     this.tell(out);

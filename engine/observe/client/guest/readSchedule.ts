@@ -169,7 +169,7 @@ export class ReadSchedule {
     this.lastTurnAt = now;
     this.nextTurnAt = now + this.budget.readIntervalMs * readScale(this.members);
 
-    const isAnyAnswering = [...this.asked.values()].some((one) => one.hasAnswered && one.failures === 0);
+    const isAnyAnswering = this.asked.values().some((one) => one.hasAnswered && one.failures === 0);
     const due = free
       .filter((one) => now >= one.turnAt + this.pauseMs(one, isAnyAnswering))
       // A member that was force-left behind a partition still answers. The seed may come back with another label or key.

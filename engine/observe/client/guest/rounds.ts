@@ -125,7 +125,7 @@ export class Rounds {
    * once listed as running, and a guest that starts after a block would never read the far side.
    */
   probeAnswered(endpoint: Endpoint): void {
-    const isListed = [...this.addresses.values()].some((address) => formatAddress(address) === endpoint.text);
+    const isListed = this.addresses.values().some((address) => formatAddress(address) === endpoint.text);
     if (isListed) this.reads.add(endpoint, true);
   }
 

@@ -1,5 +1,4 @@
 /** Compares an installation's pods with the endpoints of the Services that they use as join addresses. */
-import { groupBy } from "../../../base/collections.ts";
 import { PRODUCTS } from "../../../base/products.ts";
 import { installationOf, type JoinService, type Pod } from "../../../diagnose/evidence/pods.ts";
 import type { EndpointSlice } from "../../../diagnose/input/lists/podJson.ts";
@@ -24,7 +23,7 @@ export function joinServices(
   const ofRelease = pods.filter(({ release }) => release === first.release);
   const ownIps = new Set(own.flatMap(({ ips }) => ips));
 
-  const services = [...groupBy(slices, ({ service }) => service)].flatMap(([service, parts]) => {
+  const services = [...Map.groupBy(slices, ({ service }) => service)].flatMap(([service, parts]) => {
     const endpoints = parts.flatMap((part) => part.endpoints);
     const hasOneOf = (some: readonly Pod[]): boolean =>
       endpoints.some(({ pod }) => some.some(({ name }) => name === pod));

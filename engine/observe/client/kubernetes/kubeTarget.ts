@@ -1,5 +1,4 @@
 /** What `NAMESPACE[/SELECTOR]` names, and the pools among a namespace's pods. */
-import { groupBy } from "../../../base/collections.ts";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { splitList } from "../../../base/shell.ts";
@@ -52,7 +51,9 @@ function withCommas(selector: string): string {
 /** Groups running pods into pools. With `name`, returns only the installation of that name, or else the pod. */
 export function findPools(pods: readonly Pod[], name?: string): KubePool[] {
   const running = pods.filter(({ agent, ips }) => agent !== undefined && ips.length > 0).sort(compareAsked);
-  const all = [...groupBy(running, installationOf)].map(([installation, own]) => toPool(installation, own));
+  const all = [...Map.groupBy(running, installationOf)].map(([installation, own]) =>
+    toPool(installation, own),
+  );
   if (name !== undefined) {
     const ofPod = running.filter((pod) => podName(pod) === name).map((pod) => toPool(name, [pod]));
     return [...all.filter((pool) => pool.name === name), ...ofPod].slice(0, 1);

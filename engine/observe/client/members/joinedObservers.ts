@@ -34,7 +34,7 @@ export class JoinedObservers {
   /** Takes an observer that is listed with its tags. Returns whether it is kept out of the view. */
   take(name: string, address: Address, state: MemberState): boolean {
     if (!this.byName.has(name) && this.byName.size >= OBSERVERS_MAX) {
-      const former = [...this.byName.values()].find(hasGivenUpName);
+      const former = this.byName.values().find(hasGivenUpName);
       if (former === undefined) return false;
       this.byName.delete(former.name);
     }

@@ -182,7 +182,7 @@ export class Reporters {
 
   /** Whether any reporter answered the last request to it. */
   get isAnyAnswering(): boolean {
-    return [...this.byAddress.values()].some(({ problem }) => problem === undefined);
+    return this.byAddress.values().some(({ problem }) => problem === undefined);
   }
 
   /** The problems that concern the whole pool. A silent member doesn't count while another one answers. */

@@ -88,7 +88,7 @@ export class ViewTable {
    * token, so secrets are hidden here: everything that is shown, recorded or written comes from this table.
    */
   tagSetId(tags: Tags): number {
-    const sorted = [...tags].sort(([a], [b]) => compareSortKeys(a, b));
+    const sorted = tags.toSorted(([a], [b]) => compareSortKeys(a, b));
     const ids = sorted.flatMap(([key, value]) => [this.strings.id(key), this.strings.id(hideIn(key, value))]);
     const text = ids.join();
     const known = this.tagSetIds.get(text);

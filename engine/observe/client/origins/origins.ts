@@ -237,7 +237,7 @@ export class Origins {
    */
   private senderAt(reporter: string, known: SerfState["known"]): Sender {
     const joinTimeOf = (each: MemberId): number => known.get(this.viewBuilder.table.name(each)) ?? -1;
-    const id = [...this.newcomers.keys()].find((each) => this.viewBuilder.address(each) === reporter);
+    const id = this.newcomers.keys().find((each) => this.viewBuilder.address(each) === reporter);
     if (id === undefined) return { id, knowsUs: true, isForeign: false };
     const ours = [...this.announced].filter(([each, joinTime]) => joinTime > 0 && !this.again.has(each));
     const knowsUs = ours.some(([each, joinTime]) => joinTimeOf(each) === joinTime);
@@ -263,7 +263,7 @@ export class Origins {
     const isLate = joinTime < (calm.at(-1)?.clock ?? 0);
 
     // An answer may have a join's clock before it lists the members. Such a reading doesn't count as earlier.
-    const before = this.readings.filter(({ atMs, clock }) => atMs < seenMs && clock <= joinTime).at(-1);
+    const before = this.readings.findLast(({ atMs, clock }) => atMs < seenMs && clock <= joinTime);
     if (before === undefined) return { ...NO_SIGNS, isLate };
     // Each join and leave moves the clock by one.
     const explainedTicks = 2 * joins.since(before.clock) + 2;
@@ -273,7 +273,7 @@ export class Origins {
 
     // A crash loop since that reading could explain a smaller gap.
     const gapMin = 2 + (TICKS_PER_SECOND * Math.max(0, seenMs - before.untilMs)) / 1_000;
-    const isInvitedLater = [...this.again.values()].some((inviter) => inviter.joinTime > joinTime);
+    const isInvitedLater = this.again.values().some((inviter) => inviter.joinTime > joinTime);
     // The other pool's clock was ahead and became ours, long after this member had joined there.
     const isAhead = gaps.before >= gapMin && (gaps.after >= gapMin || isInvitedLater);
     // Any number of leaves and restarts fit into a pause, so smaller gaps prove nothing.
@@ -405,12 +405,12 @@ export class Origins {
   }
 
   private isInvited({ seenMs }: Newcomer): boolean {
-    return [...this.again.values()].some(({ atMs }) => Math.abs(atMs - seenMs) <= BURST_MS);
+    return this.again.values().some(({ atMs }) => Math.abs(atMs - seenMs) <= BURST_MS);
   }
 
   /** The last clock that was read at or before that time; undefined if there is none. */
   private clockAt(ms: number): number | undefined {
-    return this.readings.filter(({ atMs }) => atMs <= ms).at(-1)?.clock;
+    return this.readings.findLast(({ atMs }) => atMs <= ms)?.clock;
   }
 
   /**

@@ -51,7 +51,7 @@ export class Followers {
 
   /** Whether a follower trails, and has neither moved nor proved to stand still. */
   get isUndecided(): boolean {
-    return [...this.trailing.values()].some(({ isMoving, isStuck }) => !isMoving && !isStuck);
+    return this.trailing.values().some(({ isMoving, isStuck }) => !isMoving && !isStuck);
   }
 
   /** Whether a server that gossips is unhealthy, and only further readings can show whether that lasts. */

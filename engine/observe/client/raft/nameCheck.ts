@@ -36,7 +36,7 @@ export class NameCheck {
 
   /** Whether a ping that was sent at this time is still open. */
   awaits(sentAt: Instant): boolean {
-    return [...this.pings.values()].some((ping) => ping.sentAt === sentAt);
+    return this.pings.values().some((ping) => ping.sentAt === sentAt);
   }
 
   /** Pings those of these servers that are due, and forgets all others. */

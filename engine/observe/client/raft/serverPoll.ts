@@ -100,7 +100,7 @@ export class ServerPoll implements Machine<HeardSuspicion, never> {
       this.startRound(now, out);
     }
     // Calls still pending from an earlier round don't delay the end of this round.
-    const isAsking = [...this.connections.values()].some(({ askedAt }) => askedAt === this.startedAt);
+    const isAsking = this.connections.values().some(({ askedAt }) => askedAt === this.startedAt);
     if (!isAsking && !this.names.awaits(this.startedAt)) this.endRound(now);
   }
 

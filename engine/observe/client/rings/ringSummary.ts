@@ -5,7 +5,7 @@
  */
 import { portIn, withoutPort } from "../../../base/hostPort.ts";
 import { parseIp } from "../../../base/address.ts";
-import { addTo, groupBy } from "../../../base/collections.ts";
+import { addTo } from "../../../base/collections.ts";
 import type { SeenStore } from "../../../diagnose/evidence/evidence.ts";
 import type { MemberOrigin } from "../../../view/pool/columns.ts";
 import { RESTART_MS } from "../../../view/members/namedPeers.ts";
@@ -74,8 +74,8 @@ export function matchRings(
   clockMs = 0,
 ): RingSummary {
   const { instances } = store;
-  const namesAtIp = groupBy([...members.keys()], (name) => members.get(name)?.ip);
-  const namesOnHost = groupBy([...members.keys()], hostOf);
+  const namesAtIp = Map.groupBy([...members.keys()], (name) => members.get(name)?.ip);
+  const namesOnHost = Map.groupBy([...members.keys()], hostOf);
 
   const located = instances
     .filter(({ state }) => state !== "left")
@@ -175,7 +175,7 @@ function queriedPartitions(
   running: ReadonlyMap<string, unknown>,
 ): RingSummary["queried"] {
   const queried = new Map<string, KafkaPartition[]>();
-  for (const [key, all] of groupBy(partitions, (each) => each.key)) {
+  for (const [key, all] of Map.groupBy(partitions, (each) => each.key)) {
     const ring = ownersOfKey(key);
     const ringKey = keys.find((each) => ringRoles(ringBit(each)) === ring?.role);
     const isOwn =
@@ -308,7 +308,7 @@ export class RingTracker {
     // If only one newcomer was already running, it may just have been slow to join.
     if (newcomers.filter(({ ranBefore }) => ranBefore).length > 1)
       for (const resident of newcomers) resident.origin = resident.ranBefore ? "elsewhere" : "either";
-    const isMerged = [...present.values()].some(({ origin }) => origin === "elsewhere");
+    const isMerged = present.values().some(({ origin }) => origin === "elsewhere");
     for (const resident of newcomers) if (isMerged && resident.origin === "here") resident.origin = "either";
 
     for (const [id, { origin }] of present) this.viewBuilder.setOrigin(id, origin);

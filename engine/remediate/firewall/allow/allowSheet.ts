@@ -1,6 +1,5 @@
 /** The answer to "which ports must be open?", for a whole cluster or for one path: the rules for each kind of host. */
 import { formatCidr, parseIp } from "../../../base/address.ts";
-import { groupBy } from "../../../base/collections.ts";
 import { series, t, textOf } from "../../../base/message.ts";
 import { familyOf, PRODUCTS, type ProductId } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -131,7 +130,7 @@ function hostsText(role: Role, datacenter: string): string {
 function rulesByHosts(all: readonly Opening[], format: AllowFormat): HostAcceptRules[] {
   const calledPorts = tcpPortsOf(all);
 
-  return [...groupBy(all, ({ datacenter }) => datacenter)].flatMap(([datacenter, openings]) => {
+  return [...Map.groupBy(all, ({ datacenter }) => datacenter)].flatMap(([datacenter, openings]) => {
     const group = (role: Role, own: readonly Opening[]): HostAcceptRules => ({
       name: datacenter === "" ? role : `${encodeURIComponent(datacenter)}-${role}`,
       where: t`On ${hostsText(role, datacenter)}, as root`,

@@ -1,5 +1,4 @@
 /** The ports and addresses that the members of a live cluster advertise. */
-import { groupBy } from "../../../base/collections.ts";
 import { listed, t } from "../../../base/message.ts";
 import { hasRaft, hasWanPool, isWanPool, productNamed, type ProductId } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -61,7 +60,7 @@ export function liveLayout(
   if (counted.length === 0) return fail(t`No member is listed as alive, so the cluster's ports are unknown.`);
 
   const product = productOf(whole, counted);
-  const byDatacenter = groupBy(entries, ({ datacenter }) => (hasRaft(product) ? datacenter : ""));
+  const byDatacenter = Map.groupBy(entries, ({ datacenter }) => (hasRaft(product) ? datacenter : ""));
   const datacenters = [...byDatacenter].map(([name, members]) =>
     toDatacenter(
       name,

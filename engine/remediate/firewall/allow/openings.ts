@@ -6,7 +6,6 @@
  *     servers       8302 TCP and UDP   from all servers
  */
 import { formatCidr, rangesContain, type Cidr } from "../../../base/address.ts";
-import { groupBy } from "../../../base/collections.ts";
 import { listed, t } from "../../../base/message.ts";
 import { PRODUCTS, type ProductId } from "../../../base/products.ts";
 import type { PortTraffic } from "../ports.ts";
@@ -95,7 +94,7 @@ function sourcesOf(need: Need, own: Caller, peers: readonly Caller[]): Pick<Open
 /** Leaves out the ranges that others cover, because older versions of nftables refuse a set with overlaps. */
 export function widest(ranges: readonly Cidr[]): Cidr[] {
   const distinct = [...new Map(ranges.map((range) => [formatCidr(range), range])).values()];
-  const byPrefix = [...groupBy(distinct, ({ prefixBits }) => prefixBits)];
+  const byPrefix = [...Map.groupBy(distinct, ({ prefixBits }) => prefixBits)];
   return distinct.filter(
     ({ base, prefixBits }) =>
       !byPrefix.some(([bits, others]) => bits < prefixBits && rangesContain(others, base)),

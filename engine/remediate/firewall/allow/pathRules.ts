@@ -1,6 +1,5 @@
 /** Narrows a cluster's openings to one path: its hosts, its ports, and its direction. */
 import { rangesContain, type Cidr } from "../../../base/address.ts";
-import { groupBy } from "../../../base/collections.ts";
 import { listed, t } from "../../../base/message.ts";
 import { PRODUCTS } from "../../../base/products.ts";
 import { HERE, isOneWay, type ClosedPath, type PathTraffic } from "../../../view/kinds/closedPath.ts";
@@ -68,7 +67,7 @@ function groupsAt(
 
   const kinds = datacenters.flatMap(({ name, hosts }) =>
     [
-      ...groupBy(
+      ...Map.groupBy(
         hosts.filter((host) => host.end === end),
         ({ isServer }) => isServer,
       ),
@@ -81,7 +80,7 @@ function groupsAt(
     })),
   );
 
-  const alike = groupBy(
+  const alike = Map.groupBy(
     kinds.filter(({ openings }) => openings.length > 0),
     ({ openings }) => JSON.stringify(openings.map(({ ports, protocols, from }) => [ports, protocols, from])),
   );

@@ -4,7 +4,6 @@
  * A rule counts only if all its conditions are understood. One that depends on an interface, a mark or a named set is
  * passed over.
  */
-import { groupBy } from "../../../base/collections.ts";
 
 /** A source range, a protocol, and a port. */
 export type AllowedTraffic = readonly [from: string, protocol: string, port: number];
@@ -36,7 +35,7 @@ export const FIRST_DROP =
 
 /** A pattern for a line of `nft -s list` that drops one of these ports, from any address. */
 export function portDropIn(admitted: readonly AllowedTraffic[]): string {
-  const matches = [...groupBy(admitted, ([, protocol]) => protocol)].map(([protocol, each]) => {
+  const matches = [...Map.groupBy(admitted, ([, protocol]) => protocol)].map(([protocol, each]) => {
     const ports = [...new Set(each.map(([, , port]) => port))].join("|");
     return `(${protocol}|th) dport ([{] ([0-9-]+, )*)?(${ports})((, [0-9-]+)* [}])?`;
   });

@@ -77,8 +77,8 @@ function compareNames(a: string, b: string): number {
 }
 
 function sideLines({ key, name, members }: Side): string[] {
-  const shown = [...members]
-    .sort((a, b) => compareNames(a.name, b.name))
+  const shown = members
+    .toSorted((a, b) => compareNames(a.name, b.name))
     .slice(0, NAMED_MAX)
     .map(
       ({ name, ip, system = "", roles = "" }) =>

@@ -258,7 +258,7 @@ export function judgeLists(
     if (read.some((list) => list.atMs >= conclusiveMs && showsActive(list))) return "heard";
 
     const answered = new Set(read.map(({ agent }) => agent));
-    const isWhole = [...own].every((id) => answered.has(id));
+    const isWhole = own.isSubsetOf(answered);
     // A member that ACLs hide may still be active.
     const hides = ({ stateOf }: SidedList): boolean => others.some(({ id }) => stateOf(id) === "unknown");
     return own.size > 0 && isWhole && !read.some((list) => showsActive(list) || hides(list))

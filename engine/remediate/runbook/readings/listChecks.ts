@@ -10,7 +10,7 @@
  * A `RunbookContext` has the runbook's saved state (`journal`), and the lists that were read (`seen`). `journal.case` lists
  * the members, each on side a, side b, or neither (`apart`). A `ListReading` is one agent's member list at one moment.
  */
-import { flattened, groupBy, memoize } from "../../../base/collections.ts";
+import { flattened, memoize } from "../../../base/collections.ts";
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { takesPart } from "../../../view/members/memberStates.ts";
 import { lineText } from "../../firewall/plainText.ts";
@@ -231,7 +231,7 @@ export function missingAgents(context: RunbookContext): CaseMember[] {
 export function lackingRulesText(context: RunbookContext, sinceMs: number): Message {
   const [few = [], ...others] = SIDES.map((side) => {
     const running = agentsToRead(context.journal).filter((agent) => agent.side === side);
-    const byMember = groupBy(
+    const byMember = Map.groupBy(
       otherSideSightings(context, sinceMs, () => true, otherSide(side)),
       ({ member }) => member.id,
     );
@@ -267,7 +267,7 @@ export function unreadText(
 
 /** The first few sightings, such as `b1 is alive on a1 and a2`. */
 export function sightingText(found: readonly Sighting[]): Message[] {
-  const byMember = groupBy(found, ({ member, state = "absent" }) => `${member.id} ${state}`);
+  const byMember = Map.groupBy(found, ({ member, state = "absent" }) => `${member.id} ${state}`);
   return [...byMember.values()]
     .slice(0, 10)
     .map((same) =>

@@ -122,7 +122,7 @@ function toListReading({ agent, atMs, states, isPartial }: StoredList): ListRead
 
 /** Newest first. Of two readings of the same time, the later one in `readings` wins. */
 function newestPerAgent<Reading extends StoredList | StoredRaft>(readings: readonly Reading[]): Reading[] {
-  const oldestFirst = [...readings].sort((one, other) => one.atMs - other.atMs);
+  const oldestFirst = readings.toSorted((one, other) => one.atMs - other.atMs);
   const newest = new Map(oldestFirst.map((reading) => [reading.agent, reading]));
   return [...newest.values()].sort((one, other) => other.atMs - one.atMs);
 }

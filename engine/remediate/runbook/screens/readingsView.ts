@@ -72,8 +72,8 @@ export function readingsView(
   return {
     lists: countOf(agents.map(({ listAtMs }) => listAtMs)),
     raft: countOf(agents.flatMap(({ raftAtMs }) => raftAtMs ?? [])),
-    agents: [...agents]
-      .sort((a, b) => oldest(a) - oldest(b))
+    agents: agents
+      .toSorted((a, b) => oldest(a) - oldest(b))
       .slice(0, AGENTS_MAX)
       .sort((a, b) => a.id - b.id),
     commands: textOf(either(commands.map((command) => `\`${command}\``))),

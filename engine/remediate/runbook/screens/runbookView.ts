@@ -95,8 +95,9 @@ export function runbookView(facts: RunbookViewInput, nowMs: number): RunbookView
       lines: remaining.commands?.lines ?? [],
     },
     isolation: status.steps.some(({ step }) => step.id === "isolate") ? isolationView(facts) : undefined,
-    record: [...journal.log.slice(-RECORD_MAX)]
-      .reverse()
+    record: journal.log
+      .slice(-RECORD_MAX)
+      .toReversed()
       .map(({ atMs, text }) => ({ atMs, text: lineText(text, 2_000) })),
   };
 }

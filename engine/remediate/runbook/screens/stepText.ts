@@ -159,7 +159,7 @@ function progressRows(
 /** How long ago the agents were read: `8 member lists, 3 s ago; Raft of 6 agents, 2 s to 1 min 5 s ago`. */
 function ageText({ lists, raft }: Observation, nowMs: number): string {
   const summary = (readings: readonly (readonly [agent: number | undefined, atMs: number])[]) => {
-    const newest = new Map([...readings].sort(([, one], [, other]) => one - other));
+    const newest = new Map(readings.toSorted(([, one], [, other]) => one - other));
     const least = waitText(nowMs - Math.max(...newest.values()));
     const most = waitText(nowMs - Math.min(...newest.values()));
     return { count: newest.size, age: least === most ? t`${least} ago` : t`${least} to ${most} ago` };

@@ -167,7 +167,7 @@ function restoreCommands(
   ];
   // Only the server that has restored can tell that it wasn't restarted, so it goes last.
   const isHolder = ({ id }: CaseMember): number => Number(id === file.agent || id === cleanFile?.agent);
-  const toRestart = poolKind === "consul" ? [...servers].sort((a, b) => isHolder(a) - isHolder(b)) : [];
+  const toRestart = poolKind === "consul" ? servers.toSorted((a, b) => isHolder(a) - isHolder(b)) : [];
   const ofServers: Block[] = [
     [servers, "", startLine(poolKind)],
     ...(cleanFile === undefined

@@ -332,9 +332,7 @@ export function withOffer(journal: Journal, action: string, atMs: number): Journ
 
 /** When the commands of an action were last shown; undefined for never. */
 export function offeredAt({ offered }: Journal, action: string): number | undefined {
-  for (let at = offered.length - 1; at >= 0; at -= 1)
-    if (offered[at]?.action === action) return offered[at]?.atMs;
-  return undefined;
+  return offered.findLast((each) => each.action === action)?.atMs;
 }
 
 /** Whether a person made this statement since the current step began. */

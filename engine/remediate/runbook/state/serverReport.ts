@@ -185,9 +185,9 @@ function readBody(
   if (!isWhole && !isLeaderless && !(isRefused && task === "save")) return undefined;
 
   const logEnd = LOG_END.exec(facts);
-  const wasFrozen = [...facts.matchAll(EARLIER)].some((match) =>
-    isPastLog(positionOf(match.slice(1)), positionOf(match.slice(3))),
-  );
+  const wasFrozen = facts
+    .matchAll(EARLIER)
+    .some((match) => isPastLog(positionOf(match.slice(1)), positionOf(match.slice(3))));
   const restoredFrom = RESTORE_SOURCES.find((source) => lines.includes(`from ${source}`));
   return {
     agent,

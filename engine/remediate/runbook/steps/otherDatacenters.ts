@@ -3,7 +3,6 @@
  * pool too, and ams keeps both sides connected. Only the user knows whose datacenter it is, so the runbook asks before it
  * offers rules. Then ams's servers are on that side of the same rules.
  */
-import { groupBy } from "../../../base/collections.ts";
 import { listed, msg, t } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { clusterName, isServer, placedByName } from "../../../diagnose/evidence/member.ts";
@@ -31,7 +30,7 @@ export function withOtherDatacenters(context: RunbookContext): RunbookCase {
     .filter(({ name }) => !federated.some((known) => known.name === name));
   if (found.length === 0 || otherSideSightings(wan, 0, takesPart).length === 0) return runbookCase;
 
-  const added = [...groupBy(found, ({ name }) => name).values()]
+  const added = [...Map.groupBy(found, ({ name }) => name).values()]
     .flatMap((rows) => rows.find(({ ip }) => ip !== "") ?? rows.slice(0, 1))
     .map((server, at): CaseMember => {
       const agent = { ...server.agent, wanJoinPort: server.port };
@@ -54,7 +53,7 @@ export const placeEveryone: RunbookStep = {
       : msg`Say which side each other datacenter belongs to. It stays federated with that side, and the rules cut it off from the other.`,
   check: (context) => {
     const check = lanes.check(context);
-    const byDatacenter = groupBy(unplacedServers(context.journal.case), clusterName);
+    const byDatacenter = Map.groupBy(unplacedServers(context.journal.case), clusterName);
     if (!check.isDone || byDatacenter.size === 0) return check;
 
     const unplaced = [...byDatacenter].map(([name, servers]) => ({

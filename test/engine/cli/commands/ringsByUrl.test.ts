@@ -20,7 +20,7 @@ it.each([
   ["wrong-addresses", 2, `mimir-ingester-b-0 (${LOOPBACK}.8.1) and mimir-ingester-c-0 (${LOOPBACK}.8.2)`],
 ])("%s exits with %d, whichever URL comes first", async (scene, code, words) => {
   const urls = await serveRing(scene);
-  for (const order of [urls, [...urls].reverse()]) {
+  for (const order of [urls, urls.toReversed()]) {
     const { status, stdout } = await check(...order);
     expect([status, stdout]).toEqual([code, expect.stringContaining(words)]);
     expect(stdout).not.toContain("wasn't read");
@@ -63,7 +63,7 @@ it("takes a URL that doesn't answer for the proof that its instance is dead, unl
   const urls = await serveRing("one-killed");
   const stdout = `curl -d forget=mimir-ingester-c-0 ${urls[0]}/ingester/ring\n`;
   for (const what of ["--failed", "mimir-ingester-c-0"]) {
-    const all = await runInProcess("force-leave", what, ...[...urls].reverse());
+    const all = await runInProcess("force-leave", what, ...urls.toReversed());
     expect(all).toMatchObject({ status: 0, stdout });
     expect(all.stderr).not.toContain("wasn't asked");
     expect(await runInProcess("force-leave", what, urls[3] ?? "")).toMatchObject({ status: 2, stdout: "" });

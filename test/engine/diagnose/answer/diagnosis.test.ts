@@ -44,7 +44,7 @@ const EXPECTED: Readonly<Record<string, readonly string[]>> = {
 };
 
 it.each(Object.entries(EXPECTED))("%s", (file, findings) => {
-  expect([...toldOf(file)].sort()).toEqual([...findings].sort());
+  expect(toldOf(file).toSorted()).toEqual(findings.toSorted());
 });
 
 it("knows an answer for every captured log", () => {

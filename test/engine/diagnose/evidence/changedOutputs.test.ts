@@ -87,7 +87,7 @@ const encoded = (text: string, encoding: BufferEncoding, mark: string): string =
   decodeText(Buffer.from(`${mark}${text}`, encoding));
 /** Changes that leave all of the text there. */
 const HARMLESS: Readonly<Record<string, (lines: readonly string[]) => string>> = {
-  sorted: (lines) => [...lines].sort().join("\n"),
+  sorted: (lines) => lines.toSorted().join("\n"),
   indented: (lines) => lines.map((line) => `    ${line}`).join("\n"),
   quoted: (lines) => lines.map((line) => `> ${line}`).join("\n"),
   "in a comment": (lines) => lines.map((line) => `# ${line}`).join("\n"),

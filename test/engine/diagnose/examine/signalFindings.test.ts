@@ -50,7 +50,7 @@ function causes(...signals: (Signal | Signal[])[]): string[] {
 
   const idsBy = (order: typeof DETECTORS): string[] =>
     [...signalFindings(order, pool).values()].flatMap((found) => found.map(({ id }) => id)).sort();
-  expect(idsBy([...DETECTORS].reverse()), "with the detectors in reverse").toEqual(idsBy(DETECTORS));
+  expect(idsBy(DETECTORS.toReversed()), "with the detectors in reverse").toEqual(idsBy(DETECTORS));
   return idsBy(DETECTORS);
 }
 

@@ -21,7 +21,7 @@ function watch(count: number, seed: number, home: string, fault: Fault, hidden: 
   const simulated = simulateCluster(specOf({ datacenters, seed }), 1_000_000);
   if (!simulated.ok) throw new Error(simulated.error);
   const { cluster, runtime } = simulated.value;
-  const pool = [...cluster.pools.values()].find(({ info }) => info.plane === "wan");
+  const pool = cluster.pools.values().find(({ info }) => info.plane === "wan");
   const asked = cluster.agent(`${home}-server-1`)?.nodes.get("wan");
   if (pool === undefined || asked === undefined) throw new Error("no WAN pool");
 

@@ -12,7 +12,7 @@ it("answers as a search of the whole list would, whichever lists were asked befo
     fc.property(fc.array(fc.uniqueArray(word)), (lists) => {
       const indexes: ListIndex<string>[] = [];
       for (const list of lists) indexes.push(new ListIndex(list, indexes.at(-1)));
-      for (const index of [...indexes, ...indexes.slice().reverse()]) {
+      for (const index of [...indexes, ...indexes.toReversed()]) {
         const { items } = index;
         const firsts = [...new Set(items.flatMap(firstLetter))];
         expect(index.filter(isLong)).toEqual(items.filter(isLong));

@@ -30,7 +30,7 @@ it("stylish promises of --fix only what it applies", () => {
 });
 
 it("stylish wraps messages to a terminal, and begins with the worst file", () => {
-  const findings = [...REPORT.findings].reverse();
+  const findings = REPORT.findings.toReversed();
   const rows = stylishReport({ ...REPORT, findings }, { colours: false, width: 72 }).split("\n");
   expect(rows[0]).toBe("dc 1/client.hcl");
   expect(rows.slice(0, -2).filter((row) => row.length > 72)).toEqual([]);

@@ -18,7 +18,7 @@ it("codes and ids are given once, and codes are in order", () => {
   const codes = RULES.map(({ code }) => code);
   expect(new Set(codes).size).toBe(codes.length);
   expect(new Set(RULES.map(({ id }) => id)).size).toBe(codes.length);
-  expect(codes).toEqual([...codes].sort((a, b) => Number(a.slice(2)) - Number(b.slice(2))));
+  expect(codes).toEqual(codes.toSorted((a, b) => Number(a.slice(2)) - Number(b.slice(2))));
 });
 
 describe.each(RULES.map(({ code, id }) => [code, id] as const))("%s %s", (_, id) => {

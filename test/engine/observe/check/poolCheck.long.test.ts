@@ -66,7 +66,7 @@ class Scene {
   setKeys(name: string, keys: readonly Secret[]): void {
     const keyring = this.nodeOf(name)?.node.options.keyring;
     const old = [...(keyring?.all ?? [])];
-    for (const key of [...keys].reverse()) {
+    for (const key of keys.toReversed()) {
       keyring?.add(key);
       keyring?.use(key);
     }

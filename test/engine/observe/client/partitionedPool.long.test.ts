@@ -31,7 +31,7 @@ it.each([
   };
   pool.run(120_000);
 
-  expect(failed.sort()).toEqual([...far].sort());
+  expect(failed.sort()).toEqual(far.toSorted());
   expect(names.map((name) => viewBuilder.state(viewBuilder.table.find(name) ?? -1))).toEqual([
     ...near.map(() => "alive"),
     ...far.map(() => "failed"),

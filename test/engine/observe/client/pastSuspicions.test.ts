@@ -29,7 +29,7 @@ function read(observer: Observer, atMs: number, listed: PushPullNode): void {
 
 it.each([
   ["a Consul agent that repeats its tags byte for byte has refuted", CONSUL, CONSUL, "memberRefuted"],
-  ["one that has them in another order has restarted", CONSUL, [...CONSUL].reverse(), "memberUpdated"],
+  ["one that has them in another order has restarted", CONSUL, CONSUL.toReversed(), "memberUpdated"],
   ["one with another tag has changed", CONSUL, [...CONSUL, ["ft_fs", "1"] as const], "memberUpdated"],
   ["a Serf agent with few tags may have done any of these", SERF, SERF, "memberUpdated"],
 ])("%s", (_, before, after, kind) => {

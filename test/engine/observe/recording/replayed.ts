@@ -49,7 +49,7 @@ export function reportText(readings: LiveReadings): string {
 /** What redaction must not change. */
 export function verdictText(readings: LiveReadings): string {
   const { outcome, status, reasons, checks } = toAssessment(makeReport(readings));
-  return [outcome, status, ...[...reasons].sort(), ...checks.map((row) => `${row.check}:${row.status}`)].join(
+  return [outcome, status, ...reasons.toSorted(), ...checks.map((row) => `${row.check}:${row.status}`)].join(
     " ",
   );
 }

@@ -26,7 +26,7 @@ it("takes a new member in as dead with incarnation 0, until an alive message rai
 it("probes every member once in a pass", () => {
   const names = Array.from({ length: 40 }, (_, index) => `n${index}`);
   const table = tableOf(names);
-  expect([...table.ids()].map((id) => table.name(id)).sort()).toEqual([...names].sort());
+  expect([...table.ids()].map((id) => table.name(id)).sort()).toEqual(names.toSorted());
 });
 
 it("forgets the dead only after their time, and shuffles the rest", () => {

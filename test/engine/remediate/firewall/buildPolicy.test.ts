@@ -117,7 +117,7 @@ describe("a cut between two datacenters", () => {
   it("is one version in whatever order a pool lists its members", async () => {
     await fc.assert(
       fc.property(someRoster, (random) => {
-        const turned = { ...random, members: [...random.members].reverse() };
+        const turned = { ...random, members: random.members.toReversed() };
         expect(policyOf(turned).revision).toBe(policyOf(random).revision);
       }),
     );

@@ -25,7 +25,7 @@ function plan(of: Roster, options: Partial<LeaveOptions> = {}): LeavePlan {
 }
 
 /** Side A first. */
-const setsOf = ({ sets }: LeavePlan) => [...sets].sort((one, other) => (one.on < other.on ? -1 : 1));
+const setsOf = ({ sets }: LeavePlan) => sets.toSorted((one, other) => (one.on < other.on ? -1 : 1));
 const names = (of: LeavePlan) => setsOf(of).map(({ targets }) => targets.map(({ name }) => name));
 const reasons = (of: LeavePlan) =>
   setsOf(of).flatMap(({ refused }) => refused.map(({ name, reason }) => `${name}: ${textOf(reason)}`));

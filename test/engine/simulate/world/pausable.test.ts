@@ -58,5 +58,5 @@ it("beats at its own pace, never twice for one beat, and goes on from where its 
   machine.setRate(19_999, 1);
   run(machine, 29_999);
   expect(inner.steps).toHaveLength(69);
-  expect([...inner.steps].sort((a, b) => a - b)).toEqual(inner.steps);
+  expect(inner.steps.toSorted((a, b) => a - b)).toEqual(inner.steps);
 });

@@ -179,7 +179,7 @@ describe("with two halves that list each other as failed", () => {
     const [a, b] = [sideOfMembers("a", idsOf(split, near)), sideOfMembers("b", idsOf(split, far))];
     const source = { roster: rosterOfView(separation), view: separation };
     const { sets } = requestForceLeave(source, { a, b, apart: [] }, LEAVE_DEFAULTS);
-    expect(sets.map(({ targets }) => targets.map(({ name }) => name))).toEqual([far, [...near].sort()]);
+    expect(sets.map(({ targets }) => targets.map(({ name }) => name))).toEqual([far, near.toSorted()]);
   });
 
   it("the command for one member says that the other side needs cleaning too", () => {

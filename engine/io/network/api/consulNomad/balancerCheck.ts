@@ -51,7 +51,7 @@ export class BalancerCheck {
   private async askAgain(first: string): Promise<string> {
     const { http, kind } = this;
     const leaders = new Set([first, ...(await repeat(() => http.leaderAnew()))]);
-    const leader = [...leaders].filter(Boolean).at(-1) ?? "";
+    const leader = [...leaders].findLast(Boolean) ?? "";
     const isAgreed = leaders.size === 1;
 
     // Two different leaders don't prove a balancer: one agent also changes its answer during an election. So ask who is

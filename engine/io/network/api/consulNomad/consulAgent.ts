@@ -8,7 +8,6 @@
  * A "watch" (`AttachRequest.watch`) is a connection that monitors the cluster's health, and so sends more requests than
  * one that only lists the members.
  */
-import { groupBy } from "../../../../base/collections.ts";
 import { fail, ok, type Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
 import { readPrintedPeers } from "../../../../diagnose/evidence/raft.ts";
@@ -268,7 +267,7 @@ export class ConsulAgent implements ApiAgent {
     now: Instant,
     isSuch: (status: ListedMember["status"]) => boolean,
   ): Promise<string[]> {
-    const datacenters = groupBy(await this.wanList(now), ({ tags }) => tagValue(tags, "dc") ?? "");
+    const datacenters = Map.groupBy(await this.wanList(now), ({ tags }) => tagValue(tags, "dc") ?? "");
     return [...datacenters].flatMap(([name, servers]) =>
       servers.every(({ status }) => isSuch(status)) ? name : [],
     );

@@ -338,7 +338,7 @@ export class RaftReader {
     const probes = [this.ownLeader, ...this.otherLeaders.values()];
     if (this.ownLeader.path.proof?.outcome === "broken") return false;
     if ((this.hadLeader && this.followers.isAnyLate) || this.ids?.isUndecided) return true;
-    if ([...this.regions.values()].some(({ isUndecided }) => isUndecided)) return true;
+    if (this.regions.values().some(({ isUndecided }) => isUndecided)) return true;
     return (hasFailed && this.rounds === 1) || probes.some(({ path }) => path.isUndecided);
   }
 
