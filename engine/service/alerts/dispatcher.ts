@@ -1,4 +1,4 @@
-/** All webhooks of one run. Each has a pager of its own, so one that is down delays no other. */
+/** All receivers of one cluster. Each has a notifier of its own, so one that is down delays no other. */
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import type { Store } from "../../observe/monitor/store.ts";
 import type { Report } from "../../view/report/report.ts";
@@ -37,8 +37,8 @@ export class Dispatcher {
     for (const notifier of this.notifiers) notifier.handle(event, report, origin);
   }
 
-  announce(alarm: Alert): void {
-    for (const notifier of this.notifiers) notifier.announce(alarm);
+  announce(alert: Alert): void {
+    for (const notifier of this.notifiers) notifier.announce(alert);
   }
 
   /** Keeps each receiver up to date on an open incident. */
@@ -49,7 +49,7 @@ export class Dispatcher {
     }
   }
 
-  /** Goes on with the pages that are kept for a cluster, and returns their incidents. */
+  /** Goes on with the alerts that are kept for a cluster, and returns their incidents. */
   restore(isOwn: (incident: Incident) => boolean): Incident[] {
     const incidents = this.notifiers.flatMap((notifier) => notifier.restore(isOwn));
     return [...new Map(incidents.map((incident) => [incident.id, incident])).values()];

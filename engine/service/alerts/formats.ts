@@ -1,4 +1,4 @@
-/** The body of an alarm, for each kind of receiver. */
+/** The body of an alert, for each kind of receiver. */
 import { jsonText } from "../../base/json.ts";
 import { listed, msg, t } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
@@ -22,7 +22,7 @@ export interface Alert {
   readonly labels: Readonly<Record<string, string>>;
   readonly owner?: AlertOwner;
   readonly startsAtMs: number;
-  /** When a receiver that keeps alarms should end this one, unless it is sent again. */
+  /** When a receiver that keeps alerts should end this one, unless it is sent again. */
   readonly endsAtMs: number;
   /** Set on the message that ends an incident. */
   readonly isEnd?: boolean;
@@ -40,9 +40,9 @@ export interface AcceptanceNotice {
 }
 
 export interface AlertFormat {
-  body(alarm: Alert): unknown;
+  body(alert: Alert): unknown;
   /**
-   * `resolved`: the receiver keeps an alarm until it ends. `posted`: an end is one more message, and so is each step towards
+   * `resolved`: the receiver keeps an alert until it ends. `posted`: an end is one more message, and so is each step towards
    * it. `marked`: a program gets only the end, in a message that says so.
    */
   readonly ends: "resolved" | "posted" | "marked";
@@ -181,7 +181,7 @@ function alertKind({ kind, status, finding }: Problem): string {
   return status === "unchecked" ? "silent" : toPublicKind(ALERT_KINDS[kind] ?? finding?.kind ?? kind);
 }
 
-/** Receivers and scripts expect a finding with every alarm. */
+/** Receivers and scripts expect a finding with every alert. */
 export function alertFinding(problem: Problem, report: Report, sinceMs: number): NamedFinding {
   const { live, subject, names } = problem;
   if (live !== undefined) return namedFinding(live.view, live.finding);

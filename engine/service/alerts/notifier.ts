@@ -1,4 +1,4 @@
-/** Delivers incidents to one webhook. An alarm counts as sent only when the receiver has accepted it. */
+/** Delivers incidents to one receiver. An alert counts as sent only when the receiver has accepted it. */
 import { joinMessages, msg, t, type Message } from "../../base/message.ts";
 import type { WebhookFailure } from "../../io/network/http/webhook.ts";
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
@@ -14,12 +14,12 @@ import type { EarlierAlert } from "./earlierAlerts.ts";
 
 /** Pauses after the first failures in a row. */
 const PAUSES_MS = [1_000, 5_000, 20_000];
-/** The pause after further failures, and between repeats for a receiver that keeps alarms. */
+/** The pause after further failures, and between repeats for a receiver that keeps alerts. */
 const REPEAT_MS = 60_000;
 /** New words reach such a receiver sooner, since somebody may be reading the old advice. */
 const REWORD_MS = 5_000;
 const RETRY_AFTER_MAX_MS = 3_600_000;
-/** Long, so that an alarm doesn't look resolved just because Lanekeeper has stopped. */
+/** Long, so that an alert doesn't look resolved just because Lanekeeper has stopped. */
 const LASTS_MS = 24 * 3_600_000;
 /** While the receiver is down, older ends are given up. */
 const ENDS_MAX = 1_000;
@@ -27,10 +27,10 @@ const ENDS_MAX = 1_000;
 const END_REPEATS = { count: 10, everyMs: 30_000 };
 /** An inherited alert may be over, and other receivers may know that. By this time we do too. */
 const INHERITED_WAIT_MS = 120_000;
-/** A receiver that keeps no alarms is told once that an incident waits for vanished members, if it does for this long. */
+/** A receiver that keeps no alerts is told once that an incident waits for vanished members, if it does for this long. */
 const WAITING_MS = 60_000;
 
-/** Where and when an event happened. All pagers get the same, so that their alerts have the same labels. */
+/** Where and when an event happened. All notifiers get the same, so that their alerts have the same labels. */
 export interface EventOrigin {
   readonly owner: AlertOwner;
   /** The name of the pool that shows the event's problem. */
@@ -38,33 +38,35 @@ export interface EventOrigin {
   readonly atMs: number;
 }
 
-interface Page {
-  alarm: Alert;
+interface FiringAlert {
+  alert: Alert;
   dueAtMs: number;
   isAccepted: boolean;
-  /** The members that no earlier page of the incident has named, without those that are back. */
+  /** The members that no earlier alert of the incident has named, without those that are back. */
   names: readonly string[];
   isWaitTold?: true;
 }
 
 interface End {
-  readonly alarm: Alert;
+  readonly alert: Alert;
   dueAtMs: number;
   repeatsLeft: number;
 }
 
-/** What a pager keeps across a restart. */
+type Stored<Entry> = Omit<Entry, "alert"> & { readonly alarm: Alert };
+
+/** What a notifier keeps across a restart. */
 export interface StoredAlerts {
-  readonly pages: readonly Omit<Page, "dueAtMs">[];
-  readonly ends: readonly End[];
+  readonly pages: readonly Stored<Omit<FiringAlert, "dueAtMs">>[];
+  readonly ends: readonly Stored<End>[];
 }
 
 export class Notifier {
   /** By the id of their incident: one for its start, and one for each worsening. */
-  private readonly pages = new Map<string, Page[]>();
+  private readonly firing = new Map<string, FiringAlert[]>();
   private ends: End[] = [];
-  /** The pages of an earlier process that no cluster has taken back yet. */
-  private unclaimed: StoredAlerts["pages"] = [];
+  /** The alerts of an earlier process that no cluster has taken back yet. */
+  private unclaimed: readonly Omit<FiringAlert, "dueAtMs">[] = [];
   private isSending = false;
   private failures = { count: 0, reason: "", untilMs: 0 };
 
@@ -78,27 +80,27 @@ export class Notifier {
       save?(kept: StoredAlerts): void;
     } = {},
   ) {
-    this.unclaimed = store.kept?.pages ?? [];
-    this.ends = [...(store.kept?.ends ?? [])];
+    this.unclaimed = (store.kept?.pages ?? []).map(({ alarm, ...rest }) => ({ ...rest, alert: alarm }));
+    this.ends = (store.kept?.ends ?? []).map(({ alarm, ...rest }) => ({ ...rest, alert: alarm }));
   }
 
-  /** Goes on with the pages that an earlier process has kept for a cluster, and returns their incidents. */
+  /** Goes on with the alerts that an earlier process has kept for a cluster, and returns their incidents. */
   restore(isOwn: (incident: Incident) => boolean): Incident[] {
     const incidents = new Map<string, Incident>();
-    for (const page of this.unclaimed) {
-      const { incident } = page.alarm;
+    for (const firing of this.unclaimed) {
+      const { incident } = firing.alert;
       if (incident === undefined || !isOwn(incident)) continue;
       incidents.set(incident.id, incident);
-      const dueAtMs = page.isAccepted && this.receiver.ends !== "resolved" ? Infinity : 0;
-      this.pages.set(incident.id, [...this.pagesOf(incident), { ...page, dueAtMs }]);
+      const dueAtMs = firing.isAccepted && this.receiver.ends !== "resolved" ? Infinity : 0;
+      this.firing.set(incident.id, [...this.alertsOf(incident), { ...firing, dueAtMs }]);
     }
-    this.unclaimed = this.unclaimed.filter(({ alarm }) => !incidents.has(alarm.incident?.id ?? ""));
+    this.unclaimed = this.unclaimed.filter(({ alert }) => !incidents.has(alert.incident?.id ?? ""));
     return [...incidents.values()];
   }
 
-  /** Pages for an open incident that this receiver has never had, as when an earlier watcher had no webhook. */
+  /** Alerts for an open incident that this receiver has never had, as when an earlier watcher had no webhook. */
   catchUp(incident: Incident, report: Report, origin: EventOrigin): void {
-    if (this.pages.has(incident.id)) return;
+    if (this.firing.has(incident.id)) return;
     const problem = problemOf(incident, report);
     const isKnown = problem && incident.symptoms.some((known) => isSameSymptom(known, symptomOf(problem)));
     if (problem && isKnown) this.handle({ kind: "opened", incident, problem }, report, origin);
@@ -116,36 +118,39 @@ export class Notifier {
     const finding = alertFinding(event.problem, report, incident.startedAtMs);
     const labels = this.unusedLabels(labelsOf(owner.label, pool, finding), incident, atMs);
     const text = this.textAbout(pool, alertText(event.problem, report));
-    const alarm = { pool, text, finding, labels, owner, incident, startsAtMs: atMs, endsAtMs: 0 };
+    const alert = { pool, text, finding, labels, owner, incident, startsAtMs: atMs, endsAtMs: 0 };
 
-    const others = this.pagesOf(incident).filter((page) => !isSameAlert(page.alarm.labels, labels));
+    const others = this.alertsOf(incident).filter((firing) => !isSameAlert(firing.alert.labels, labels));
     const told = new Set(others.flatMap(({ names }) => names));
     const names = symptomOf(event.problem).names.filter((name) => !told.has(name));
-    this.pages.set(incident.id, [...others, { alarm, dueAtMs: 0, isAccepted: false, names }]);
+    this.firing.set(incident.id, [...others, { alert, dueAtMs: 0, isAccepted: false, names }]);
     // An earlier incident's end, sent late, would resolve this one.
-    this.ends = this.ends.filter((end) => !isSameAlert(end.alarm.labels, labels));
+    this.ends = this.ends.filter((end) => !isSameAlert(end.alert.labels, labels));
     this.save();
   }
 
   /** Sends a message that belongs to no incident, once. */
-  announce(alarm: Alert): void {
+  announce(alert: Alert): void {
     if (!this.receiver.wantsTrouble) return;
-    this.ends = [...this.ends, { alarm, dueAtMs: 0, repeatsLeft: 0 }].slice(-ENDS_MAX);
+    this.ends = [...this.ends, { alert, dueAtMs: 0, repeatsLeft: 0 }].slice(-ENDS_MAX);
     this.save();
   }
 
   /** Takes over an alert that an earlier process has left with any of the receivers. */
-  inherit(alarm: EarlierAlert): void {
-    const { incident } = alarm;
+  inherit(alert: EarlierAlert): void {
+    const { incident } = alert;
     const dueAtMs = this.receiver.ends === "resolved" ? this.clock() + INHERITED_WAIT_MS : Infinity;
-    this.pages.set(incident.id, [...this.pagesOf(incident), { alarm, dueAtMs, isAccepted: true, names: [] }]);
+    this.firing.set(incident.id, [
+      ...this.alertsOf(incident),
+      { alert, dueAtMs, isAccepted: true, names: [] },
+    ]);
   }
 
   /** Whether an open incident has this alert. */
   has(labels: Alert["labels"]): boolean {
-    return [...this.pages.values(), this.unclaimed]
+    return [...this.firing.values(), this.unclaimed]
       .flat()
-      .some(({ alarm }) => isSameAlert(alarm.labels, labels));
+      .some(({ alert }) => isSameAlert(alert.labels, labels));
   }
 
   /** Gives an open incident's alerts their current words, and the current marks of their cluster. */
@@ -158,13 +163,14 @@ export class Notifier {
     if (problem?.merge && isUpToUser(problem.merge.separation))
       this.tellOfWait(incident, alertText(problem, report));
 
-    for (const page of this.pagesOf(incident).filter(({ isAccepted }) => isAccepted)) {
-      const { pool } = page.alarm;
-      const last = problem === undefined ? page.alarm.text : this.textAbout(pool, alertText(problem, report));
+    for (const firing of this.alertsOf(incident).filter(({ isAccepted }) => isAccepted)) {
+      const { pool } = firing.alert;
+      const last =
+        problem === undefined ? firing.alert.text : this.textAbout(pool, alertText(problem, report));
       const text = incident.unreadSinceMs === undefined ? last : this.textAbout(pool, unread);
-      if (text !== page.alarm.text && this.receiver.ends === "resolved")
-        page.dueAtMs = Math.min(page.dueAtMs, this.clock() + REWORD_MS);
-      page.alarm = { ...page.alarm, text, incident, ...(owner.marks.length > 0 && { owner }) };
+      if (text !== firing.alert.text && this.receiver.ends === "resolved")
+        firing.dueAtMs = Math.min(firing.dueAtMs, this.clock() + REWORD_MS);
+      firing.alert = { ...firing.alert, text, incident, ...(owner.marks.length > 0 && { owner }) };
     }
   }
 
@@ -180,68 +186,73 @@ export class Notifier {
     return t`${this.clusterName ?? pool}: ${words}`;
   }
 
-  private pagesOf({ id }: Incident): Page[] {
-    return this.pages.get(id) ?? [];
+  private alertsOf({ id }: Incident): FiringAlert[] {
+    return this.firing.get(id) ?? [];
   }
 
   /** Alertmanager notifies only for new labels. A merge that becomes certain stays one alert, as it was released. */
   private unusedLabels(labels: Alert["labels"], incident: Incident, atMs: number): Alert["labels"] {
-    const isOwn = this.pagesOf(incident).some(({ alarm }) => isSameAlert(alarm.labels, labels));
+    const isOwn = this.alertsOf(incident).some(({ alert }) => isSameAlert(alert.labels, labels));
     if (!this.has(labels) || (isOwn && incident.topic === "merge")) return labels;
     return { ...labels, finding: `${labels["finding"]}@${atMs}` };
   }
 
   private end(event: IncidentEvent & { kind: "ended" }): void {
     const { incident } = event;
-    const pages = this.pagesOf(incident);
-    this.pages.delete(incident.id);
+    const alerts = this.alertsOf(incident);
+    this.firing.delete(incident.id);
 
-    for (const { alarm } of pages.filter(({ isAccepted }) => !isAccepted))
+    for (const { alert } of alerts.filter(({ isAccepted }) => !isAccepted))
       this.warn(
-        `an alarm was never delivered to ${this.receiver.name}, and its cause is over: ${alarm.text}`,
+        `an alert was never delivered to ${this.receiver.name}, and its cause is over: ${alert.text}`,
       );
 
-    this.tell(endSentence(event), pages, pages[0], true);
+    this.tell(endSentence(event), alerts, alerts[0], true);
   }
 
-  /** Ends the pages that were only about these servers. One page always stays for the rest of the incident. */
+  /** Ends the alerts that were only about these servers. One alert always stays for the rest of the incident. */
   private ease(event: IncidentEvent & { kind: "eased" }): void {
-    const pages = this.pagesOf(event.incident);
-    const named = pages.filter(({ names }) => names.length > 0);
-    for (const page of named) page.names = page.names.filter((name) => !event.names.includes(name));
+    const alerts = this.alertsOf(event.incident);
+    const named = alerts.filter(({ names }) => names.length > 0);
+    for (const firing of named) firing.names = firing.names.filter((name) => !event.names.includes(name));
 
     const over = named
       .filter(({ names, isAccepted }) => isAccepted && names.length === 0)
-      .slice(0, pages.length - 1);
+      .slice(0, alerts.length - 1);
     if (over.length > 0)
-      this.pages.set(
+      this.firing.set(
         event.incident.id,
-        pages.filter((page) => !over.includes(page)),
+        alerts.filter((firing) => !over.includes(firing)),
       );
-    this.tell(easedSentence(event), over, pages[0]);
+    this.tell(easedSentence(event), over, alerts[0]);
   }
 
   /** Says once that an incident may not end unless the user answers. */
   private tellOfWait({ id }: Incident, words: Message): void {
-    const [first] = this.pages.get(id) ?? [];
+    const [first] = this.firing.get(id) ?? [];
     if (first === undefined || first.isWaitTold) return;
 
     first.isWaitTold = true;
     this.tell(words, [], first);
   }
 
-  /** A receiver that keeps alarms resolves those that are `over`. Another gets one message, as a sequel to `first`. */
-  private tell(words: Message, over: readonly Page[], first: Page | undefined, isEnd?: true): void {
+  /** A receiver that keeps alerts resolves those that are `over`. Another gets one message, as a sequel to `first`. */
+  private tell(
+    words: Message,
+    over: readonly FiringAlert[],
+    first: FiringAlert | undefined,
+    isEnd?: true,
+  ): void {
     const sequel = first ? [first] : [];
     const told = {
       resolved: over,
       posted: sequel,
       marked: isEnd && over.some(({ isAccepted }) => isAccepted) ? sequel : [],
     }[this.receiver.ends];
-    const ends = told.map(({ alarm }) => ({
-      alarm: {
-        ...alarm,
-        text: this.textAbout(alarm.pool, words),
+    const ends = told.map(({ alert }) => ({
+      alert: {
+        ...alert,
+        text: this.textAbout(alert.pool, words),
         endsAtMs: this.clock(),
         ...(isEnd && { isEnd }),
       },
@@ -253,31 +264,34 @@ export class Notifier {
   }
 
   private save(): void {
-    const pages = [...this.pages.values()].flat().map(({ dueAtMs: _due, ...page }) => page);
-    this.store.save?.({ pages: [...this.unclaimed, ...pages], ends: this.ends });
+    const alerts = [...this.firing.values()].flat().map(({ dueAtMs: _due, ...firing }) => firing);
+    this.store.save?.({
+      pages: [...this.unclaimed, ...alerts].map(({ alert, ...rest }) => ({ ...rest, alarm: alert })),
+      ends: this.ends.map(({ alert, ...rest }) => ({ ...rest, alarm: alert })),
+    });
   }
 
   /** Returns whether anything was accepted. Merges come first, and ends last. */
   private async sendNext(): Promise<boolean> {
     const nowMs = this.clock();
-    const due = [...this.pages.values()].flat().filter(({ dueAtMs }) => dueAtMs <= nowMs);
-    const page = due.find(({ alarm }) => alarm.incident?.topic === "merge") ?? due[0];
-    if (page !== undefined) return this.sendPage(page, nowMs);
+    const due = [...this.firing.values()].flat().filter(({ dueAtMs }) => dueAtMs <= nowMs);
+    const firing = due.find(({ alert }) => alert.incident?.topic === "merge") ?? due[0];
+    if (firing !== undefined) return this.sendAlert(firing, nowMs);
 
     const end = this.ends.find(({ dueAtMs }) => dueAtMs <= nowMs);
     return end !== undefined && this.sendEnd(end, nowMs);
   }
 
-  private async sendPage(page: Page, nowMs: number): Promise<boolean> {
-    if (!(await this.send({ ...page.alarm, endsAtMs: nowMs + LASTS_MS }))) return false;
+  private async sendAlert(firing: FiringAlert, nowMs: number): Promise<boolean> {
+    if (!(await this.send({ ...firing.alert, endsAtMs: nowMs + LASTS_MS }))) return false;
 
-    page.isAccepted = true;
-    page.dueAtMs = this.receiver.ends === "resolved" ? nowMs + REPEAT_MS : Infinity;
+    firing.isAccepted = true;
+    firing.dueAtMs = this.receiver.ends === "resolved" ? nowMs + REPEAT_MS : Infinity;
     return true;
   }
 
   private async sendEnd(end: End, nowMs: number): Promise<boolean> {
-    if (!(await this.send(end.alarm))) return false;
+    if (!(await this.send(end.alert))) return false;
 
     if (end.repeatsLeft === 0) this.ends = this.ends.filter((other) => other !== end);
     end.repeatsLeft -= 1;
@@ -285,15 +299,15 @@ export class Notifier {
     return true;
   }
 
-  private async send(alarm: Alert): Promise<boolean> {
-    const sent = await this.receiver.send(alarm);
+  private async send(alert: Alert): Promise<boolean> {
+    const sent = await this.receiver.send(alert);
     if (!sent.ok) {
-      this.pause(alarm.pool, sent.error);
+      this.pause(alert.pool, sent.error);
       return false;
     }
 
     if (this.failures.count > 0)
-      this.warn(`${this.receiver.name} has now accepted the alarm for ${alarm.pool}`);
+      this.warn(`${this.receiver.name} has now accepted the alert for ${alert.pool}`);
     this.failures = { count: 0, reason: "", untilMs: 0 };
     return true;
   }
@@ -304,7 +318,7 @@ export class Notifier {
     this.failures = { count: count + 1, reason, untilMs: this.clock() + pauseMs };
     if (reason === before) return;
 
-    const refusal = `${this.receiver.name} didn't accept the alarm for ${pool}: ${reason}.`;
+    const refusal = `${this.receiver.name} didn't accept the alert for ${pool}: ${reason}.`;
     this.warn(`${refusal} Lanekeeper keeps trying. ${advice}`.trimEnd());
   }
 }

@@ -14,7 +14,7 @@ import { ALERT_FORMATS, ALERT_NAMES, type Alert, type AlertFormat } from "./form
 type FormatName = keyof typeof ALERT_FORMATS;
 
 export interface WebhookOptions {
-  /** The addresses that get alarms; `true` takes them from the environment. */
+  /** The addresses that get alerts; `true` takes them from the environment. */
   readonly webhook?: readonly string[] | true;
   /** One for all addresses, or one for each. */
   readonly webhookFormat?: readonly FormatName[];
@@ -32,7 +32,7 @@ export interface Receiver {
   readonly ends: AlertFormat["ends"];
   /** Whether it gets all troubles, and not only merges. */
   readonly wantsTrouble?: boolean;
-  send(alarm: Alert): Promise<Result<void, WebhookFailure>>;
+  send(alert: Alert): Promise<Result<void, WebhookFailure>>;
   /** The alerts that Alertmanager has under our names. */
   list(): Promise<Result<unknown, WebhookFailure>>;
 }
@@ -76,7 +76,7 @@ function inFormat(webhook: Webhook, format: AlertFormat): Omit<Receiver, "name">
   return {
     id: hashOf(`${format.ends} ${url.origin}${url.pathname}${url.search}`),
     ends: format.ends,
-    send: (alarm) => postJson(webhook, format.body(alarm)),
+    send: (alert) => postJson(webhook, format.body(alert)),
     list: () => getJson(webhook, { filter: `alertname=~"${Object.values(ALERT_NAMES).join("|")}"` }),
   };
 }

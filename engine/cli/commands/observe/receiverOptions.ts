@@ -13,12 +13,12 @@ export function receiverOptions(command: Command, alarmOn: string): Command {
     .option("--metrics-members", "also export metrics for each member (many more series)")
     .option(
       "--webhook [url]",
-      "send an alarm to this address for a merge, a lost quorum and other trouble (default: LANEKEEPER_WEBHOOK)",
+      "send an alert to this address for a merge, a lost quorum and other trouble (default: LANEKEEPER_WEBHOOK)",
     )
     .addOption(webhookFormatOption())
     .option(
       "--cluster-name <name>",
-      "name of the cluster in alarms, such as prod-eu (default: an ID read from the cluster)",
+      "name of the cluster in alerts, such as prod-eu (default: an ID read from the cluster)",
     )
     .option("--webhook-test", "send a test message to the webhook and exit (exit code 1: not accepted)")
     .addOption(

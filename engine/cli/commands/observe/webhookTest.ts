@@ -15,19 +15,19 @@ export async function sendTestAlert({
   if (!receivers.ok) return exitWith(2, receivers.error);
 
   const nowMs = Date.now();
-  const alarm = {
+  const alert = {
     pool: "",
-    text: "This is a test of Lanekeeper's alarm for gossip pools. No pool was read.",
+    text: "This is a test of Lanekeeper's alert for gossip pools. No pool was read.",
     finding: undefined,
     labels: { alertname: "LanekeeperTest", severity: "info", ...(clusterName && { cluster: clusterName }) },
     startsAtMs: nowMs,
     endsAtMs: nowMs + TEST_LASTS_MS,
   };
-  return Math.max(...(await Promise.all(receivers.value.map((receiver) => sendTest(receiver, alarm)))));
+  return Math.max(...(await Promise.all(receivers.value.map((receiver) => sendTest(receiver, alert)))));
 }
 
-async function sendTest(receiver: Receiver, alarm: Alert): Promise<number> {
-  const sent = await receiver.send(alarm);
+async function sendTest(receiver: Receiver, alert: Alert): Promise<number> {
+  const sent = await receiver.send(alert);
   if (sent.ok) return exitWith(0, `${receiver.name} accepted the test message; check that it arrived`);
 
   const { reason, advice = "Check the address and --webhook-format." } = sent.error;

@@ -1,5 +1,5 @@
 /**
- * The HTTP client for `lanekeeper observe --webhook URL`. `service/alerts/receivers.ts` uses it to post alarms as JSON, and to
+ * The HTTP client for `lanekeeper observe --webhook URL`. `service/alerts/receivers.ts` uses it to post alerts as JSON, and to
  * fetch the alerts that an Alertmanager already has.
  *
  * Any part of the URL may be a secret, as the path of a Slack webhook is. So no error quotes it: a failure only says,

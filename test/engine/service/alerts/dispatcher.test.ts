@@ -25,17 +25,17 @@ it("ends an earlier alert at every receiver, whichever has listed it, while anot
   const hang = () => new Promise<never>(() => undefined);
   const dead = { ...holding("dead", []), list: hang, send: hang };
 
-  const webhooks = new Dispatcher(
+  const dispatcher = new Dispatcher(
     [dead, holding("a", stored), holding("b", stored), holding("c", [])],
     "prod",
   );
   await vi.advanceTimersByTimeAsync(1);
-  expect(webhooks.takeOver(({ owner }) => owner.label === "staging")).toEqual([]);
+  expect(dispatcher.takeOver(({ owner }) => owner.label === "staging")).toEqual([]);
 
   const origin = { owner: { label: "prod", marks: [] }, pool: "dc1", atMs: Date.now() };
-  for (const incident of webhooks.takeOver(({ owner }) => owner.label === "prod"))
-    webhooks.handle({ kind: "ended", incident, endedAtMs: origin.atMs }, reportOn(samplePool(3)), origin);
-  webhooks.flush();
+  for (const incident of dispatcher.takeOver(({ owner }) => owner.label === "prod"))
+    dispatcher.handle({ kind: "ended", incident, endedAtMs: origin.atMs }, reportOn(samplePool(3)), origin);
+  dispatcher.flush();
   await vi.advanceTimersByTimeAsync(1);
   expect(sent).toEqual(["a", "b", "c"].map((name) => `${name} prod: Over: Server down: s3`));
 });

@@ -9,17 +9,17 @@ import { poolOf } from "../../../webview/overview/scenes.ts";
 import { reportOn } from "../../view/judged.ts";
 
 const text = "<!channel> & [this](https://example.org) joined";
-const alarm = { pool: "dc1", text, finding: undefined, labels: {}, startsAtMs: 0, endsAtMs: 1 };
+const alert = { pool: "dc1", text, finding: undefined, labels: {}, startsAtMs: 0, endsAtMs: 1 };
 
 it("a member's name notifies no channel in Slack, and formats no text", () => {
-  expect(ALERT_FORMATS.slack.body(alarm)).toEqual({
+  expect(ALERT_FORMATS.slack.body(alert)).toEqual({
     text: "&lt;!channel&gt; &amp; [this](https://example.org) joined",
     mrkdwn: false,
   });
 });
 
 it("Teams gets a card, with the text where no Markdown is read", () => {
-  expect(ALERT_FORMATS.teams.body(alarm).attachments).toMatchObject([
+  expect(ALERT_FORMATS.teams.body(alert).attachments).toMatchObject([
     {
       contentType: "application/vnd.microsoft.card.adaptive",
       content: { type: "AdaptiveCard", body: [{ inlines: [{ type: "TextRun", text }] }] },
@@ -56,7 +56,7 @@ it("Alertmanager prints the words first, and a short state of a large wave last"
     finding: "1",
   };
   const alerts = ALERT_FORMATS.alertmanager.body({
-    ...alarm,
+    ...alert,
     labels,
     incident,
     owner: { label: "prod", marks: [] },

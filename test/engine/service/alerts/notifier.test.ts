@@ -32,7 +32,7 @@ const DOWN = { ...MERGE, id: "down", kind: "serversDown", sentence: "s3 is down.
 const OUTAGE = { ...DOWN, id: "outage", kind: "noLeader", sentence: "Nobody leads." };
 
 /** A watch whose receiver gives `failures` first, and accepts what comes after them. */
-function alarmWith(
+function watchWith(
   format: keyof typeof ALERT_FORMATS,
   failures: WebhookFailure[] = [],
   wantsTrouble = false,
@@ -42,13 +42,13 @@ function alarmWith(
   const playback = new Playback();
   let nowMs = 0;
 
-  const send = (alarm: Alert) => {
-    sent.push({ ...alarm, atS: nowMs / 1_000, isEnd: alarm.endsAtMs <= nowMs });
+  const send = (alert: Alert) => {
+    sent.push({ ...alert, atS: nowMs / 1_000, isEnd: alert.endsAtMs <= nowMs });
     const failure = failures.shift();
     return Promise.resolve(failure === undefined ? ok(undefined) : fail(failure));
   };
   const { ends } = ALERT_FORMATS[format];
-  const pager = new Notifier(
+  const notifier = new Notifier(
     { name: "the webhook", ends, wantsTrouble, send },
     (warning) => warnings.push(warning),
     () => nowMs,
@@ -59,15 +59,15 @@ function alarmWith(
     for (let second = 0; second < seconds; second += 1) {
       nowMs = playback.nowMs;
       for (const event of playback.see(report, 1))
-        pager.handle(event, report, { owner: OWNER, pool: "dc1", atMs: nowMs });
-      for (const incident of playback.tracking.open) pager.reword(incident, report, OWNER);
-      await pager.flush();
+        notifier.handle(event, report, { owner: OWNER, pool: "dc1", atMs: nowMs });
+      for (const incident of playback.tracking.open) notifier.reword(incident, report, OWNER);
+      await notifier.flush();
     }
   };
   const takeOver = (alerts: unknown): void => {
     for (const alert of parseEarlierAlerts(alerts)) {
       playback.tracking = takeOverIncidents(playback.tracking, [alert.incident]);
-      pager.inherit(alert);
+      notifier.inherit(alert);
     }
   };
   return { see, takeOver, sent, warnings, times: () => sent.map(({ atS }) => atS) };
@@ -78,7 +78,7 @@ const refusals = (count: number, retryAfterMs = 0): WebhookFailure[] =>
 
 describe("a receiver that shows each message", () => {
   it("gets a merge once, and once more when it is certain", async () => {
-    const { see, sent } = alarmWith("json");
+    const { see, sent } = watchWith("json");
     for (const findings of [[], [MERGE], [MERGE], [CERTAIN], [MERGE], [CERTAIN]]) await see(findings, 100);
     expect(sent.map(({ text }) => text)).toEqual(
       Array(2).fill("dc1: 3 members of dc2 are in the LAN pool of dc1. Remove the join."),
@@ -86,7 +86,7 @@ describe("a receiver that shows each message", () => {
   });
 
   it("gets no merge that is only possible, and no other finding", async () => {
-    const { see, sent } = alarmWith("json");
+    const { see, sent } = watchWith("json");
     await see(
       [
         { ...MERGE, certainty: "possible" },
@@ -98,13 +98,13 @@ describe("a receiver that shows each message", () => {
   });
 
   it("gets a cluster's replaced data without asking for other troubles", async () => {
-    const { see, sent } = alarmWith("json");
+    const { see, sent } = watchWith("json");
     await see([{ ...CERTAIN, id: "replaced", kind: "replacedData", sentence: "The ID is new." }], 30);
     expect(sent.map(({ text }) => text)).toEqual([expect.stringContaining("The ID is new.")]);
   });
 
   it("gets other troubles on request, and that no member answers", async () => {
-    const { see, sent } = alarmWith("json", [], true);
+    const { see, sent } = watchWith("json", [], true);
     await see([DOWN, { ...DOWN, id: "perhaps", certainty: "possible" }], 10);
     const problem = { kind: "timeout", message: "", advice: "" } as const;
     const reporters = view.reporters.map((reporter) => ({ ...reporter, answeredAtMs: 1, problem }));
@@ -116,15 +116,15 @@ describe("a receiver that shows each message", () => {
   });
 
   it.each(["slack", "teams", "json"] as const)("hears of the end once: %s", async (format) => {
-    const { see, sent } = alarmWith(format, [], true);
+    const { see, sent } = watchWith(format, [], true);
     for (const findings of [[DOWN], [OUTAGE], []]) await see(findings, 90);
     expect(sent.slice(2).map(({ text }) => text)).toEqual(["dc1: Over: No leader"]);
   });
 
   it("can tell an end in JSON from a page, and which incident it ends", async () => {
-    const { see, sent } = alarmWith("json", [], true);
+    const { see, sent } = watchWith("json", [], true);
     for (const findings of [[DOWN], []]) await see(findings, 90);
-    const [page, end] = sent.map((alarm) => ALERT_FORMATS.json.body(alarm));
+    const [page, end] = sent.map((alert) => ALERT_FORMATS.json.body(alert));
     const incident = sent[0]?.incident?.id;
     expect(page).toMatchObject({ incident, finding: { kind: "serversDown" } });
     expect(page).not.toHaveProperty("ended");
@@ -133,7 +133,7 @@ describe("a receiver that shows each message", () => {
   });
 
   it("gets a merge again only if it was gone for a minute", async () => {
-    const { see, times } = alarmWith("json");
+    const { see, times } = watchWith("json");
     for (const goneS of [55, 65]) {
       await see([MERGE], 5);
       await see([], goneS);
@@ -144,7 +144,7 @@ describe("a receiver that shows each message", () => {
   });
 
   it("is asked again while the merge lasts, with one warning", async () => {
-    const { see, times, warnings } = alarmWith("json", refusals(6));
+    const { see, times, warnings } = watchWith("json", refusals(6));
     await see([MERGE], 600);
     expect(times()).toEqual([0, 1, 6, 26, 86, 146, 206]);
     expect(warnings).toEqual([
@@ -154,14 +154,14 @@ describe("a receiver that shows each message", () => {
   });
 
   it("is left alone as long as it asks, but an hour at most", async () => {
-    const { see, times } = alarmWith("json", [...refusals(1, 30_000), ...refusals(1, Infinity)]);
+    const { see, times } = watchWith("json", [...refusals(1, 30_000), ...refusals(1, Infinity)]);
     await see([MERGE], 10);
     await see([CERTAIN], 4_000);
     expect(times()).toEqual([0, 30, 3_630]);
   });
 
   it("isn't asked after the merge has ended, and the loss is reported", async () => {
-    const { see, times, warnings } = alarmWith("json", refusals(99));
+    const { see, times, warnings } = watchWith("json", refusals(99));
     await see([MERGE], 2);
     await see([], 600);
     expect(times()).toEqual([0, 1, 6, 26]);
@@ -169,10 +169,10 @@ describe("a receiver that shows each message", () => {
   });
 });
 
-describe("a receiver that keeps alarms", () => {
-  it("gets the alarm every minute, and its end for five minutes after it has accepted that", async () => {
+describe("a receiver that keeps alerts", () => {
+  it("gets the alert every minute, and its end for five minutes after it has accepted that", async () => {
     const failures: WebhookFailure[] = [];
-    const { see, sent } = alarmWith("alertmanager", failures);
+    const { see, sent } = watchWith("alertmanager", failures);
     await see([MERGE], 130);
     await see([], 55);
     failures.push(...refusals(1));
@@ -188,7 +188,7 @@ describe("a receiver that keeps alarms", () => {
   });
 
   it("gets no more repeats of an end once the alert fires again", async () => {
-    const { see, sent } = alarmWith("alertmanager");
+    const { see, sent } = watchWith("alertmanager");
     await see([MERGE], 10);
     await see([], 100);
     await see([MERGE], 400);
@@ -196,7 +196,7 @@ describe("a receiver that keeps alarms", () => {
   });
 
   it("gets one more alert for each worsening, and the end of all", async () => {
-    const { see, sent } = alarmWith("alertmanager", [], true);
+    const { see, sent } = watchWith("alertmanager", [], true);
     for (const findings of [[DOWN], [OUTAGE], [DOWN], [OUTAGE], []]) await see(findings, 50);
     const released = { alertname: "GossipPoolTrouble", severity: "critical", cluster: "prod", pool: "dc1" };
     expect(sent.filter(({ isEnd }) => isEnd).map(({ labels }) => labels)).toEqual(
@@ -206,7 +206,7 @@ describe("a receiver that keeps alarms", () => {
   });
 
   it("gets no second alert from a restarted watcher, but the end of the first", async () => {
-    const [first, second] = [alarmWith("alertmanager", [], true), alarmWith("alertmanager", [], true)];
+    const [first, second] = [watchWith("alertmanager", [], true), watchWith("alertmanager", [], true)];
     await first.see([OUTAGE], 10);
     second.takeOver(first.sent.flatMap(ALERT_FORMATS.alertmanager.body));
     await second.see([{ ...OUTAGE, id: "other", kind: "quorumLost", sentence: "No quorum." }], 100);
@@ -229,7 +229,7 @@ describe("a receiver that keeps alarms", () => {
     };
     const all = [...old, ...stored, ofPrometheus, null];
 
-    const { see, takeOver, sent } = alarmWith("alertmanager");
+    const { see, takeOver, sent } = watchWith("alertmanager");
     takeOver(all);
     await see([], 300, { isSilent: true });
     await see([], 100);
@@ -239,7 +239,7 @@ describe("a receiver that keeps alarms", () => {
   });
 
   it("gets no end while the pool doesn't answer, or the merge is still possible", async () => {
-    const { see, sent } = alarmWith("alertmanager");
+    const { see, sent } = watchWith("alertmanager");
     const problem = { kind: "timeout", message: "", advice: "" } as const;
     const reporter = { member: 0, address: "", answeredAtMs: 0, problem };
     const reporters = [{ ...reporter, states: new Uint8Array(), incarnations: new Uint32Array() }];
@@ -271,7 +271,7 @@ describe("two servers of five that fail one after the other", () => {
   }
 
   async function bothDown(format: "slack" | "alertmanager") {
-    const watch = alarmWith(format, [], true);
+    const watch = watchWith(format, [], true);
     await watch.see([], 10, fra("s4 s5:failed", 4, /s5/));
     await watch.see([], 10, fra("s4:failed s5:failed", 3, /s[45]/));
     return watch;
@@ -304,14 +304,14 @@ it("tells a chat once which answer ends a merge whose other side can't be read",
   const send = ({ text }: Alert) => Promise.resolve(ok(void texts.push(text)));
   const watch = new MergedWatch();
   const receiver = { name: "the webhook", ends: "posted", wantsTrouble: false, send } as const;
-  const pager = new Notifier(receiver, expect.unreachable, () => watch.nowMs);
+  const notifier = new Notifier(receiver, expect.unreachable, () => watch.nowMs);
   const see = async (seconds: number) => {
     watch.watch(seconds);
     for (const incident of watch.incidents) {
-      pager.catchUp(incident, watch.report, { owner: OWNER, pool: "cache", atMs: watch.nowMs });
-      pager.reword(incident, watch.report, OWNER);
+      notifier.catchUp(incident, watch.report, { owner: OWNER, pool: "cache", atMs: watch.nowMs });
+      notifier.reword(incident, watch.report, OWNER);
     }
-    await pager.flush();
+    await notifier.flush();
   };
 
   await see(30);
