@@ -1,4 +1,4 @@
-# Tested: these steps were run in a shell. They were not run by GitHub.
+# Tested: the two scripts were run in a shell. Nothing was run by GitHub.
 name: Lanekeeper
 description: Finds what in agent configs could make two gossip pools one, and marks it in the pull request.
 inputs:
@@ -17,6 +17,11 @@ inputs:
 runs:
   using: composite
   steps:
+    - uses: actions/setup-node@v7
+      with:
+        node-version: 26
+        # It would look for a lock file in the repository that is linted.
+        package-manager-cache: false
     - run: npm ci --ignore-scripts --no-audit --no-fund && node esbuild.mjs
       shell: bash
       working-directory: ${{ github.action_path }}

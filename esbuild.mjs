@@ -46,7 +46,7 @@ const sveltePlugin = {
       };
     });
     bundle.onLoad({ filter: /\.svelte\.ts$/, namespace: "file" }, async ({ path: file }) => {
-      const { code } = await transform(await readFile(file, "utf8"), { loader: "ts", target: "es2022" });
+      const { code } = await transform(await readFile(file, "utf8"), { loader: "ts", target: "es2024" });
       return { contents: compileModule(code, { filename: file, generate: "client" }).js.code };
     });
   },
@@ -74,7 +74,7 @@ const withoutAjv = {
   },
 };
 
-/** An `import` of node:http reads all its exports, and since Node 22 that loads a whole WebSocket client. `require` doesn't. */
+/** An `import` of node:http reads all its exports, and that loads a whole WebSocket client. `require` doesn't. */
 const requireHttp = {
   name: "require-http",
   setup(bundle) {
@@ -168,7 +168,7 @@ const BUNDLES = [
   {
     ...shared,
     platform: "browser",
-    target: "es2022",
+    target: "es2024",
     format: "iife",
     // `browser` replaces VS Code in a plain browser; only the command line needs it.
     entryPoints: { dashboard: "webview/main.ts", browser: "webview/browser/host.ts" },

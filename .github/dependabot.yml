@@ -9,12 +9,12 @@ updates:
       minor-and-patch:
         update-types: [minor, patch]
     ignore:
-      # These follow the oldest VS Code in `engines`, whose Node runs the extension and its command line.
+      # "Versions" in CONTRIBUTING.md says why.
       - dependency-name: "@types/vscode"
-      - dependency-name: commander
-        update-types: ["version-update:semver-major"]
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
+      - dependency-name: typescript
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -55,35 +55,15 @@ function provide(sessions: Sessions, log: Log, id: string, provider: PoolProvide
 /** As in package.json. */
 const PROVIDER = "lanekeeper";
 
-/** VS Code has these from 1.101 on, but the extension compiles against the types of an older version. */
-interface WithServers {
-  readonly lm?: {
-    registerMcpServerDefinitionProvider?: (id: string, provider: object) => vscode.Disposable;
-  };
-  readonly McpStdioServerDefinition?: new (
-    label: string,
-    command: string,
-    args: string[],
-    env: Readonly<Record<string, string>>,
-    version: string,
-  ) => object;
-}
-
-/** Offers `lanekeeper mcp` to the assistant, if this VS Code supports MCP servers. */
+/** Offers `lanekeeper mcp` to the assistant. */
 export function registerAssistant({ extension, sessions, program }: Services): vscode.Disposable {
-  const { lm, McpStdioServerDefinition: Definition } = vscode as unknown as WithServers;
-  // 1.100 has a draft under the same names, which throws.
-  const isDraft = vscode.version.startsWith("1.100.");
-  if (isDraft || lm?.registerMcpServerDefinitionProvider === undefined || Definition === undefined)
-    return new vscode.Disposable(() => undefined);
-
   const { version } = extension.packageJSON as { readonly version: string };
   const changed = new vscode.EventEmitter<void>();
   const listening = sessions.onListChange(() => changed.fire());
-  const provider = lm.registerMcpServerDefinitionProvider(PROVIDER, {
+  const provider = vscode.lm.registerMcpServerDefinitionProvider(PROVIDER, {
     onDidChangeMcpServerDefinitions: changed.event,
     provideMcpServerDefinitions: () => [
-      new Definition(
+      new vscode.McpStdioServerDefinition(
         "Lanekeeper",
         process.execPath,
         [program, "mcp", ...openPools(sessions)],

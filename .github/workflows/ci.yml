@@ -12,16 +12,11 @@ concurrency:
   cancel-in-progress: true
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        # The oldest that we support, and the current LTS.
-        node: [20, 26]
     runs-on: ubuntu-latest
     timeout-minutes: 40
     # The tests install agents from Debian as root, and create network namespaces.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
@@ -35,7 +30,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: results-node-${{ matrix.node }}
+          name: results
           path: out/results
   unit:
     strategy:

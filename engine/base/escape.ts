@@ -9,7 +9,7 @@ export function escapeHtml(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** `RegExp.escape`, which Node 20 lacks. */
+/** `RegExp.escape`, which Node 22 lacks. */
 export function escapeRegExp(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\/-]/g, "\\$&");
 }

@@ -3,7 +3,7 @@
 import module from "node:module";
 
 /** The extension runs this file too, with the Node of VS Code. */
-const OLDEST_NODE = 20;
+const OLDEST_NODE = 22;
 
 if (Number.parseInt(process.versions.node) < OLDEST_NODE) {
   process.stderr.write(
@@ -12,6 +12,6 @@ if (Number.parseInt(process.versions.node) < OLDEST_NODE) {
   process.exitCode = 2;
 } else {
   // Since Node 22.8. The cache is in the temporary folder; NODE_DISABLE_COMPILE_CACHE=1 turns it off.
-  (module as { enableCompileCache?: () => void }).enableCompileCache?.();
+  module.enableCompileCache?.();
   void import("./cli.ts").then(({ lanekeeper }) => lanekeeper());
 }

@@ -19,9 +19,9 @@ const COMMANDS = {
 const CLI = "dist/lanekeeper.cjs";
 
 const nodes = new Map([[parseInt(process.versions.node), process.execPath]]);
-const newer = otherNode();
-if ("binary" in newer) nodes.set(OTHER_NODE, newer.binary);
-else console.log(`No Node ${OTHER_NODE}: ${newer.reason}`);
+const older = otherNode();
+if ("binary" in older) nodes.set(OTHER_NODE, older.binary);
+else console.log(`No Node ${OTHER_NODE}: ${older.reason}`);
 for (const [version, node] of nodes)
   for (const [what, words] of Object.entries(COMMANDS))
     compare(`${what}, Node ${version}`, [node, CLI, ...words], "node -e 0", [node, "-e", "0"]);

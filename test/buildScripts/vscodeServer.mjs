@@ -24,6 +24,13 @@ const STAND_INS = {
   "@vscode/windows-registry": "throw new Error('for Windows only');",
 };
 
+/** Versions that bring their binaries in the npm package. Those of VS Code 1.108 need a compiler, or GitHub. */
+const PREBUILT = {
+  "node-pty": "1.2.0-beta.15",
+  "@vscode/ripgrep": "1.18.0",
+  "@vscode/watcher": "npm:@parcel/watcher@^2.5.6",
+};
+
 /**
  * Appends to the log file, like the native logger; without it output channels stay empty. Each name is exported separately,
  * because VS Code imports this as an ES module, and Node cannot find the names in an exported object that has a class.
@@ -116,14 +123,8 @@ async function preparePackage(work) {
   manifest.dependencies = Object.fromEntries(
     Object.entries(manifest.dependencies).filter(([name]) => !leftOut.has(name)),
   );
-  manifest.dependencies["node-pty"] = "1.2.0-beta.15";
-  // With the version that VS Code 1.100 has, installing a VSIX never ends on Node 26.
-  manifest.dependencies["yauzl"] = "3.4.0";
-  if (manifest.overrides?.yauzl) manifest.overrides.yauzl = "3.4.0";
-  if (manifest.dependencies["@vscode/ripgrep"]) {
-    manifest.dependencies["@vscode/ripgrep"] = "1.18.0";
-    manifest.overrides = { ...manifest.overrides, "@vscode/ripgrep": "1.18.0" };
-  }
+  for (const [name, version] of Object.entries(PREBUILT))
+    if (name in manifest.dependencies) manifest.dependencies[name] = version;
   await writeFile(file, JSON.stringify(manifest, null, 2));
   const lock = path.join(work, "npm-shrinkwrap.json");
   if (!existsSync(lock)) return;

@@ -103,7 +103,9 @@ describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
     const { inputs, runs } = v.parse(Action, parse(readFileSync(path.join(action, "action.yml"), "utf8")));
     const given = (text: string): string =>
       text.replace(/\$\{\{ inputs\.([\w-]+) \}\}/g, (_whole, name: string) => inputs[name]?.default ?? "");
-    const steps = runs.steps.map((step) => {
+    const [setUp, ...scripts] = runs.steps;
+    expect(setUp.with["node-version"]).toBe(26);
+    const steps = scripts.map((step) => {
       const variables = Object.entries(step.env).map(([name, value]) => [name, given(value)] as const);
       const cwd = step["working-directory"] === undefined ? fleet : action;
       const env: Readonly<Record<string, string>> = Object.fromEntries(variables);
@@ -116,7 +118,8 @@ describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
 const Action = v.object({
   inputs: v.record(v.string(), v.object({ default: v.string() })),
   runs: v.object({
-    steps: v.array(
+    steps: v.tupleWithRest(
+      [v.object({ with: v.object({ "node-version": v.number() }) })],
       v.object({
         run: v.string(),
         "working-directory": v.optional(v.literal("${{ github.action_path }}")),

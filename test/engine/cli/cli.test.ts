@@ -81,8 +81,8 @@ it("says in one sentence what the system refuses, and that Node is too old", () 
     ["cd $(mktemp -d) && rmdir $PWD && lanekeeper lint .", "the working folder: there is no such folder"],
     [`lanekeeper firewall --a dc1 --b dc2 --from "$list" -o /dev/null/x`, "/dev/null/x/rules.sh: "],
     [
-      `node --import "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'18.2.0'})" "$program"`,
-      "lanekeeper needs Node 20 or newer; this is Node 18.2.0.",
+      `node --import "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'20.19.0'})" "$program"`,
+      "lanekeeper needs Node 22 or newer; this is Node 20.19.0.",
     ],
   ];
   const program = path.resolve("dist/lanekeeper.cjs");
