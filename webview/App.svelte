@@ -99,7 +99,7 @@
   <Head {status}><Tabs {page} onhelp={() => (isHelpShown = true)} /></Head>
   {#if pool.playback !== undefined}<TimeBar {arePlainKeysOn} playback={pool.playback} />{/if}
   {#if pool.playback === undefined && moment.atMs !== undefined}
-    {const { atMs } = $derived(moment)}
+    {const atMs = $derived(moment.atMs)}
     <div class="past" role="group" aria-label={t`Time shown`} {@attach passFocus}>
       <span role="status">
         {t`Showing`} <strong>{clockText(atMs)}</strong><span class="quiet" aria-hidden="true">

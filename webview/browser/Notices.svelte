@@ -42,7 +42,8 @@
   </p>
 {/if}
 {#if troubled[0] !== undefined && !isOffline}
-  {const [{ name, headline }, ...others] = $derived(troubled)}
+  {const { name, headline } = $derived(troubled[0])}
+  {const others = $derived(troubled.slice(1))}
   <p class="message other-cluster">
     ⚠ <a href={clusterLink(name)}>{name}</a>
     <span>{escapeControlChars(headline)}</span>

@@ -38,12 +38,12 @@
 </script>
 
 {#if asked?.census?.question !== undefined}
-  {const { question, groups } = $derived(asked.census)}
+  {const question = $derived(asked.census.question)}
   {const pool = $derived(asked.info.id)}
   {#if shows !== "answers"}
     <section class="question" aria-label={t`Groups of members`}>
       <p><strong>{textOf(question.sentence)}</strong></p>
-      {#each groups as { selector, label, description } (selector)}
+      {#each asked.census.groups as { selector, label, description } (selector)}
         <p>{textOf(label)}: <span class="quiet">{textOf(description)}</span></p>
       {/each}
       {#if question.caution !== ""}
