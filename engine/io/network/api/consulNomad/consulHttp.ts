@@ -136,6 +136,13 @@ const ROOTS_PATH = "/v1/connect/ca/roots?stale";
 const KEYS_PATH = "/.well-known/jwks.json?stale&";
 /** Long, because listing keys queries all members and waits for unresponsive ones. */
 const KEYRING_TIMEOUT_MS = 60_000;
+/** How an agent says that the stream to a server was closed. Source: consul lib/eof.go. */
+const CLOSED_STREAM = /^rpc error.*: (?:EOF|stream closed|session shutdown)\s*$/;
+/**
+ * After each closed stream, the agent drops that connection and turns to the next server, whose stream may be closed too.
+ * A datacenter has up to seven. Source: consul pool.go, rpc; rpc.go, forwardDC.
+ */
+const CLOSED_STREAMS_MAX = 7;
 
 export interface MoreAccess {
   readonly basicAuth?: Secret | undefined;
@@ -166,6 +173,8 @@ export class ConsulHttp {
   private readonly client: AgentClient;
   /** The last body of each path, with its parsed value. */
   private readonly kept = new Map<string, Kept>();
+  /** The paths whose every repetition met a closed stream, as with mismatched TLS. Each try leaves an error in a log. */
+  private readonly alwaysClosed = new Set<string>();
   /** Whether a request has failed with the present token and certificates. */
   private wasRefused = false;
   /** Set once `askLeader` was refused without the token, and worked with it. */
@@ -606,7 +615,7 @@ export class ConsulHttp {
     timeoutMs?: number,
     login = this.loginHeaders(),
   ): Promise<Result<HttpAnswer, PoolProblem>> {
-    const answer = await this.client.get(path, login, timeoutMs);
+    const answer = await this.getPastClosedStreams(path, login, timeoutMs);
     this.wasRefused ||= !answer.ok;
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
     const { status, body, headers, connection } = answer.value;
@@ -619,6 +628,23 @@ export class ConsulHttp {
     const sent = Object.values(this.loginHeaders()).map((value) => value.replace(/^Basic /, ""));
     const text = hideValues(body.toString("utf8", 0, 20_000), sent);
     return fail(this.client.withProxy(httpRefusal(this.url, path, status, text, headers.location)));
+  }
+
+  /**
+   * Repeats a request at once if the agent forwarded it on a stream that was closed. Consul 2.0.4 closes a stream that
+   * was idle for 5 s, and its caller finds that out by the next request.
+   */
+  private async getPastClosedStreams(
+    ...[path, ...rest]: Parameters<AgentClient["get"]>
+  ): ReturnType<AgentClient["get"]> {
+    const repeatsMax = this.alwaysClosed.has(path) ? 1 : CLOSED_STREAMS_MAX;
+    let answer = await this.client.get(path, ...rest);
+    for (let repeats = 0; isClosedStream(answer) && repeats < repeatsMax; repeats += 1)
+      answer = await this.client.get(path, ...rest);
+
+    if (isClosedStream(answer)) this.alwaysClosed.add(path);
+    else this.alwaysClosed.delete(path);
+    return answer;
   }
 
   /**
@@ -682,6 +708,12 @@ export class ConsulHttp {
 
 function clusterQuery(product: RaftKind, cluster: string): string {
   return `${product === "nomad" ? "region" : "dc"}=${encodeURIComponent(cluster)}`;
+}
+
+function isClosedStream(answer: Result<HttpAnswer, unknown>): boolean {
+  return (
+    answer.ok && answer.value.status === 500 && CLOSED_STREAM.test(answer.value.body.toString("utf8", 0, 400))
+  );
 }
 
 /** A proxy may refuse a request, hide the agent, or redirect to its login page. */

@@ -48,3 +48,34 @@ it("refuses a list of too many members with their number, and doesn't blame the 
   );
   expect(!answer.ok && textOf(answer.error.advice)).not.toContain("port");
 });
+
+/** The agent answers the first `failures` requests with `error`. */
+async function failingAgent(failures: number, error: string) {
+  const paths: string[] = [];
+  const url = await serveApi(({ url: path = "" }, response) => {
+    if (paths.push(path) <= failures) response.writeHead(500).end(error);
+    else response.end("null");
+  });
+  const http = new ConsulHttp(new URL(url), undefined, {});
+  onTestFinished(() => http.end());
+  return { paths, ask: async () => (await http.askLeaderIn("consul", "ams")).ok };
+}
+
+it.each([
+  [1, "rpc error making call: EOF"],
+  [5, "rpc error making call: rpc error making call: EOF"],
+  [3, "rpc error making call: stream closed"],
+  [1, "rpc error: session shutdown\n"],
+])("repeats a read at once while the streams to %i servers are closed: %s", async (servers, error) => {
+  expect(await (await failingAgent(servers, error)).ask()).toBe(true);
+});
+
+it("reports streams that are always closed, and then repeats each read only once", async () => {
+  const { ask, paths } = await failingAgent(Infinity, "rpc error making call: EOF");
+  expect([await ask(), paths.length, await ask(), paths.length]).toEqual([false, 8, false, 10]);
+});
+
+it("doesn't repeat a read that a server has answered with an error", async () => {
+  const { ask, paths } = await failingAgent(1, "rpc error making call: No cluster leader");
+  expect([await ask(), paths.length]).toEqual([false, 1]);
+});
