@@ -72,13 +72,13 @@ export class NamedPools {
     const request = requests?.value.find((each) => poolOf(named.name, each).id === named.id);
     if (request === undefined) return { keys: [] };
 
-    const { api, keys, keyFile, fallbacks, seedMember, asksServers } = request;
+    const { api, keys, keyFile, fallbacks, identity, seedMember, asksServers } = request;
     const isThere = seedText(pool) === seedText(named);
     return {
       keys,
       ...(keyFile !== undefined && { keyFile }),
       ...(asksServers === false && { asksServers }),
-      ...(isThere && { fallbacks, seedMember, ...(api && { api }) }),
+      ...(isThere && { fallbacks, identity, seedMember, ...(api && { api }) }),
     };
   }
 }

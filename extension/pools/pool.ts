@@ -50,7 +50,7 @@ export function seedText({ host, port, api }: PoolLocation): string {
 /** What an entry of `clusters.yaml` adds to the request for one of its pools. */
 export type EntryAccess = Pick<
   AttachRequest,
-  "api" | "keys" | "keyFile" | "fallbacks" | "seedMember" | "asksServers"
+  "api" | "keys" | "keyFile" | "fallbacks" | "identity" | "seedMember" | "asksServers"
 >;
 
 /** Secrets that only the pool's worker gets. */

@@ -236,7 +236,7 @@ function notesOn({ given, notes, state, watch }: WatchedCluster, whole: WholeClu
     if (isRaftOnly(view) && whole?.own.info.attach !== "api") return [];
     return view.problems.filter(
       ({ kind }) =>
-        kind !== "raftOnly" && kind !== "tooLarge" && (kind !== "partial" || mayLackMembers(view)),
+        !["raftOnly", "tooLarge", "stranger"].includes(kind) && (kind !== "partial" || mayLackMembers(view)),
     );
   });
   return [

@@ -25,8 +25,11 @@ import { addressesToDial, addressTowards, freePort, resolveHost } from "./transp
 import { NodeAead } from "./gossip/aead.ts";
 import { ApiPool, type ApiAgent } from "./api/apiPool.ts";
 import { chooseSecret, type SecretChoice, type HttpAccess } from "./chooseSecret.ts";
+import { AddressProof } from "./api/consulNomad/addressProof.ts";
 import { ConsulAgent } from "./api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "./api/consulNomad/consulHttp.ts";
+import { strangerByList } from "./fallbackAddresses.ts";
+import type { FedPool } from "./poolFeed.ts";
 import type { GuestPool } from "./gossip/guestPool.ts";
 import { tlsProblem } from "./http/agentClient.ts";
 import type { MemberPool } from "./gossip/memberPool.ts";
@@ -78,6 +81,8 @@ import { idsIn } from "../../view/pool/clusterIds.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 
+export type LivePool = PoolSource & Pick<FedPool, "addStrangers" | "watchStrangers">;
+
 /**
  * Attaches through an API if the request has one, and otherwise as a guest. Resolves once the pool has answered. On
  * failure, the pool is detached again. `trace` gets a line for each packet and stream of a guest.
@@ -85,7 +90,7 @@ import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 export async function attachPool(
   request: AttachRequest,
   trace?: (line: string) => void,
-): Promise<Result<PoolSource, PoolProblem>> {
+): Promise<Result<LivePool, PoolProblem>> {
   const { api, seed } = request;
   const attached = await (api === undefined ? attachAtAnyMember(request, trace) : attachApi(request, api));
   if (attached.ok && api?.kind !== "kubernetes")
@@ -138,7 +143,7 @@ async function readOnceAt(ip: string, given: AttachRequest): Promise<Result<Pool
 }
 
 /**
- * Attaches as a guest at the seed. If the seed is down, tries the members that are remembered from the last session,
+ * Attaches as a guest at the seed. If the seed is down or a stranger, tries the members that are remembered from the last session,
  * and accepts the first whose list still shows the same pool. If none does and one of them refused the gossip key, that
  * problem is returned, since it helps the user more than the seed's silence.
  */
@@ -148,7 +153,9 @@ async function attachAtAnyMember(
 ): Promise<Result<GuestPool, PoolProblem>> {
   const { memory, seed, confirmedCidrs } = request;
   const atSeed = await attachGuest(request, trace);
-  if (atSeed.ok || memory === undefined || !isTransient(atSeed.error)) return atSeed;
+  if (atSeed.ok || memory === undefined) return atSeed;
+  const strangers = atSeed.error.kind === "stranger" ? [atSeed.error] : [];
+  if (strangers.length === 0 && !isTransient(atSeed.error)) return atSeed;
 
   const listedIp = request.asksServers !== false && memory.listedIp === seed.host ? seed.host : undefined;
   // The ranges may have been narrowed since the members were remembered.
@@ -162,6 +169,7 @@ async function attachAtAnyMember(
     const attached = await attachGuest({ ...request, seed: { host: ip, port }, isSeedFound: true }, trace);
     if (!attached.ok && isAboutKey(attached.error)) keyProblem ??= attached.error;
     if (!attached.ok) continue;
+    attached.value.addStrangers(strangers);
     if (isRemembered(memory, attached.value.snapshot())) return attached;
     await attached.value.detach();
   }
@@ -299,7 +307,8 @@ async function attachAgent(
   const { partition, tlsFiles } = api;
   const open = ({ token, tokenFile, basicAuth, product }: HttpLogin, region?: string) => {
     const more = { basicAuth: secretOf(basicAuth), tokenOf: product, tokenFile, tlsFiles, partition, tunnel };
-    return new ConsulHttp(new URL(api.url), secretOf(token), api.tls, { ...more, region });
+    const proof = request.identity && new AddressProof(request, request.identity, api, tunnel);
+    return new ConsulHttp(new URL(api.url), secretOf(token), api.tls, { ...more, region, proof });
   };
   const http = open(login);
   if (request.watch === "listOnly")
@@ -334,6 +343,7 @@ async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Re
     membersMax,
     memory,
     isJudged: watch !== undefined && watch !== "ownRaft",
+    strangerWith: (lists) => strangerByList(request, request, lists),
   });
   const problem = await pool.start();
   if (problem === undefined) return ok(pool);
@@ -344,8 +354,8 @@ async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Re
   const isUseful = raftAnswers.some(
     ({ leader, proof }) => leader === "" || proof?.outcome === "broken" || watch === "besideGossip",
   );
-  // Nomad's IDs change by themselves, as its keys are rotated.
-  const shownId = request.kind === "nomad" ? undefined : idsIn(raftAnswers)?.own;
+  // Nomad's IDs change by themselves, as its keys are rotated. For a named cluster, the proof reports another ID.
+  const shownId = request.kind === "nomad" || agent.proof ? undefined : idsIn(raftAnswers)?.own;
   return unlessFailed(pool, isUseful ? undefined : withChangedId(problem, request.knownId, shownId));
 }
 
@@ -404,6 +414,14 @@ async function createGuestPool(
     tunnel,
     memory: request.memory,
     isSeedTunnel: request.seedMember !== undefined,
+    strangerAt: (from, lists) => {
+      const isSeed = from.ip === ip && from.port === request.seed.port;
+      return strangerByList(
+        request,
+        { seed: isSeed ? request.seed : { host: from.ip, port: from.port } },
+        lists,
+      );
+    },
     ...(request.bindIp === undefined ? {} : { bindIp: request.bindIp }),
     ...(trace === undefined ? {} : { trace }),
   });

@@ -1,27 +1,17 @@
-/**
- * Decides which fallbacks of a named cluster may be read in place of an address that is silent. That address can't vouch for
- * them any more, so one gets the token only if, without it, it shows the cluster's ID. Where an ID is
- * missing, it must have that address as a Raft peer.
- */
-import { ipOf, withPort } from "../../base/hostPort.ts";
-import { isSameId } from "../../view/pool/clusterIds.ts";
-import type { AttachRequest, Fallbacks, ReachableAgent } from "../../view/requests/poolProtocol.ts";
-import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
-import { readTlsAgain } from "./rotatedSecrets.ts";
-import { openTunnel } from "./transport/openTunnel.ts";
-import type { Tunnel } from "./transport/tunnel.ts";
+/** The addresses of a named cluster: which of them prove to be of it, and which lead to strangers. */
+import { withPort } from "../../base/hostPort.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { judgeList, knownIdentity, type ListedAgent } from "../../observe/client/connection/identity.ts";
+import { strangerAt } from "../../observe/client/connection/identityProblems.ts";
+import { isAboutKey } from "../../observe/client/connection/problems.ts";
+import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
+import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 
-/** In the order of the entry. Once a spare is read, the first address is a spare too. */
-export async function provedFallbacks(request: AttachRequest): Promise<ReachableAgent[]> {
-  const { fallbacks, memory } = request;
-  const tunnel = fallbacks && (await openTunnel(request));
-  if (fallbacks === undefined || tunnel?.ok !== true) return [];
-
-  // A watcher may know an ID that the user has accepted since the entry was written.
-  const known = { ...fallbacks, clusterId: memory?.cluster?.id ?? fallbacks.clusterId };
-  const others = fallbacks.addresses.filter((address) => addressText(address) !== addressText(request));
-  const proved = await Promise.all(others.map((address) => isProved(address, known, tunnel.value)));
-  return others.filter((_, at) => proved[at]);
+export interface ListsToJudge {
+  /** What an address has just listed. */
+  readonly members: readonly ListedAgent[];
+  /** The members that its reader had before. */
+  readonly listed: readonly ListedAgent[];
 }
 
 /** As a user would type it. */
@@ -30,33 +20,48 @@ export function addressText({ seed, api }: ReachableAgent): string {
   return `${api === undefined ? "" : "rpc://"}${withPort(seed.host, seed.port)}`;
 }
 
-async function isProved(
-  address: ReachableAgent,
-  { addresses: [first], clusterId }: Fallbacks,
-  tunnel: Tunnel | undefined,
-): Promise<boolean> {
-  const { api, seed } = address;
-  if (address === first || first === undefined) return true;
-  // Serf has neither an ID nor Raft.
-  if (api?.kind === "serfRpc") return api.authKey === undefined;
-  if (api?.kind !== "consulHttp") return true;
-  if (api.token === undefined && clusterId === undefined) return true;
-  if (api.token !== undefined && addressText(first).startsWith("https:") && !api.url.startsWith("https:"))
-    return false;
+/**
+ * Says why the list that `asked` has given is a stranger's. Only the entry's own addresses are judged: any other
+ * member was found through the cluster, and may be cut off from it.
+ */
+export function strangerByList(
+  request: AttachRequest,
+  asked: ReachableAgent,
+  readLists: () => ListsToJudge,
+): PoolProblem | undefined {
+  const { identity } = request;
+  const { host, port } = asked.seed;
+  if (!identity?.addresses.some(({ seed }) => seed.host === host && seed.port === port)) return undefined;
 
-  const tls = await readTlsAgain(api.tls, api.tlsFiles);
-  const http = new ConsulHttp(new URL(api.url), undefined, tls, { tunnel });
-  try {
-    const product = await http.product();
-    if (!product.ok) return false;
-    const id = await http.clusterId(product.value ?? "consul");
-    // Servers of two merged clusters can be Raft peers, so an ID outranks that.
-    if (id.ok && clusterId !== undefined) return isSameId(id.value.id, clusterId);
+  const { members, listed } = readLists();
+  const verdict = judgeList(knownIdentity(identity, request, listed), members, asked.seed);
+  return verdict === "otherDatacenter" || verdict === "otherMembers"
+    ? strangerAt(addressText(asked), identity, verdict)
+    : undefined;
+}
 
-    const status = await http.status(ASIDE_TIMEOUT_MS);
-    const peers = status.ok ? status.value.peers.map(ipOf) : [];
-    return first.seed.host !== seed.host && peers.includes(first.seed.host);
-  } finally {
-    http.end();
-  }
+/** Why another address of the entry would be better than the one that has given this view. */
+export function doubtAbout(request: AttachRequest, view: PoolView): PoolProblem | undefined {
+  const { identity, api, seed } = request;
+  const problem = view.problems.find(({ kind }) => kind === "unproved") ?? view.reporters[0]?.problem;
+  const isByProof = api?.kind === "consulHttp" && view.info.kind !== "ring";
+  if (problem !== undefined || identity === undefined || isByProof) return problem;
+
+  const { members } = new ViewReader().list(view);
+  return judgeList(knownIdentity(identity, request), members, seed) === "unchallenged"
+    ? strangerAt(addressText(request), identity, "otherMembers")
+    : undefined;
+}
+
+/** In the order of the entry. Serf's RPC shows nothing without its key, so only the first address gets one. */
+export function usableAddresses(request: AttachRequest): ReachableAgent[] {
+  const { seed, seedMember, api, fallbacks } = request;
+  const all = fallbacks?.addresses ?? [{ seed, seedMember, ...(api && { api }) }];
+  return all.filter((each, at) => at === 0 || each.api?.kind !== "serfRpc" || each.api.authKey === undefined);
+}
+
+/** Whether the address may have gone to another cluster or program, whose keys and certificates are others too. */
+export function isMisfit(problem: PoolProblem): boolean {
+  const kinds = ["stranger", "quarantined", "tls", "labelMismatch", "notGossip", "notAgent"];
+  return kinds.includes(problem.kind) || isAboutKey(problem);
 }

@@ -1,6 +1,6 @@
 /**
- * Goes on although the address that the user gave is down: with a spare of a named cluster, or with another of the servers
- * that a watcher remembers. Such a server gets the token only if it shows the remembered cluster ID without it.
+ * Goes on although the address that the user gave is down or leads to a stranger: with another address of a named cluster,
+ * or with another of the servers that a watcher remembers. Each gets the token only after it has proved the cluster.
  */
 import { formatAddress } from "../../base/address.ts";
 import { ipOf } from "../../base/hostPort.ts";
@@ -11,23 +11,34 @@ import { askableServers } from "../../observe/client/connection/listedServers.ts
 import { isSameApi } from "../../observe/client/connection/secretOwners.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isSameId } from "../../view/pool/clusterIds.ts";
-import { isAnswering, lastAnswerMs } from "../../view/members/poolFacts.ts";
+import { isAnswering, isTokenRefused, lastAnswerMs } from "../../view/members/poolFacts.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
-import { attachPool } from "./attach.ts";
+import { AddressProof } from "./api/consulNomad/addressProof.ts";
+import { attachPool, type LivePool } from "./attach.ts";
 import { readTlsAgain } from "./rotatedSecrets.ts";
-import { addressText, provedFallbacks } from "./fallbackAddresses.ts";
+import { addressText, doubtAbout, isMisfit, usableAddresses } from "./fallbackAddresses.ts";
+import { askOnce, strangersAmong, watchStrangers } from "./strangers.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 
 /** Longer than a quick restart, and shorter than the silence that pages. */
 const MOVE_AFTER_MS = 15_000;
 
+interface Moved {
+  readonly address: ReachableAgent;
+  readonly reader: LivePool;
+}
+
 /** Whether a watch should move on. An agent that refuses us isn't gone, and is reported instead. */
 export function isAgentGone(view: PoolView, nowMs: number): boolean {
   const problem = view.reporters[0]?.problem;
-  if (problem === undefined || !isTransient(problem)) return false;
-  return !isAnswering(view) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
+  if (view.problems.some(({ kind }) => kind === "unproved")) return true;
+  if (problem === undefined || isAnswering(view)) return false;
+
+  const hasStranger = [problem, ...view.problems].some(({ kind }) => kind === "stranger");
+  if (hasStranger && isMisfit(problem)) return true;
+  return isTransient(problem) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
 }
 
 export async function attachAtAnyServer(
@@ -35,39 +46,123 @@ export async function attachAtAnyServer(
   onMove?: (address: ReachableAgent) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
   const attached = await attachPool(request);
-  const asked = attached.ok ? attached.value.snapshot().reporters[0] : undefined;
-  // A guest goes on with a remembered member by itself, and that may be a spare.
-  const found = request.fallbacks?.addresses
-    .slice(1)
-    .find((address) => !address.api && addressText(address) === asked?.address);
-  if (found !== undefined) onMove?.(found);
+  const view = attached.ok ? attached.value.snapshot() : undefined;
+  const problem = attached.ok ? view && doubtAbout(request, view) : attached.error;
+  const search = new Search(request, problem);
+  const moved = problem && mayPassOver(problem, request) ? await search.find(!attached.ok) : undefined;
+  if (moved !== undefined) {
+    if (attached.ok) await attached.value.detach();
+    onMove?.(moved.address);
+    return ok(moved.reader);
+  }
+  if (!attached.ok) return fail(search.failure(attached.error));
 
-  const problem = attached.ok ? asked?.problem : attached.error;
-  const moved = problem !== undefined && isTransient(problem) ? await attachElsewhere(request) : undefined;
-  if (moved === undefined) return attached.ok ? attached : fail(withSilentFallbacks(attached.error, request));
-
-  if (attached.ok) await attached.value.detach();
-  onMove?.(moved.address);
-  return ok(moved.reader);
-}
-
-function withSilentFallbacks(problem: PoolProblem, { fallbacks }: AttachRequest): PoolProblem {
-  if (fallbacks === undefined || !isTransient(problem)) return problem;
-  const more = t`No spare address answers and proves to be of this cluster.`;
-  return { ...problem, message: textOf(joinMessages([problem.message, more])) };
+  // A guest goes on with a remembered member by itself, and that may be a fallback.
+  const asked = view?.reporters[0]?.address;
+  const found = request.fallbacks?.addresses.find((each) => !each.api && addressText(each) === asked);
+  if (found !== undefined && asked !== addressText(request)) onMove?.(found);
+  if (problem?.kind === "stranger" && view?.reporters[0]?.problem) attached.value.addStrangers([problem]);
+  watchStrangers(attached.value, request);
+  return attached;
 }
 
 /** Undefined if no other address proves to be of the cluster, and gives its members. */
-export async function attachElsewhere(
-  request: AttachRequest,
-): Promise<{ address: ReachableAgent; reader: PoolSource } | undefined> {
-  for (const findWays of [provedFallbacks, provedServers])
-    for (const address of await findWays(request)) {
-      const attached = await attachPool({ ...request, ...address });
-      if (attached.ok && attached.value.snapshot().count > 0) return { address, reader: attached.value };
-      if (attached.ok) await attached.value.detach();
+export function attachElsewhere(request: AttachRequest): Promise<Moved | undefined> {
+  return new Search(request, undefined).find(false);
+}
+
+function mayPassOver(problem: PoolProblem, { identity }: AttachRequest): boolean {
+  return (
+    isTransient(problem) || (identity !== undefined && (isMisfit(problem) || problem.kind === "unproved"))
+  );
+}
+
+/** One search for an address that can be read in place of that of `request`. */
+class Search {
+  /** By address: why it wasn't taken. */
+  private readonly problems = new Map<string, PoolProblem>();
+
+  constructor(
+    private readonly request: AttachRequest,
+    ownProblem: PoolProblem | undefined,
+  ) {
+    if (ownProblem !== undefined) this.problems.set(addressText(request), ownProblem);
+  }
+
+  /** With `takesOutage`, an address that only shows an outage will do, if none gives the members. */
+  async find(takesOutage: boolean): Promise<Moved | undefined> {
+    let secondBest: Moved | undefined;
+    for await (const address of this.candidates()) {
+      const request = { ...this.request, ...address };
+      const attached = await attachPool(request);
+      const view = attached.ok ? attached.value.snapshot() : undefined;
+      const problem = attached.ok ? view && doubtAbout(request, view) : attached.error;
+      if (problem !== undefined) this.problems.set(addressText(address), problem);
+      if (!attached.ok) continue;
+
+      const moved = { address, reader: attached.value };
+      if (problem === undefined) {
+        await secondBest?.reader.detach();
+        return this.withStrangers(moved);
+      }
+      if (takesOutage && request.identity && !secondBest && problem.kind !== "stranger") secondBest = moved;
+      else await moved.reader.detach();
     }
-  return undefined;
+    return secondBest && this.withStrangers(secondBest);
+  }
+
+  /** Why no address is read. `own` is the problem of the first. */
+  failure(own: PoolProblem): PoolProblem {
+    const changed = this.problems.values().find(isTokenRefused);
+    if (changed !== undefined) return changed;
+    if (this.request.fallbacks === undefined || !(isTransient(own) || own.kind === "stranger")) return own;
+
+    const strangers = [...this.problems.values()].filter((each) => each !== own && each.kind === "stranger");
+    const none = t`No fallback address answers and proves to be of this cluster.`;
+    return {
+      ...own,
+      message: textOf(joinMessages([own.message, ...strangers.map(({ message }) => message), none])),
+    };
+  }
+
+  private async *candidates(): AsyncGenerator<ReachableAgent> {
+    const { request, problems } = this;
+    const others = usableAddresses(request).filter((each) => addressText(each) !== addressText(request));
+    // A URL that is silent takes long to pass over, so all are tried at the same time.
+    const refusals = await Promise.all(others.map((address) => refusalOfUrl({ ...request, ...address })));
+    for (const [at, address] of others.entries()) {
+      const refusal = refusals[at];
+      if (refusal === undefined) yield address;
+      else problems.set(addressText(address), refusal);
+    }
+    yield* (await provedServers(request)).filter((address) => !problems.has(addressText(address)));
+  }
+
+  private async withStrangers(moved: Moved): Promise<Moved> {
+    const { request, problems } = this;
+    const { address, reader } = moved;
+    const problemAt = async (each: ReachableAgent) =>
+      addressText(each) === addressText(address)
+        ? undefined
+        : (problems.get(addressText(each)) ?? (await askOnce({ ...request, ...each })));
+
+    reader.addStrangers(await strangersAmong(request, problemAt, true));
+    watchStrangers(reader, { ...request, ...address });
+    return moved;
+  }
+}
+
+/** Why a URL of Consul or Nomad isn't worth reading: it is silent, or a stranger. It is sent no token. */
+async function refusalOfUrl(request: AttachRequest): Promise<PoolProblem | undefined> {
+  const { api, identity } = request;
+  const tunnel = await openTunnel(request);
+  if (api?.kind !== "consulHttp" || identity === undefined || !tunnel.ok) return undefined;
+
+  const tls = await readTlsAgain(api.tls, api.tlsFiles);
+  const proof = new AddressProof(request, identity, { ...api, tls }, tunnel.value);
+  const problem = await proof.prove();
+  proof.end();
+  return problem && (isTransient(problem) || isMisfit(problem)) ? problem : undefined;
 }
 
 /** None unless the URL is a server's. The other servers list it as failed, whereas nothing would miss a proxy or a client. */

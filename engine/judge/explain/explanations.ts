@@ -327,7 +327,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   // A datacenter that is down gives no list, and loses its clients. A dead server's API doesn't answer.
   {
     causes: [...OUTAGES, "forwardingFails", "election", "split"],
-    effects: ["unheard", "unreached", "incomplete", "gap"],
+    effects: ["unheard", "unreached", "unproved", "incomplete", "gap"],
     share: "source",
     keepsRow: true,
   },

@@ -42,11 +42,28 @@ export function gapsOf(pool: ClusterPool, cluster: WholeCluster): Reason[] {
   const { view } = pool;
   const datacenter = view.info.plane === "lan" ? ownDatacenter(view) : "";
   const subject = { kind: "source", address: view.reporters[0]?.address ?? "", datacenter } as const;
-  return [...questionsOf(pool, cluster), ...unread(pool, cluster)].map((gap) => ({
+  return [...questionsOf(pool, cluster), ...unread(pool, cluster), ...foreignAddresses(view)].map((gap) => ({
     subject,
     ...gap,
     pool: view,
   }));
+}
+
+/** The addresses of a named cluster that don't prove it. A stranger is only a warning, since it isn't read. */
+function* foreignAddresses({ problems }: PoolView): Generator<Reason> {
+  for (const { kind, message: sentence, advice, address = "" } of problems) {
+    const step = advice === "" ? undefined : [{ text: advice }];
+    if (kind === "unproved") yield { kind: "unproved", sentence, step };
+    if (kind === "stranger")
+      yield {
+        kind: "otherCluster",
+        subject: { kind: "source", address, datacenter: "" },
+        sentence,
+        label: msg`another cluster at ${address}`,
+        effect: { check: "members", status: "warning" },
+        step,
+      };
+  }
 }
 
 /** The gaps for what couldn't be read from this pool. */

@@ -68,7 +68,7 @@ export function nextStep(problems: readonly Problem[], context: StepContext, com
   if (first.finding !== undefined) step.push(...remedies);
   // The lost servers may have been replaced by those at another given address.
   if (isKind(first, "quorumLost", "noLeader", "noServer"))
-    step.push(...problems.filter((each) => isKind(each, "otherCluster")).flatMap(stepOf));
+    step.push(...problems.filter((each) => isKind(each, "otherCluster", "unproved")).flatMap(stepOf));
   // Also advise on missing servers, unless the first problem must be repaired before anything else.
   if (!isOfFirstOnly && !holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
   if (first.finding !== undefined)

@@ -81,6 +81,7 @@ export class Observer {
   private readonly removals: Removals;
   private readonly origins: Origins;
   private poolProblems: readonly PoolProblem[] = [];
+  private addressProblems: readonly PoolProblem[] = [];
   private readonly limit: MemberLimit;
   private readonly observers: JoinedObservers;
   private readonly unheard = new UnheardFailures(this.partition, (nowMs, id, { by, report, via }) =>
@@ -274,6 +275,12 @@ export class Observer {
   /** Sets the problems of the whole pool, such as blocked UDP. */
   setPoolProblems(problems: readonly PoolProblem[]): void {
     this.poolProblems = problems;
+    this.publishReporters();
+  }
+
+  /** Sets the problems of a named cluster's addresses, such as a stranger at one. */
+  setAddressProblems(problems: readonly PoolProblem[]): void {
+    this.addressProblems = problems;
     this.publishReporters();
   }
 
@@ -572,6 +579,7 @@ export class Observer {
     this.viewBuilder.set("reporters", this.reporters.list());
     this.viewBuilder.set("problems", [
       ...this.poolProblems,
+      ...this.addressProblems,
       ...this.limit.problems(),
       ...this.reporters.problems(),
     ]);

@@ -93,6 +93,7 @@ const PROBLEM_KINDS = [
   ...["refused", "overLimit", "forbidden", "tls", "notAgent", "partial", "internal"],
   ...["tunnel", "tunnelOnly", "via", "login", "onePartition"],
   ...["kubectl", "rights", "unlistedPods", "votersRefused", "raftOnly", "severalAgents"],
+  ...["stranger", "unproved"],
 ] as const;
 const PROBLEM_CAUSES = [
   ...["absent", "rpc", "ownKey", "disabled", "noServers", "noLeader", "unknownToken", "withheld"],
@@ -104,6 +105,7 @@ const problem = v.object({
   advice: text,
   cause: v.exactOptional(v.picklist(PROBLEM_CAUSES)),
   fault: v.exactOptional(v.picklist(["network", "tls", "unstated"])),
+  address: v.exactOptional(v.string()),
 });
 
 const info = v.object({

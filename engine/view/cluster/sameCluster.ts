@@ -18,7 +18,7 @@ import { serversOf } from "./linkedPools.ts";
 import { isActive } from "../members/memberStates.ts";
 import { isAnswering, isRaftOnly } from "../members/poolFacts.ts";
 import { rpcAddressOf } from "../members/role.ts";
-import type { Surprise } from "../pool/clusterIds.ts";
+import type { ClusterId, Surprise } from "../pool/clusterIds.ts";
 import type { RaftAnswer } from "../pool/raft.ts";
 import { findMember, memberRow, type MemberRow, type PoolView, type ReportedRaft } from "../pool/poolView.ts";
 
@@ -31,6 +31,8 @@ export interface SharedRaft {
   readonly rings?: RingReadings;
   /** How the pool differs from the clusters that were seen earlier. Absent if it doesn't. */
   readonly surprises?: readonly Surprise[];
+  /** The ID that is remembered of the pool's cluster. It changes when the user accepts another. */
+  readonly knownId?: ClusterId;
 }
 
 /**

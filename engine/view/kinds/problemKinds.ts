@@ -94,6 +94,8 @@ const ROWS = {
   unreached: { ...UNREAD, rank: 12 },
   /** An address that was given for this cluster answers for another. */
   otherCluster: { ...UNREAD, rank: 12 },
+  /** A URL of a named cluster can't show that it still leads to that cluster. */
+  unproved: { ...UNREAD, rank: 12 },
   /** One request to a datacenter's leader has failed. Only repeated failures become a finding. */
   requestFailed: { ...UNREAD, rank: 12 },
   /** Anything else that wasn't read, asked or explained. */

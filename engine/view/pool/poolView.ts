@@ -240,6 +240,10 @@ export interface PoolProblem {
     | "raftOnly"
     /** Several agents answer at one URL, as behind a load balancer, and they don't all follow the same leader. */
     | "severalAgents"
+    /** An address of a named cluster leads to another cluster. */
+    | "stranger"
+    /** A URL of a named cluster shows too little to tell which cluster it leads to, so it gets no token. */
+    | "unproved"
     | "kubectl"
     /** Kubernetes denies us a permission. */
     | "rights"
@@ -275,6 +279,8 @@ export interface PoolProblem {
     | "withheld";
   /** The API that got no secret because it didn't prove to be of the secret's cluster. A terminal adds the command. */
   readonly unprovedApi?: { readonly url: string; readonly isHomeUnread: boolean };
+  /** Where a `stranger` answers. */
+  readonly address?: string;
   /** Set with the cause `rpc`. */
   readonly fault?: PathFault;
   /** What a TLS connection lacked, so that the editor can ask for just that. */

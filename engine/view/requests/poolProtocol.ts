@@ -179,7 +179,7 @@ export interface PoolMemory {
   /** Of an API: Raft's peers, which are asked who leads if its agent is down. */
   readonly peerIps?: readonly string[];
   /** Of an API: the cluster that a peer must show itself to be, before it is read in place of an agent that is down. */
-  readonly cluster?: { readonly product: RaftKind; readonly id: ClusterId };
+  readonly cluster?: { readonly product: RaftKind; readonly id: ClusterId; readonly datacenter?: string };
   /** When each failed member was seen to fail, ms since 1970, by its name; in another datacenter, `name.datacenter`. */
   readonly failedAtMs?: readonly (readonly [string, number])[];
   /** The failed clients in whose place new ones have come. A new watch couldn't tell that from a wave. */
@@ -202,9 +202,25 @@ export type ReachableAgent = Pick<AttachRequest, "seed" | "seedMember" | "api">;
 
 /** The addresses of a named cluster that stand in for each other. Only one is read at a time. */
 export interface Fallbacks {
-  /** All of them, each with the secrets that it may get. The first needs no proof. */
+  /** All of them, each with the secrets that it gets once it has proved the cluster. */
   readonly addresses: readonly ReachableAgent[];
-  readonly clusterId: ClusterId | undefined;
+}
+
+/** What the entry of a named cluster says it is. Each address must prove that before it gets a token or is believed. */
+export interface ClusterIdentity {
+  readonly name: string;
+  /** For printed commands: the name with its file, and the options with which a URL gets the entry's secrets. */
+  readonly words: string;
+  readonly urlOptions: string;
+  /** All that the entry has, in its order. */
+  readonly addresses: readonly { readonly seed: AttachRequest["seed"]; readonly url?: string | undefined }[];
+  readonly id: ClusterId | undefined;
+  /** Or Nomad's region. */
+  readonly datacenter: string | undefined;
+  /** The IP addresses of Raft's peers. */
+  readonly servers: readonly string[];
+  /** The node IDs of some members, or the names of members that have none. */
+  readonly members: readonly string[];
 }
 
 /** Which pool to watch, how, and within which limits. */
@@ -224,6 +240,7 @@ export interface AttachRequest {
   /** The pool as it was last observed. The members in it are asked if `seed` is down. */
   readonly memory?: PoolMemory | undefined;
   readonly fallbacks?: Fallbacks | undefined;
+  readonly identity?: ClusterIdentity | undefined;
   /** The user didn't name `seed`, so it is pinged only in the confirmed ranges. */
   readonly isSeedFound?: boolean;
   /** If `seed` is a tunnel: the name of the member that the user says is behind it. A ping verifies that. */

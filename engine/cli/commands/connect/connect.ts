@@ -28,6 +28,7 @@ import { streams, warn } from "../../../io/log.ts";
 import { exitWith, type CommandProblem } from "../../terminal.ts";
 import { draftOf, type Draft } from "./draft.ts";
 import { findFallbacks, type FoundFallbacks } from "./findFallbacks.ts";
+import { areOtherClusters, identityOf, renewedEntry } from "./identityOf.ts";
 import { saveEntry } from "./saveEntry.ts";
 
 export interface ConnectOptions extends PoolAccess, StateOptions {
@@ -39,6 +40,8 @@ export interface ConnectOptions extends PoolAccess, StateOptions {
 interface ReadOnce {
   /** One for each address that has answered. */
   readonly sessions: readonly LocalSession[];
+  /** With those that haven't. */
+  readonly given: readonly LocalSession[];
   readonly whole: WholeCluster;
   readonly report: Report;
 }
@@ -64,15 +67,28 @@ export async function runConnect(
   const draft = await draftOf(sessions, given.options, path.join(path.dirname(file.value.path), name));
   if (!draft.ok) return exitWith(2, draft.error);
 
+  const before = file.value.entries.get(name);
+  const identity = await identityOf(draft.value);
+  const isOther =
+    before?.ok === true && areOtherClusters(before.value, identity, whole.own.info.kind === "nomad");
+  if (isOther && address === undefined && !hasApi(typed))
+    return exitWith(
+      1,
+      t`nothing was saved, because this isn't the cluster that is saved as ${name}. If ${name} was rebuilt, give its address: \`lanekeeper connect ${name} ADDRESS\``,
+    );
+
   const cidr = [...given.options.cidr, ...(typed.cidr.length > 0 ? [] : rangesOf(whole, given.options))];
   print(foundLines(read.value, cidr));
+  if (isOther) print([t`This isn't the cluster that is saved as ${name}, and would replace it.`]);
   if (typed.yes !== true && !process.stdin.isTTY)
     return exitWith(2, t`nothing was saved. To save it, add --yes`);
   if (typed.yes !== true && !(await confirm(name, file.value)))
     return exitWith(1, t`nothing was saved. To choose the ranges, add --cidr`);
 
   const fallbacks = await findFallbacks(draft.value, { ...given.options, cidr });
-  const entry = { ...draft.value.entry, cidr, ...fallbacks.entry };
+  const found = { ...draft.value.entry, cidr, ...fallbacks.entry, ...identity };
+  const isRenewed = before?.ok === true && given.options.named !== undefined;
+  const entry = isRenewed ? renewedEntry(before.value, found, read.value.given, whole.own) : found;
   const twin = nameWithAddressOf(entry, name, file.value);
   if (twin !== undefined)
     return exitWith(
@@ -142,10 +158,12 @@ async function readOnce({
       text: t`nothing was saved, because this pool may have members of another cluster. ${merge.sentence} To see what to do, run \`${check}\`.`,
     });
 
-  const sessions = cluster.given.filter((session) => session.view?.count && !strangers.includes(session));
+  const isProved = ({ view }: LocalSession): boolean =>
+    view !== undefined && view.count > 0 && !view.problems.some(({ kind }) => kind === "unproved");
+  const sessions = cluster.given.filter((session) => isProved(session) && !strangers.includes(session));
   const isWhole = options.named !== undefined || sessions.length === cluster.given.length;
   return sessions.length > 0 && isWhole
-    ? ok({ sessions, whole, report })
+    ? ok({ sessions, given: cluster.given, whole, report })
     : fail({
         code: 1,
         text: t`nothing was saved, because the members weren't read. To see why, run \`${check}\`.`,

@@ -1,10 +1,10 @@
 /** Finds further addresses of a cluster. One counts only if it answers, and shows the same pool as the given one. */
-import { isLoopback } from "../../../base/address.ts";
-import { looksLikeIp, withPort } from "../../../base/hostPort.ts";
+import { withPort } from "../../../base/hostPort.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/access/clusterAccess.ts";
 import type { ClusterEntry } from "../../../io/network/access/clusterEntry.ts";
 import { addressText } from "../../../io/network/fallbackAddresses.ts";
 import { CHECKED_MAX } from "../../../observe/check/plan.ts";
+import { isDnsName } from "../../../observe/client/connection/identity.ts";
 import { isAboutKey } from "../../../observe/client/connection/problems.ts";
 import { contactable } from "../../../observe/client/connection/ranges.ts";
 import { serversOf } from "../../../view/cluster/linkedPools.ts";
@@ -12,7 +12,6 @@ import { showSamePool } from "../../../view/cluster/sameCluster.ts";
 import { ownDatacenter } from "../../../view/members/datacenters.ts";
 import { ALERTMANAGER, isRingView, productIn } from "../../../view/members/ringRoles.ts";
 import { isObserver } from "../../../view/members/role.ts";
-import { idsIn } from "../../../view/pool/clusterIds.ts";
 import { allIds, memberRow, type MemberRow, type PoolView } from "../../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 import { askAddress, type AddressAnswer } from "../../input/askOnce.ts";
@@ -21,7 +20,7 @@ import { problemText } from "../../../service/advice/problemText.ts";
 import type { Draft } from "./draft.ts";
 
 export interface FoundFallbacks {
-  readonly entry: Pick<ClusterEntry, "addresses" | "spares" | "clusterId">;
+  readonly entry: Pick<ClusterEntry, "addresses" | "spares">;
   /** The pool is encrypted, so no gossip address could be tried. */
   readonly needsKey: boolean;
 }
@@ -65,10 +64,9 @@ export async function findFallbacks({ answers, login }: Draft, options: PoolAcce
   if (problem !== undefined && !needsKey && (options.keyFile !== undefined || isAboutKey(problem)))
     warn(`note: no gossip address was saved. ${problemText(problem)}`);
 
-  const clusterId = idsIn(view.raftAnswers)?.own;
   const allRead = productIn(view) === ALERTMANAGER && { spares: false };
   return {
-    entry: { addresses: [...urls, ...gossip], ...allRead, ...(clusterId && { clusterId }) },
+    entry: { addresses: [...urls, ...gossip], ...allRead },
     needsKey,
   };
 }
@@ -88,11 +86,6 @@ function candidatesIn(
   return askServers === false ? [] : running.slice(0, mostFor(view));
 }
 
-/** A DNS name follows the cluster by itself, and IP addresses beside it would only grow old. */
-function isDnsName({ seed }: AttachRequest): boolean {
-  return !looksLikeIp(seed.host) && !isLoopback(seed.host);
-}
-
 /** Each is asked at the port of the given API, and gets the token only after the usual proof. Serf's RPC has none that outlasts its agent. */
 async function askApis(
   given: AttachRequest,
@@ -100,7 +93,8 @@ async function askApis(
   login: Draft["login"],
 ): Promise<AddressAnswer[]> {
   const { api, seed } = given;
-  if (api === undefined || !("url" in api) || !api.url.startsWith("http") || isDnsName(given)) return [];
+  // A DNS name follows the cluster by itself, and IP addresses beside it would only grow old.
+  if (api === undefined || !("url" in api) || !api.url.startsWith("http") || isDnsName(seed.host)) return [];
 
   const { kind, tls } = api;
   const homed = login.token && { logins: [{ login, homes: [{ url: api.url, seed, tls, isNamed: true }] }] };
@@ -108,7 +102,14 @@ async function askApis(
     members.map(({ ip }) => {
       const url = api.url.replace(withPort(seed.host, seed.port), withPort(ip, seed.port));
       const way = { seed: { ...seed, host: ip }, api: { kind, url, tls, ...homed } };
-      return askAddress({ ...given, ...way, fallbacks: undefined, memory: undefined, watch: undefined });
+      return askAddress({
+        ...given,
+        ...way,
+        fallbacks: undefined,
+        identity: undefined,
+        memory: undefined,
+        watch: undefined,
+      });
     }),
   );
 }
@@ -118,7 +119,9 @@ async function askGossip(
   members: readonly MemberRow[],
   options: PoolAccess,
 ): Promise<AddressAnswer[]> {
-  const addresses = members.map(({ ip, port }) => withPort(isDnsName(given) ? given.seed.host : ip, port));
+  const addresses = members.map(({ ip, port }) =>
+    withPort(isDnsName(given.seed.host) ? given.seed.host : ip, port),
+  );
   const { http: _http, rpc: _rpc, named: _named, ...flags } = options;
   const answers = await Promise.all(
     [...new Set(addresses)].map(async (address) => {

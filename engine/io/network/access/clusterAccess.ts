@@ -21,7 +21,7 @@ import { kubeTarget } from "../../kubernetes/kubeFlags.ts";
 import { readKeyFile } from "../../files/secretFiles.ts";
 import type { ClusterId } from "../../../view/pool/clusterIds.ts";
 import type { Plane, PoolInfo, PoolView } from "../../../view/pool/poolView.ts";
-import type { AttachRequest, HomeApi } from "../../../view/requests/poolProtocol.ts";
+import type { AttachRequest, ClusterIdentity, HomeApi } from "../../../view/requests/poolProtocol.ts";
 import { apiOf, hasApi, resolveApiTarget, type ApiFlags, type ApiTarget } from "./apiAccess.ts";
 import { withoutCredentials, type Environment } from "./logins.ts";
 import { testClusterAt } from "../../clusterControl.ts";
@@ -49,12 +49,17 @@ export interface PoolAccess extends ApiFlags {
   readonly named?: NamedAccess;
 }
 
-export interface NamedAccess {
+export interface NamedAccess extends Pick<
+  ClusterIdentity,
+  "datacenter" | "servers" | "members" | "urlOptions"
+> {
   readonly name: string;
   /** How a printed command reaches this cluster: its name, and the options that were typed beside it. */
   readonly words: string;
   /** Of the pool that those words reach. */
   readonly plane: Plane;
+  /** All that its entry has. */
+  readonly addresses: readonly string[];
   /** For each address that is read, those that may stand in for it. */
   readonly fallbacks: ReadonlyMap<string, readonly string[]>;
   readonly clusterId: ClusterId | undefined;
@@ -75,7 +80,8 @@ export interface ClusterAccess {
 }
 
 /** An API with its CA and token, or a gossip address with its keys and label. */
-type AgentTarget = (ApiTarget | GossipAddress) & Pick<AttachRequest, "testCluster" | "fallbacks">;
+type AgentTarget = (ApiTarget | GossipAddress) &
+  Pick<AttachRequest, "testCluster" | "fallbacks" | "identity">;
 
 interface GossipAddress extends Pick<
   AttachRequest,
@@ -117,14 +123,12 @@ export async function parseClusterAccess(
 
   const targets: AgentTarget[] = [];
   for (const place of all) {
-    const target = await parseTarget(
-      place,
-      { ...shared, ...(urls.length > 1 && { isUnpaired: true }) },
-      variables,
-    );
-    const whole = target.ok ? await withFallbacks(target.value, place, shared) : target;
-    if (!whole.ok) return whole;
-    targets.push(whole.value);
+    const own = { ...shared, ...(urls.length > 1 && { isUnpaired: true }) };
+    const target = await (options.named && typeof place === "string"
+      ? parseNamedTarget(place, own, options.named)
+      : parseTarget(place, own, variables));
+    if (!target.ok) return target;
+    targets.push(target.value);
   }
   if (targets.length === 0) return fail(NAME_A_POOL);
 
@@ -151,27 +155,50 @@ export async function parseClusterAccess(
   });
 }
 
-async function withFallbacks(
-  first: AgentTarget,
-  place: AgentLocation,
+/** An address of a named cluster, with its fallbacks and with what each of them must prove. */
+async function parseNamedTarget(
+  place: string,
   options: PoolAccess,
+  named: NamedAccess,
 ): Promise<Result<AgentTarget, string>> {
-  const { fallbacks, clusterId } = options.named ?? {};
-  const addresses = (typeof place === "string" && fallbacks?.get(place)) || [];
-  if (addresses.length === 0) return ok(first);
+  const own = await parseEntryAddress(place, options, named);
+  if (!own.ok) return own;
 
-  const all = [first];
-  for (const address of addresses) {
-    const target = await parseTarget(address, { ...options, commandApis: [], isUnpaired: true }, {});
+  const targets = new Map([[place, own.value]]);
+  const fallbacks = named.fallbacks.get(place) ?? [];
+  for (const address of named.addresses.filter((each) => each !== place)) {
+    const target = await parseEntryAddress(address, { ...options, commandApis: [], isUnpaired: true }, named);
     if (!target.ok) return target;
-    all.push(target.value);
+    targets.set(address, target.value);
   }
-  const targets = all.map((target) =>
+
+  const at = (addresses: readonly string[]) => addresses.flatMap((address) => targets.get(address) ?? []);
+  const { name, words, urlOptions, clusterId: id, datacenter, servers, members } = named;
+  const addresses = at(named.addresses).map(({ seed, api }) => ({
+    seed,
+    url: api && "url" in api ? api.url : undefined,
+  }));
+  const identity = { name, words, urlOptions, addresses, id, datacenter, servers, members };
+  const agents = at([place, ...fallbacks]).map((target) =>
     target.api
       ? { seed: target.seed, api: target.api }
       : { seed: target.seed, seedMember: target.seedMember },
   );
-  return ok({ ...first, fallbacks: { addresses: targets, clusterId } });
+  return ok({ ...own.value, identity, ...(fallbacks.length > 0 && { fallbacks: { addresses: agents } }) });
+}
+
+/** Each URL has the entry's token, to send after its proof. But a token that goes over TLS never goes out in clear. */
+function parseEntryAddress(
+  address: string,
+  options: PoolAccess,
+  { addresses }: NamedAccess,
+): Promise<Result<AgentTarget, string>> {
+  if (apiOf(address)?.http === undefined) return parseTarget(address, options, {});
+
+  const firstUrl = addresses.find((each) => apiOf(each)?.http !== undefined) ?? "";
+  const isInClear = /^https:/i.test(firstUrl) && /^http:/i.test(address);
+  const { tokenFile: _file, ...withoutToken } = options;
+  return parseTarget(address, { ...(isInClear ? withoutToken : options), commandApis: [] }, {});
 }
 
 /** The APIs of Consul, Nomad and Serf among several addresses. A test cluster's is left out, since it owns no secret. */

@@ -9,7 +9,7 @@ import { looksLikeIp } from "../../../base/hostPort.ts";
 import { msg, series, t } from "../../../base/message.ts";
 import { PRODUCTS } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { splitList } from "../../../base/shell.ts";
+import { quoteIfNeeded, splitList } from "../../../base/shell.ts";
 import { parseVia } from "../../../base/via.ts";
 import { splitMember } from "../../../observe/client/connection/tunnels.ts";
 import { parseKubeTarget } from "../../../observe/client/kubernetes/kubeTarget.ts";
@@ -23,12 +23,15 @@ import { parseClusterAccess, requestsOf, type PoolAccess } from "./clusterAccess
 export interface ClusterEntry extends Partial<
   Omit<PoolAccess, "http" | "rpc" | "isUnpaired" | "commandApis" | "mcpPools" | "named">
 > {
-  /** The first URL and the first gossip address are read. The others are their spares. */
+  /** The first URL and the first gossip address are read. The others are their fallbacks. */
   readonly addresses?: readonly string[];
   /** False if every address is read. Nothing else tells how many Alertmanagers there should be. */
   readonly spares?: boolean;
-  /** What a spare must show to get the token. In Consul, another ID at the first URL means replaced data. */
+  /** These four are what `connect` has seen of the cluster. Each address must prove it by them. See `ClusterIdentity`. */
   readonly clusterId?: ClusterId;
+  readonly datacenter?: string;
+  readonly servers?: readonly string[];
+  readonly members?: readonly string[];
 }
 
 /** Gets the items of a value, and the folder of the file. The error says what to write. */
@@ -62,6 +65,12 @@ export const ENTRY_KEYS: Keys = {
   environment: ["environment", choice("production", "staging", "development", "unknown")],
   spares: ["spares", flag],
   clusterId: ["cluster-id", list(() => undefined)],
+  datacenter: ["datacenter", text()],
+  servers: [
+    "raft-peers",
+    list((value) => faultUnless(looksLikeIp(value), t`write IP addresses without ports`)),
+  ],
+  members: ["known-members", list(() => undefined)],
 };
 
 /** What users of the products' own configs and commands would write, and the key that they mean. */
@@ -89,6 +98,9 @@ export function entryAccess(
     addresses = [],
     spares: hasFallbacks = !addresses.every(isOfAlertmanager),
     clusterId,
+    datacenter,
+    servers = [],
+    members = [],
     ...options
   }: ClusterEntry,
   words = name,
@@ -97,8 +109,17 @@ export function entryAccess(
     hasFallbacks ? Object.keys(apiOf(address) ?? {}).join() : address,
   );
   const fallbacks = new Map([...kinds.values()].map(([first = "", ...others]) => [first, others]));
-  const named = { name, words, plane: options.plane ?? "lan", fallbacks, clusterId };
+  const identity = { datacenter, servers, members, urlOptions: urlOptionsOf(options) };
+  const named = { name, words, plane: options.plane ?? "lan", addresses, fallbacks, clusterId, ...identity };
   return { addresses: [...fallbacks.keys()], options: { ...options, named } };
+}
+
+/** The options with which a command reads a URL as the entry would. */
+function urlOptionsOf(entry: ClusterEntry): string {
+  const fields = ["tokenFile", "caFile", "clientCertFile", "clientKeyFile", "tlsServerName", "via"] as const;
+  return fields
+    .flatMap((field) => (entry[field] ? `--${ENTRY_KEYS[field][0]} ${quoteIfNeeded(entry[field])}` : []))
+    .join(" ");
 }
 
 function isOfAlertmanager(address: string): boolean {

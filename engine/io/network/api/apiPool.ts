@@ -18,18 +18,23 @@ import type { AgentReading } from "../../../observe/client/members/answer.ts";
 import { Observer } from "../../../observe/client/observer.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import type { RaftReport } from "../../../observe/client/raft/raftAnswers.ts";
+import { agentFacts } from "../../../protocol/products/agentFacts.ts";
 import { NO_KEYRING, type KeyringAnswer } from "../../../view/requests/keyring.ts";
 import type { PoolMemory, ProbeAnswer } from "../../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../../view/cluster/sameCluster.ts";
 import { NO_TRAFFIC, type OwnTraffic, type PoolInfo, type PoolProblem } from "../../../view/pool/poolView.ts";
 import { now, wallMs } from "../../clock.ts";
+import type { ListsToJudge } from "../fallbackAddresses.ts";
 import { FedPool } from "../poolFeed.ts";
+import type { ProvingClient } from "../http/agentClient.ts";
 
 /** What `ApiPool` polls: a Consul, Nomad or Serf agent, the web page of a member of Loki or its like, or Kubernetes. */
 export interface ApiAgent {
   /** The agent's address, as users see it. */
   readonly reporter: string;
   readonly traffic: { readonly requests: number; readonly bytesOut: number; readonly bytesIn: number };
+  /** Set for the URL of a named Consul or Nomad cluster. */
+  readonly proof?: Pick<ProvingClient, "doubt" | "learnId"> | undefined;
   /** One round of requests. Never rejects. */
   read(now: Instant): Promise<Result<AgentReading, PoolProblem>>;
   /**
@@ -57,6 +62,8 @@ export interface ApiPoolOptions {
    * failure from a lasting one (`isUndecided`), `start` then polls again until it can.
    */
   readonly isJudged?: boolean;
+  /** Says why a member list is that of another cluster than the named one. */
+  readonly strangerWith?: (lists: () => ListsToJudge) => PoolProblem | undefined;
 }
 
 /** The minimum time between two rounds, ms. */
@@ -126,11 +133,12 @@ export class ApiPool extends FedPool implements PoolSource {
   setRaft(raft: SharedRaft): void {
     this.observer.findings.handleSharedRings(wallMs(), raft.rings);
     this.observer.raft.handleShared(wallMs(), raft);
+    if (raft.knownId !== undefined) this.agent.proof?.learnId(raft.knownId);
     this.notify();
   }
 
   detach(): Promise<void> {
-    this.nameWatch?.end();
+    this.endWatches();
     this.isStopped = true;
     clearTimeout(this.timer);
     this.agent.end();
@@ -138,8 +146,10 @@ export class ApiPool extends FedPool implements PoolSource {
   }
 
   private async ask(): Promise<PoolProblem | undefined> {
-    const reading = await this.agent.read(now()).catch(brokenAgent);
+    const reading = this.unlessStranger(await this.agent.read(now()).catch(brokenAgent));
     if (this.isStopped) return undefined;
+    const { doubt } = this.agent.proof ?? {};
+    this.showAddresses({ unproved: doubt?.kind === "unproved" ? doubt : undefined });
     this.isUndecided = reading.ok && reading.value.isUndecided === true;
     // Attempts at a port where nobody listens fill no log, so their pauses never grow.
     if (reading.ok) this.failures = 0;
@@ -150,6 +160,21 @@ export class ApiPool extends FedPool implements PoolSource {
     else if (reading.ok) this.handleReading(reading.value);
     this.notify();
     return problem;
+  }
+
+  /** A URL of Consul or Nomad has proved its cluster before it was read. Any other address does so by its list. */
+  private unlessStranger(reading: Result<AgentReading, PoolProblem>): Result<AgentReading, PoolProblem> {
+    const members = reading.ok && this.agent.proof === undefined ? reading.value.members : undefined;
+    const stranger =
+      members &&
+      this.options.strangerWith?.(() => ({
+        members: members.map(({ tags, ...member }) => ({
+          ...member,
+          agent: agentFacts(Object.fromEntries(tags)),
+        })),
+        listed: this.observer.findings.members(),
+      }));
+    return stranger ? fail(stranger) : reading;
   }
 
   private handleReading(reading: AgentReading): void {

@@ -20,6 +20,9 @@ import type { MemberProbe, PoolMemory, ProbeAnswer } from "../../../view/request
 import type { PoolInfo, PoolProblem, OwnTraffic } from "../../../view/pool/poolView.ts";
 import type { WireAnswer, WireRequest } from "../../../view/requests/wireMessages.ts";
 import { decodeSerfPushPull } from "../../../protocol/serf/pushPullMessage.ts";
+import { agentFacts } from "../../../protocol/products/agentFacts.ts";
+import { decodeTags } from "../../../protocol/serf/tags.ts";
+import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
 import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
 import { budgetRates, guestBudget, type GuestBudget } from "../../../observe/client/guest/budget.ts";
 import { GuestTransport } from "../../../observe/client/guest/guestTransport.ts";
@@ -31,6 +34,7 @@ import type { SharedRaft } from "../../../view/cluster/sameCluster.ts";
 import { readKeysAgain } from "../../files/secretFiles.ts";
 import { Driver } from "./driver.ts";
 import { TracedMachine, type WireNote } from "../../../protocol/wire/tracedMachine.ts";
+import type { ListsToJudge } from "../fallbackAddresses.ts";
 import { FedPool } from "../poolFeed.ts";
 import { ownAddresses, SeedName } from "../transport/addresses.ts";
 import { silenceThrough, type Tunnel } from "../transport/tunnel.ts";
@@ -63,6 +67,8 @@ export interface GuestPoolOptions {
    * members.
    */
   readonly isSeedTunnel?: boolean;
+  /** Says why the list that `from` has given is that of another cluster than the named one. */
+  readonly strangerAt?: ((from: Address, lists: () => ListsToJudge) => PoolProblem | undefined) | undefined;
   /** Called with a line for each packet and each stream. */
   readonly trace?: (line: string) => void;
 }
@@ -130,6 +136,11 @@ export class GuestPool extends FedPool implements PoolSource {
         asksServers: options.asksServers,
         readsOnly: options.readsOnly === true,
         ownIps: tunnel === undefined && isLoopback(seed.ip) ? ownAddresses() : undefined,
+        strangerAt: (from, rows) =>
+          options.strangerAt?.(from, () => ({
+            members: agentsIn(rows),
+            listed: this.observer.findings.members(),
+          })),
       },
       systemRandom,
     );
@@ -214,7 +225,7 @@ export class GuestPool extends FedPool implements PoolSource {
   }
 
   detach(): Promise<void> {
-    this.nameWatch?.end();
+    this.endWatches();
     this.driver.command({ kind: "stop" });
     for (const answer of this.probes.values())
       answer({ kind: "notAsked", reason: t`Lanekeeper stopped observing the pool` });
@@ -265,4 +276,12 @@ export class GuestPool extends FedPool implements PoolSource {
       budgetBytesPerSecond: bytesPerSecond,
     };
   }
+}
+
+function agentsIn(rows: PushPullColumns): ListsToJudge["members"] {
+  return rows.names.map((name, row) => {
+    const tags = decodeTags(rows.meta(row));
+    const agent = agentFacts(Object.fromEntries(tags.ok ? tags.value : []));
+    return { name, ip: rows.ip(row), port: rows.ports[row] ?? 0, agent };
+  });
 }

@@ -29,6 +29,7 @@ import {
 } from "../../../observe/client/connection/apiProblems.ts";
 import { proxyDown } from "../../../observe/client/connection/tunnels.ts";
 import type { TlsIdentity } from "../../../view/requests/poolProtocol.ts";
+import type { ClusterId } from "../../../view/pool/clusterIds.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { lookupAs } from "../transport/addresses.ts";
 import { machineTrust, TRUST_INTERMEDIATES } from "./machineCas.ts";
@@ -75,6 +76,17 @@ export interface AgentClient extends Pick<
   /** How the agent is named in messages, if not by its URL. */
   readonly name?: string;
   get(path: string, headers: Record<string, string>, timeoutMs?: number): ReturnType<HttpClient["get"]>;
+}
+
+/** The client for a URL of a named cluster, which refuses to send a token until the address has proved that cluster. */
+export interface ProvingClient extends AgentClient {
+  /** Why the address isn't known to be of the cluster. */
+  readonly doubt: PoolProblem | undefined;
+  /** Has the address prove its cluster, unless its proof still holds. Resolves with why it hasn't. */
+  prove(timeoutMs?: number): Promise<PoolProblem | undefined>;
+  /** Servers are replaced, and the user may accept another ID, while a watch runs. */
+  learnPeers(peers: readonly string[]): void;
+  learnId(id: ClusterId): void;
 }
 
 export class HttpClient {
@@ -139,11 +151,12 @@ export class HttpClient {
     return this.proxy === undefined ? problem : throughProxy(problem, this.proxy, this.isTls);
   }
 
-  /** Requests `path`, which is appended to the path of the base URL. */
+  /** Requests `path`, which is appended to the path of the base URL. `again` is called if the connection was stale. */
   async get(
     path: string,
     headers: OutgoingHttpHeaders,
     timeoutMs = this.limits.timeoutMs,
+    again = (): Promise<Result<HttpAnswer, HostError>> => this.get(path, headers, timeoutMs),
   ): Promise<Result<HttpAnswer, HostError>> {
     if (!this.agent.ok) {
       const message = this.agent.error;
@@ -182,7 +195,7 @@ export class HttpClient {
         const isStale = !isOurs && request.reusedSocket && hostFailure.kind === "closed";
         if (!isStale) return end(fail(hostFailure));
         clearTimeout(timer);
-        resolve(this.get(path, headers, timeoutMs));
+        resolve(again());
       });
 
       request.end();

@@ -70,6 +70,9 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
 
 /** Undefined while no server of the agent's own datacenter names its peers. `before` is what was kept until now. */
 export function memoryOfApi(view: PoolView, seedHost: string, before?: PoolMemory): PoolMemory | undefined {
+  // Its peers may be a stranger's, and would prove it at the next start.
+  if (view.problems.some(({ kind }) => kind === "unproved")) return undefined;
+
   const { raftAnswers = [] } = view;
   const peers = raftAnswers.flatMap(({ peers, forwardedTo }) => (forwardedTo === undefined ? peers : []));
   const peerIps = [...new Set(peers.map(({ address }) => ipOf(address)))].sort();

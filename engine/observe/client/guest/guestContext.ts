@@ -3,6 +3,8 @@ import type { Address } from "../../../base/address.ts";
 import type { Random } from "../../../base/random.ts";
 import type { Via } from "../../../base/via.ts";
 import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
+import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
+import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import type { GuestBudget } from "./budget.ts";
 import type { GuestTransport } from "./guestTransport.ts";
 import { LinkRounds } from "./linkRounds.ts";
@@ -30,6 +32,8 @@ export interface GuestOptions {
   readonly readsOnly?: boolean;
   /** This machine's addresses, if the seed may be a tunnel that the user made. */
   readonly ownIps?: readonly string[] | undefined;
+  /** Says why the list that `from` has given is that of another cluster than the named one. */
+  readonly strangerAt?: ((from: Address, rows: PushPullColumns) => PoolProblem | undefined) | undefined;
 }
 
 /** A member didn't answer a request in time. A ping that was `silent` is `late` if its ack still comes. */

@@ -176,6 +176,8 @@ export class GuestPushPulls {
     if (rows?.ok !== true) return this.unanswered(now, read, noState(endpoint.text, plain, hasKey), out);
 
     // The address may belong to another pool by now. Its list would look like a merge.
+    const stranger = this.context.options.strangerAt?.(endpoint.address, rows.value);
+    if (stranger !== undefined) return this.unanswered(now, read, stranger, out);
     if (!rounds.fits(rows.value)) return this.misfit(now, read, out);
 
     const wasFailing = reads.isFailing;

@@ -15,6 +15,6 @@ it("`gaps` lists the problems that it did in 0.5.0, peers that differ, and an ad
   const gaps = gapsIn({ ...reportOn(poolOf("lan", { fra: "s1" })), problems, notes: [] });
   expect(gaps.map(({ kind }) => kind).join(" ")).toBe(
     "silent pastMerge election serverLeft unheard serverUnready fewServers peeringConnects peerReplaced peersDiffer earlierCheck " +
-      "oneApart question incomplete awaited unreached otherCluster requestFailed gap returned unsteady waiting",
+      "oneApart question incomplete awaited unreached otherCluster unproved requestFailed gap returned unsteady waiting",
   );
 });

@@ -89,6 +89,10 @@ export class ConsulAgent implements ApiAgent {
     return this.http.url;
   }
 
+  get proof(): ConsulHttp["proof"] {
+    return this.http.proof;
+  }
+
   get traffic(): ConsulHttp["traffic"] {
     return this.http.traffic;
   }

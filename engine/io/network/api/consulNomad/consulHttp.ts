@@ -63,7 +63,14 @@ import type { ClusterId, IdReading } from "../../../../view/pool/clusterIds.ts";
 import { KEYRING_IN_CLEAR, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { Plane, PoolProblem } from "../../../../view/pool/poolView.ts";
 import { readTlsAgain, readTokenAgain } from "../../rotatedSecrets.ts";
-import { HTTP_LIMITS, HttpClient, type AgentClient, type HttpAnswer } from "../../http/agentClient.ts";
+import {
+  HTTP_LIMITS,
+  HttpClient,
+  type AgentClient,
+  type HttpAnswer,
+  type ProvingClient,
+} from "../../http/agentClient.ts";
+import { ClosedStreams } from "./closedStreams.ts";
 import type { Tunnel } from "../../transport/tunnel.ts";
 import type { HttpLogin, TlsFiles, TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
 
@@ -80,7 +87,7 @@ const FILTERED_HEADER_SINCE = [1, 11, 0] as const;
 const POLICY_HEADER = "x-consul-default-acl-policy";
 
 /** The secret of Consul's built-in anonymous token. */
-const ANONYMOUS = "anonymous";
+export const ANONYMOUS = "anonymous";
 
 export interface ConsulMemberList {
   /**
@@ -136,13 +143,6 @@ const ROOTS_PATH = "/v1/connect/ca/roots?stale";
 const KEYS_PATH = "/.well-known/jwks.json?stale&";
 /** Long, because listing keys queries all members and waits for unresponsive ones. */
 const KEYRING_TIMEOUT_MS = 60_000;
-/** How an agent says that the stream to a server was closed. Source: consul lib/eof.go. */
-const CLOSED_STREAM = /^rpc error.*: (?:EOF|stream closed|session shutdown)\s*$/;
-/**
- * After each closed stream, the agent drops that connection and turns to the next server, whose stream may be closed too.
- * A datacenter has up to seven. Source: consul pool.go, rpc; rpc.go, forwardDC.
- */
-const CLOSED_STREAMS_MAX = 7;
 
 export interface MoreAccess {
   readonly basicAuth?: Secret | undefined;
@@ -157,6 +157,8 @@ export interface MoreAccess {
   readonly tunnel?: Tunnel | undefined;
   /** Replaces the default `HttpClient`, as in Kubernetes. */
   readonly client?: AgentClient;
+  /** Replaces it too. */
+  readonly proof?: ProvingClient | undefined;
 }
 
 interface Kept {
@@ -173,8 +175,7 @@ export class ConsulHttp {
   private readonly client: AgentClient;
   /** The last body of each path, with its parsed value. */
   private readonly kept = new Map<string, Kept>();
-  /** The paths whose every repetition met a closed stream, as with mismatched TLS. Each try leaves an error in a log. */
-  private readonly alwaysClosed = new Set<string>();
+  private readonly closedStreams = new ClosedStreams();
   /** Whether a request has failed with the present token and certificates. */
   private wasRefused = false;
   /** Set once `askLeader` was refused without the token, and worked with it. */
@@ -196,7 +197,7 @@ export class ConsulHttp {
     private readonly more: MoreAccess = {},
   ) {
     this.url = more.client?.name ?? base.href.replace(/\/$/, "");
-    this.client = more.client ?? new HttpClient(base, tls, HTTP_LIMITS, more.tunnel);
+    this.client = more.proof ?? more.client ?? new HttpClient(base, tls, HTTP_LIMITS, more.tunnel);
   }
 
   get host(): string {
@@ -205,6 +206,10 @@ export class ConsulHttp {
 
   get hasToken(): boolean {
     return this.token !== undefined;
+  }
+
+  get proof(): ProvingClient | undefined {
+    return this.more.proof;
   }
 
   get region(): string | undefined {
@@ -232,8 +237,16 @@ export class ConsulHttp {
     });
   }
 
-  /** After a refusal, reads the files of token and certificates again. Returns whether one has changed. */
+  /** Begins a round of requests. Returns whether they are sent with other secrets than the last ones. */
   async renewSecrets(): Promise<boolean> {
+    const haveFilesChanged = await this.readSecretsAgain();
+    const wasWithheld = this.proof?.doubt !== undefined;
+    await this.proof?.prove();
+    return haveFilesChanged || (wasWithheld && this.proof?.doubt === undefined);
+  }
+
+  /** After a refusal, reads the files of token and certificates again. Returns whether one has changed. */
+  private async readSecretsAgain(): Promise<boolean> {
     if (!this.wasRefused) return false;
     const changes = await Promise.all([this.renewToken(), this.renewCertificates()]);
     this.wasRefused = !changes.includes(true);
@@ -266,7 +279,11 @@ export class ConsulHttp {
 
   /** Whether /v1/regions answers, which identifies Nomad. */
   async hasRegions(): Promise<boolean> {
-    return (await this.read("/v1/regions", readClusterNames, ASIDE_TIMEOUT_MS)).ok;
+    return (await this.regions()).ok;
+  }
+
+  regions(): Promise<Result<readonly string[], PoolProblem>> {
+    return this.read("/v1/regions", readClusterNames, ASIDE_TIMEOUT_MS);
   }
 
   /** Consul's datacenters, the agent's own among them. A client knows them too. */
@@ -615,7 +632,7 @@ export class ConsulHttp {
     timeoutMs?: number,
     login = this.loginHeaders(),
   ): Promise<Result<HttpAnswer, PoolProblem>> {
-    const answer = await this.getPastClosedStreams(path, login, timeoutMs);
+    const answer = await this.closedStreams.getPast(path, () => this.client.get(path, login, timeoutMs));
     this.wasRefused ||= !answer.ok;
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
     const { status, body, headers, connection } = answer.value;
@@ -628,23 +645,6 @@ export class ConsulHttp {
     const sent = Object.values(this.loginHeaders()).map((value) => value.replace(/^Basic /, ""));
     const text = hideValues(body.toString("utf8", 0, 20_000), sent);
     return fail(this.client.withProxy(httpRefusal(this.url, path, status, text, headers.location)));
-  }
-
-  /**
-   * Repeats a request at once if the agent forwarded it on a stream that was closed. Consul 2.0.4 closes a stream that
-   * was idle for 5 s, and its caller finds that out by the next request.
-   */
-  private async getPastClosedStreams(
-    ...[path, ...rest]: Parameters<AgentClient["get"]>
-  ): ReturnType<AgentClient["get"]> {
-    const repeatsMax = this.alwaysClosed.has(path) ? 1 : CLOSED_STREAMS_MAX;
-    let answer = await this.client.get(path, ...rest);
-    for (let repeats = 0; isClosedStream(answer) && repeats < repeatsMax; repeats += 1)
-      answer = await this.client.get(path, ...rest);
-
-    if (isClosedStream(answer)) this.alwaysClosed.add(path);
-    else this.alwaysClosed.delete(path);
-    return answer;
   }
 
   /**
@@ -665,7 +665,7 @@ export class ConsulHttp {
   /** The authentication headers. A token that isn't tied to one product goes in both Consul's and Nomad's header. */
   private loginHeaders(): Record<string, string> {
     const { tokenOf } = this.more;
-    const token = this.token === undefined ? undefined : headerText(this.token);
+    const token = this.token === undefined || this.proof?.doubt ? undefined : headerText(this.token);
     return {
       ...(token === undefined || tokenOf === "nomad" ? {} : { "x-consul-token": token }),
       ...(token === undefined || tokenOf === "consul" ? {} : { "x-nomad-token": token }),
@@ -710,14 +710,8 @@ function clusterQuery(product: RaftKind, cluster: string): string {
   return `${product === "nomad" ? "region" : "dc"}=${encodeURIComponent(cluster)}`;
 }
 
-function isClosedStream(answer: Result<HttpAnswer, unknown>): boolean {
-  return (
-    answer.ok && answer.value.status === 500 && CLOSED_STREAM.test(answer.value.body.toString("utf8", 0, 400))
-  );
-}
-
 /** A proxy may refuse a request, hide the agent, or redirect to its login page. */
-function isTurnedAway(answer: Result<unknown, PoolProblem>): boolean {
+export function isTurnedAway(answer: Result<unknown, PoolProblem>): boolean {
   return !answer.ok && ["forbidden", "notAgent", "refused"].includes(answer.error.kind);
 }
 

@@ -34,6 +34,10 @@ export class NomadAgent implements ApiAgent {
     return this.http.url;
   }
 
+  get proof(): ConsulHttp["proof"] {
+    return this.http.proof;
+  }
+
   get traffic(): ConsulHttp["traffic"] {
     return this.http.traffic;
   }

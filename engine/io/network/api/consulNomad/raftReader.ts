@@ -149,6 +149,7 @@ export class RaftReader {
     const readList = () => this.failed.ask("members", now, askForList);
     const [first, list] = await Promise.all([this.http.status(), readList()]);
     const status = await this.confirmed(first);
+    if (status.ok && this.http.region === undefined) this.http.proof?.learnPeers(status.value.peers);
 
     // Without a leader, servers may refuse a good token. So when a leader returns, retry refused requests at once.
     const hasLeader = status.ok && status.value.leader !== "";
@@ -352,9 +353,8 @@ export class RaftReader {
     if (status.ok && status.value.leader === "")
       return refusedWithoutLeader(this.http.url, failure, status.value.peers);
 
-    return failure.kind === "forbidden" && this.http.hasToken
-      ? { cause: "tokenRefused", ...failure }
-      : failure;
+    if (failure.kind !== "forbidden" || !this.http.hasToken) return failure;
+    return this.http.proof?.doubt ?? { cause: "tokenRefused", ...failure };
   }
 
   /** Reads Raft's configuration, and each server's health from Autopilot. */

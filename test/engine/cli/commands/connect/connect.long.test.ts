@@ -89,19 +89,30 @@ it("reads a spare when the first address is dead, and gives the token to none of
   expect(exact.err).toMatch(/uses no spare[^]*Give the URL of the server that you want to stop/);
 });
 
-it("says that the data was replaced if the ID isn't the entry's, also if the token has gone with it", async () => {
+it("says that the data was replaced if the ID isn't the entry's, and saves the new one only with an address", async () => {
   save(entry("prod", urls[0]));
   fra.meshId = "cccccccc-2222-3333-4444-555555555555.consul";
   const replaced = expect.stringContaining("its ID was aaaaaaaa, and is now cccccccc") as string;
-  const found = await run("lanekeeper check-pool prod");
-  expect(found).toMatchObject({ code: 1, out: replaced });
-
-  fra.refused = /agent|operator/;
   expect(await run("lanekeeper check-pool prod")).toMatchObject({ code: 2, err: replaced });
+  expect(await run("lanekeeper connect prod --yes")).toMatchObject({ code: 1, err: replaced });
+  expect([saved(), [...fra.tokens]]).toEqual([entry("prod", urls[0]), []]);
 
-  fra.refused = undefined;
-  await user.run(/lanekeeper accept [^`]+/.exec(found.out)?.[0] ?? "");
+  const rebuilt = await run(`lanekeeper connect prod ${urls[0]} --token-file token.txt --yes`);
+  expect(rebuilt.out).toContain("This isn't the cluster that is saved as prod");
   expect(await run("lanekeeper check-pool prod")).toMatchObject({ code: 0 });
+});
+
+it("names a stranger at the first address, and `connect` drops only that address", async () => {
+  save(entry("prod", urls[1], urls[2], urls[0]));
+  const { code, out } = await run("lanekeeper check-pool prod");
+  expect([code, out]).toEqual([2, expect.stringContaining(`${urls[1]} doesn't belong to prod`)]);
+
+  fra.kill("fra-1");
+  fra.meshId = undefined;
+  await run("lanekeeper connect prod --yes");
+  expect(saved()).toContain(`addresses: [${urls[2]}, ${urls[0]}]`);
+  expect(saved()).toMatch(/cluster-id: aaaaaaaa[^]*datacenter: fra/);
+  expect([...ams.tokens]).toEqual([]);
 });
 
 it.each([
