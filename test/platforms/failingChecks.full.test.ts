@@ -11,7 +11,7 @@ import { ask, isMissing } from "./programs.ts";
 const folder = mkdtempSync(path.join(tmpdir(), "lk-rules-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const PAGES = 'ALERTS{alertstate="firing", severity="critical"}';
+const PAGES = 'ALERTS{alertstate="firing", severity="critical", alertname=~"Gossip.*"}';
 const CHECK_FAILS = 'ALERTS{alertstate="firing", alertname="GossipCheckFails"}';
 
 /** There is a value every 30 s. */
@@ -30,6 +30,10 @@ function found(kind: string, { pool = "lan", certainty = "likely", values = "1x3
 function failing(check: string, { pool = "lan", dc = "fra", values = "1x30" } = {}): object[] {
   const row = `pool="${pool}",check="${check}",status="error"`;
   return [series("check", row, values), series("problem", `${row},subject="members",dc="${dc}"`, values)];
+}
+
+function error(kind: string, severity: string): object {
+  return series("error", `pool="lan",check="network",kind="${kind}",severity="${severity}"`);
 }
 
 /** Expects that exactly one of `alerts` has fired in 15 minutes for each of `wanted`, which are values of `label`. */
@@ -97,6 +101,27 @@ describe.skipIf(isMissing("promtool"))("a row that fails", () => {
 
   it.each([
     { when: "it has no finding", input: [failing("leader")], pages: ["GossipCheckFails"] },
+    {
+      when: "one client's UDP is blocked, and another is cut off",
+      input: [
+        failing("network"),
+        found("udpBlocked"),
+        found("cutOff"),
+        error("udpBlocked", "warning"),
+        error("cutOff", "warning"),
+      ],
+      pages: [],
+    },
+    {
+      when: "a client and a server flap",
+      input: [
+        failing("network"),
+        found("flapping"),
+        error("flapping", "warning"),
+        error("flapping", "critical"),
+      ],
+      pages: ["GossipCheckFails"],
+    },
     { when: "it is good after two minutes", input: [failing("leader", { values: "1x4 0x25" })], pages: [] },
     {
       when: "its finding never lasts long enough for its own rule",

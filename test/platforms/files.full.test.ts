@@ -97,7 +97,7 @@ it.skipIf(isMissing("promtool"))(
             firing("GossipMembersFailed", "critical", "sick", ',dc="dc1"'),
             firing("GossipPoolsMayMerge", "critical", "next", ',kind="reusedAddress"'),
             firing("GossipPoolSeenInPart", "warning", "tenant"),
-            firing("GossipPoolUnwatched", "warning", "silent"),
+            firing("GossipPoolUnwatched", "critical", "silent"),
             firing("GossipQuorumLost", "critical", "headless"),
             firing("GossipServerDown", "critical", "short"),
           ],

@@ -5,6 +5,7 @@
  */
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { MARKS } from "../../base/document.ts";
+import { severityOf } from "../../incidents/severity.ts";
 import { EVENT_KINDS } from "../../view/pool/event.ts";
 import { isAnswering, isSeenWhole } from "../../view/members/poolFacts.ts";
 import { countedKind } from "../../view/kinds/findingKinds.ts";
@@ -79,6 +80,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
     ),
     checkFamily(labelled),
     problemFamily(labelled),
+    errorFamily(labelled),
     infoFamily(seen),
     ...stateFamilies(current),
     // An API that gives no list may still say that nobody leads.
@@ -118,6 +120,22 @@ function problemFamily(pools: readonly Omit<ShownReading, "view">[]): MetricFami
     "1 for each row of the report and datacenter with a problem. For a link, dc is the end that isn't reached.",
     pools.flatMap(({ labels, report }) =>
       distinct(report.problems.flatMap((problem) => samplesOf(problem, labels))).slice(0, FINDINGS_MAX),
+    ),
+  );
+}
+
+function errorFamily(pools: readonly Omit<ShownReading, "view">[]): MetricFamily {
+  const sampleOf = (problem: Problem, labels: Labels): Sample => {
+    const kind = toPublicKind(countedKind(problem.finding ?? problem));
+    return gauge({ ...labels, check: problem.check, kind, severity: severityOf(problem) }, 1);
+  };
+
+  return family(
+    "lanekeeper_error",
+    "gauge",
+    "1 for each kind of error in a row of the report, by its severity: warning for single clients, else critical.",
+    pools.flatMap(({ labels, report }) =>
+      distinct(report.problems.flatMap((each) => (each.status === "error" ? sampleOf(each, labels) : []))),
     ),
   );
 }

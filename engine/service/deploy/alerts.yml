@@ -1,5 +1,6 @@
 # Alerts on the metrics of `lanekeeper observe … --metrics`, for Prometheus and compatible tools. Adjust the thresholds.
-# Whether `observe` itself still runs is for your own alert on `up`.
+# The severities are those of the webhook: trouble of single clients is a warning, and all other trouble is critical. The
+# other warnings are doubts, for which the webhook sends nothing.
 # Alerts keep the labels of your targets, such as `namespace`. To keep clusters apart, the rules name only Lanekeeper's own
 # labels, with `without` and `ignoring`. Prometheus calls ours `exported_dc` if your target has a `dc` too.
 # Tested: promtool fires these rules on made-up series, and Prometheus 2.42 ran them on a secured Consul federation.
@@ -62,6 +63,8 @@ groups:
         expr: >-
           max without (certainty) (lanekeeper_findings{certainty=~"certain|likely",
           kind=~"split|cutOff|networkDown|wanUnreachable|notJoined|viewsDiffer"}) > 0
+          unless ignoring (check, severity)
+            (lanekeeper_error{severity="warning"} unless ignoring (check, severity) lanekeeper_error{severity="critical"})
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -82,20 +85,20 @@ groups:
           summary: "Queries to {{ $labels.pool }} fail: a partition has no running owner."
           description: Start its ingester or live-store again. `lanekeeper observe` names it.
       - alert: GossipRingUnhealthy
-        expr: max without (certainty) (lanekeeper_findings{kind=~"strayInstance|goneInstance|wrongEndpoints"}) > 0
-        for: 10m
-        labels: { severity: warning }
+        expr: >-
+          max without (certainty) (lanekeeper_findings{kind=~"strayInstance|goneInstance|wrongEndpoints", certainty=~"certain|likely"}) > 0
+        for: 2m
+        labels: { severity: critical }
         annotations:
           summary: "The ring or the Service of {{ $labels.pool }} doesn't match what runs ({{ $labels.kind }})."
           description: The output of `lanekeeper observe` names the instance or the pod, and what to do.
       - alert: GossipMemberSick
-        expr: >-
-          max without (certainty) (lanekeeper_findings{certainty=~"certain|likely",
-          kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|highLatency|crashLoop|vanished|flapping|missingKey|unreachableAddress"}) > 0
+        # The same trouble of a server, or of many clients, is GossipCheckFails.
+        expr: max without (check, severity) (lanekeeper_error{severity="warning"})
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A member of {{ $labels.pool }} is unhealthy ({{ $labels.kind }})."
+          summary: "A client of {{ $labels.pool }} is unhealthy ({{ $labels.kind }})."
           description: The output of `lanekeeper observe` names the member, the evidence and what to do.
       - alert: GossipMembersFailed
         # The report says when so many have failed that it is an error. For Serf, it does so without a finding.
@@ -120,7 +123,7 @@ groups:
       - alert: GossipPoolUnwatched
         expr: lanekeeper_up == 0
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: critical }
         annotations:
           summary: No member of {{ $labels.pool }} that is asked answers.
           description: Until one does, nothing is known of its members, and no alert about them can fire.
@@ -142,7 +145,7 @@ groups:
               ALERTS{alertstate="firing", alertname=~"GossipPoolsMixed|GossipPoolsMayMerge"}
             or lanekeeper_check{check="members"} and ignoring (alertname, alertstate, severity, kind, check, status, dc, exported_dc) (
               ALERTS{alertstate="firing", alertname="GossipMembersFailed"}
-              or ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind=~"notJoined|viewsDiffer"})
+              or ALERTS{alertstate="firing", alertname=~"GossipPoolSplit|GossipRingUnhealthy", kind=~"notJoined|viewsDiffer|wrongEndpoints"})
             or lanekeeper_check{check="servers"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname=~"GossipQuorumLost|GossipServerDown"}
               and ignoring (kind, certainty, check, status)
@@ -160,16 +163,18 @@ groups:
                 unless ignoring (alertname, alertstate, severity, kind, check, status)
                   lanekeeper_check{check=~"servers|leader", status="error"} == 1)
             or lanekeeper_check{check="rings"} and ignoring (alertname, alertstate, severity, kind, check, status)
-              ALERTS{alertstate="firing", alertname=~"GossipRingUnusable|GossipPartitionOwnerless"}
+              ALERTS{alertstate="firing", alertname=~"GossipRingUnusable|GossipPartitionOwnerless|GossipRingUnhealthy", kind!="wrongEndpoints"}
             or lanekeeper_check{check="network"} and ignoring (alertname, alertstate, severity, kind, check, status)
               ALERTS{alertstate="firing", alertname="GossipPoolSplit", kind=~"split|cutOff|networkDown"}
           )
       - alert: GossipCheckFails
-        # Every other error. The last part leaves out a pool that has found nothing itself, and only repeats the problem of
+        # Every other error, unless it is only of single clients. The last part leaves out a pool that has found nothing itself, and only repeats the problem of
         # an alerted row, as a WAN pool does for a server.
         expr: |
           max without (status) (lanekeeper_check{status="error"} == 1)
           unless ignoring (status) lanekeeper:check:alerted
+          unless ignoring (kind, severity)
+            (lanekeeper_error{severity="warning"} unless ignoring (kind, severity) lanekeeper_error{severity="critical"})
           unless ignoring (status, subject, dc, exported_dc) (
             lanekeeper_problem{status="error", dc!=""}
             and ignoring (pool) (lanekeeper_problem and ignoring (subject, dc, exported_dc) lanekeeper:check:alerted)

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
+import { MEMBER_TROUBLES } from "../../../../engine/incidents/severity.ts";
 import { expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
@@ -16,7 +17,8 @@ interface AlertFile {
   }[];
 }
 
-const ONLY_IN_CHECKS = ["linkCut", "largePacketsDropped"];
+/** Only a check finds the first. The others have one rule, which asks for their severity. */
+const UNNAMED: readonly string[] = ["linkCut", ...MEMBER_TROUBLES];
 
 const { groups } = parse(readFileSync("engine/service/deploy/alerts.yml", "utf8")) as AlertFile;
 const { panels } = JSON.parse(readFileSync("engine/service/deploy/grafana.json", "utf8")) as {
@@ -42,7 +44,7 @@ const HEALTH_KINDS = FINDING_KINDS.map((kind) => ({ kind }))
   .filter(isAboutHealth)
   .map(({ kind }) => kind);
 
-it.each(HEALTH_KINDS.filter((kind) => KINDS[kind].nature !== "hint" && !ONLY_IN_CHECKS.includes(kind)))(
+it.each(HEALTH_KINDS.filter((kind) => KINDS[kind].nature !== "hint" && !UNNAMED.includes(kind)))(
   "an alert fires on %s",
   (kind) =>
     expect(groups.flatMap(({ rules }) => rules.map(({ alert, expr }) => alert && expr)).join()).toMatch(

@@ -1,0 +1,58 @@
+/**
+ * How urgent an alert is. A `critical` one should wake somebody, and a `warning` can wait for the morning. This isn't the
+ * report's status: a client whose UDP is blocked is an error there, and a warning here.
+ */
+import { isKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
+import { roleOf } from "../view/members/role.ts";
+import { idsWith, stateCode, type MemberId, type PoolView } from "../view/pool/poolView.ts";
+import type { Problem } from "../view/report/report.ts";
+
+export type Severity = "critical" | "warning";
+
+/** The troubles that cost only the members that they name. */
+export const MEMBER_TROUBLES = [
+  "udpBlocked",
+  "tcpBlocked",
+  "packetLoss",
+  "largePacketsDropped",
+  "highLatency",
+  "slowMember",
+  "cutOff",
+  "unreachableAddress",
+  "missingKey",
+  "crashLoop",
+  "flapping",
+  "vanished",
+  "nameConflict",
+  "sharedNodeId",
+  "sharedAddress",
+  "reservedName",
+  "renamed",
+  "deadNameReturns",
+] as const satisfies readonly ProblemKind[];
+
+/** More clients with one trouble have a common cause. */
+const SINGLE_CLIENTS_MAX = 3;
+
+/** Whatever isn't known to be a trouble of single clients is critical. */
+export function severityOf(problem: Problem): Severity {
+  return isOfSingleClients(problem) ? "warning" : "critical";
+}
+
+function isOfSingleClients(problem: Problem): boolean {
+  const { live, subject, tone } = problem;
+  if (!isKind(problem, ...MEMBER_TROUBLES) || subject.kind !== "members" || tone === "outage") return false;
+  if (live === undefined) return false;
+
+  const { view, finding } = live;
+  const count = finding.members.length;
+  if (count === 0 || count > SINGLE_CLIENTS_MAX) return false;
+  const areFew = count === 1 || 3 * count <= idsWith(view, view.columns.state, stateCode("alive")).length;
+  return areFew && finding.members.every((id) => isClient(view, id));
+}
+
+/** Serf has no servers of its own. A member of Loki, Mimir or Alertmanager is never a client. */
+function isClient(view: PoolView, id: MemberId): boolean {
+  const role = roleOf(view, id);
+  return view.info.kind === "serf" ? role !== "server" : role === "client";
+}
