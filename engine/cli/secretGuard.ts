@@ -5,9 +5,9 @@ import { hideValues } from "../base/hideSecrets.ts";
 import { splitUrls } from "../base/shell.ts";
 import { secretFiles } from "../io/files/secretFiles.ts";
 
-const SECRET_VARIABLES = ["CONSUL_HTTP_TOKEN", "NOMAD_TOKEN", "SERF_RPC_AUTH"];
+const SECRET_VARIABLES = ["CONSUL_HTTP_TOKEN", "NOMAD_TOKEN", "SERF_RPC_AUTH", "LANEKEEPER_PAGERDUTY_KEY"];
 const LOGIN_VARIABLES = ["CONSUL_HTTP_AUTH", "NOMAD_HTTP_AUTH"];
-const URL_VARIABLE = /^(?:CONSUL_HTTP_ADDR|NOMAD_ADDR|LANEKEEPER_WEBHOOK|HTTPS?_PROXY)$/i;
+const URL_VARIABLE = /^(?:CONSUL_HTTP_ADDR|NOMAD_ADDR|LANEKEEPER_(?:WEBHOOK|HEARTBEAT)|HTTPS?_PROXY)$/i;
 const SECRET_FILE_FLAG = /^--[\w-]*(?:key|token|auth)-file/;
 const URL_LOGIN = /^(?:.*?:\/\/)?(?<login>[^:]*:(?!\/\/).+)@/;
 /** Hiding a password such as `consul` everywhere would garble the answer, and so give the password away. */

@@ -10,6 +10,15 @@ export function now(): Instant {
   return performance.now();
 }
 
+export interface SystemClock {
+  /** For pauses. It never goes back. */
+  now(): Instant;
+  /** For dates that others read, ms since 1970. It follows the system's time both ways. */
+  dateMs(): number;
+}
+
+export const systemClock: SystemClock = { now, dateMs: () => Date.now() };
+
 /** A smaller difference, ms, is drift: correcting it would only make times jitter. */
 const CORRECTION_MS_MIN = 500;
 

@@ -138,9 +138,8 @@ async function alarms(report: Report): Promise<Outputs["alarms"]> {
     const sent: Alert[] = [];
     const send = (alarm: Alert) => Promise.resolve(ok(void sent.push(alarm)));
     const pager = new Notifier(
-      { name: "", ends: "posted", wantsTrouble, send },
-      () => undefined,
-      () => 0,
+      { name: "", kind: "chat", wantsTrouble, send },
+      { warn: () => undefined, clock: { now: () => 0, dateMs: () => 0 } },
     );
     for (const event of events)
       pager.handle(event, report, { pool: "pool", owner: { label: "", marks: [] }, atMs: 0 });

@@ -4,7 +4,9 @@ import path from "node:path";
 import { afterEach, assert, beforeEach, expect, it, vi } from "vitest";
 import { ok } from "../../engine/base/result.ts";
 import type { Alert } from "../../engine/service/alerts/formats.ts";
-import { Notifier, type StoredAlerts } from "../../engine/service/alerts/notifier.ts";
+import { Notifier } from "../../engine/service/alerts/notifier.ts";
+import type { StoredAlerts } from "../../engine/service/alerts/outbox.ts";
+import { systemClock } from "../../engine/io/clock.ts";
 import { findStoredCluster } from "../../engine/service/state/folderIndex.ts";
 import { FolderStore } from "../../engine/io/files/stateFolder.ts";
 import { Memory } from "../../engine/observe/monitor/memory.ts";
@@ -65,9 +67,15 @@ it("doesn't send the open page again, and sends its end", async () => {
   const kept = store.read(path.parse(part).name) as StoredAlerts;
   const sent: string[] = [];
   const send = ({ text }: Alert) => Promise.resolve(ok(void sent.push(text)));
-  const pager = new Notifier({ name: "the webhook", ends: "marked", send }, warn, Date.now, "prod", {
-    kept,
-  });
+  const pager = new Notifier(
+    { name: "the webhook", kind: "script", send },
+    {
+      warn,
+      clock: systemClock,
+      clusterName: "prod",
+      store: { isSender: () => true, read: () => kept, write: () => undefined },
+    },
+  );
 
   const [incident] = pager.restore(() => true);
   assert(incident !== undefined);

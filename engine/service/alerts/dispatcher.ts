@@ -1,12 +1,13 @@
 /** All receivers of one cluster. Each has a notifier of its own, so one that is down delays no other. */
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
-import type { Store } from "../../observe/monitor/store.ts";
 import type { Report } from "../../view/report/report.ts";
+import { systemClock } from "../../io/clock.ts";
 import { warn } from "../../io/log.ts";
-import type { Alert } from "./formats.ts";
+import { isSameAlert, type Alert } from "./formats.ts";
 import type { Receiver } from "./receivers.ts";
 import { parseEarlierAlerts, type EarlierAlert } from "./earlierAlerts.ts";
-import { isSameAlert, Notifier, type EventOrigin, type StoredAlerts } from "./notifier.ts";
+import { Notifier, type EventOrigin } from "./notifier.ts";
+import type { AlertStores, Undelivered } from "./outbox.ts";
 
 /** Between two attempts to read the earlier alerts. */
 const LIST_AGAIN_MS = 60_000;
@@ -21,20 +22,41 @@ export class Dispatcher {
   constructor(
     receivers: readonly Receiver[],
     clusterName: string | undefined,
-    store?: Store<Record<string, unknown>>,
+    stores?: AlertStores,
+    isSilenceTold?: (receiver: Receiver) => boolean,
   ) {
-    this.notifiers = receivers.map((receiver) => {
-      const part = `pages-${receiver.id}`;
-      return new Notifier(receiver, warn, Date.now, clusterName, {
-        kept: store?.read(part) as StoredAlerts | undefined,
-        save: (kept) => store?.write(part, kept),
-      });
-    });
-    for (const receiver of receivers) if (receiver.ends === "resolved") void this.readEarlier(receiver, true);
+    this.notifiers = receivers.map(
+      (receiver) =>
+        new Notifier(receiver, {
+          clock: systemClock,
+          warn,
+          clusterName,
+          store: stores?.storeOf(receiver),
+          isSilenceTold: () => isSilenceTold?.(receiver) === true,
+        }),
+    );
+    for (const receiver of receivers)
+      if (receiver.kind === "alertmanager") void this.readEarlier(receiver, true);
+  }
+
+  /** Whether other watchers send to all receivers. */
+  get isStandby(): boolean {
+    return this.notifiers.length > 0 && !this.notifiers.some(({ outbox }) => outbox.isSender);
+  }
+
+  get undelivered(): Undelivered[] {
+    return this.notifiers.flatMap(({ outbox }) => outbox.undelivered);
   }
 
   handle(event: IncidentEvent, report: Report, origin: EventOrigin): void {
-    for (const notifier of this.notifiers) notifier.handle(event, report, origin);
+    // Alertmanagers are replicas. One that was down must not fire again what another has told.
+    const replicas = this.notifiers.filter(({ outbox }) => outbox.receiver.kind === "alertmanager");
+    const accepted = replicas.flatMap(({ outbox }) => outbox.firing.filter(({ isAccepted }) => isAccepted));
+    const wasTold = ({ labels }: Alert): boolean =>
+      accepted.some(({ alert }) => isSameAlert(alert.labels, labels));
+
+    for (const notifier of this.notifiers)
+      notifier.handle(event, report, origin, replicas.includes(notifier) ? wasTold : undefined);
   }
 
   announce(alert: Alert): void {
@@ -43,15 +65,12 @@ export class Dispatcher {
 
   /** Keeps each receiver up to date on an open incident. */
   remind(incident: Incident, report: Report, origin: EventOrigin): void {
-    for (const notifier of this.notifiers) {
-      notifier.catchUp(incident, report, origin);
-      notifier.reword(incident, report, origin.owner);
-    }
+    for (const notifier of this.notifiers) notifier.remind(incident, report, origin);
   }
 
-  /** Goes on with the alerts that are kept for a cluster, and returns their incidents. */
-  restore(isOwn: (incident: Incident) => boolean): Incident[] {
-    const incidents = this.notifiers.flatMap((notifier) => notifier.restore(isOwn));
+  /** Goes on with the alerts that are stored for a cluster, and returns those of their incidents that aren't `open`. */
+  restore(isOwn: (incident: Incident) => boolean, open: readonly Incident[] = []): Incident[] {
+    const incidents = this.notifiers.flatMap((notifier) => notifier.restore(isOwn, open));
     return [...new Map(incidents.map((incident) => [incident.id, incident])).values()];
   }
 

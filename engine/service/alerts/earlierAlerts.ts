@@ -50,6 +50,8 @@ const alert = v.object({
     severity: v.string(),
     cluster: v.string(),
     pool: v.string(),
+    // Absent up to 0.6.0.
+    kind: v.exactOptional(v.string()),
     finding: v.string(),
   }),
   annotations: v.union([

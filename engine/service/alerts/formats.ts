@@ -1,9 +1,11 @@
 /** The body of an alert, for each kind of receiver. */
 import { jsonText } from "../../base/json.ts";
-import { listed, msg, t } from "../../base/message.ts";
+import { listed, msg, t, withoutTechnical } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 import { type Incident, type Tracked } from "../../incidents/incident.ts";
+import type { Severity } from "../../incidents/severity.ts";
+import { hashOf } from "../../io/files/stateFolder.ts";
 import { sentenceOf, stepOf } from "../../incidents/words.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { fromPublicKind, toPublicKind } from "../../view/kinds/publicNames.ts";
@@ -18,14 +20,18 @@ export interface Alert {
   /** Undefined in a test message, and in an alert that an earlier process has raised. */
   readonly finding: NamedFinding | undefined;
   readonly incident?: Incident;
+  /** The id by which receivers know the trouble, if it has no incident, or another process has called that differently. */
+  readonly incidentId?: string | undefined;
   /** They identify an alert in Alertmanager, so they never change. */
   readonly labels: Readonly<Record<string, string>>;
   readonly owner?: AlertOwner;
   readonly startsAtMs: number;
   /** When a receiver that keeps alerts should end this one, unless it is sent again. */
   readonly endsAtMs: number;
-  /** Set on the message that ends an incident. */
+  /** Set on the message that ends an alert. */
   readonly isEnd?: boolean;
+  /** The trouble had ended before the receiver accepted this alert. */
+  readonly isLate?: boolean;
   /** Set on the message that a browser has accepted these conditions, or has stopped accepting them. */
   readonly acceptance?: AcceptanceNotice;
   /** The incident on the dashboard, without a login. */
@@ -39,41 +45,50 @@ export interface AcceptanceNotice {
   readonly untilMs?: number;
 }
 
+/**
+ * - `alertmanager` keeps an alert while it is repeated, and until it is resolved.
+ * - `pagerduty` keeps an alert until it is resolved.
+ * - `chat` shows each message: the alert, its end, and each step towards that.
+ * - `script` gets the alert and its end, which name the same incident.
+ */
+export type ReceiverKind = "alertmanager" | "pagerduty" | "chat" | "script";
+
 export interface AlertFormat {
-  body(alert: Alert): unknown;
-  /**
-   * `resolved`: the receiver keeps an alert until it ends. `posted`: an end is one more message, and so is each step towards
-   * it. `marked`: a program gets only the end, in a message that says so.
-   */
-  readonly ends: "resolved" | "posted" | "marked";
+  readonly kind: ReceiverKind;
+  body(alert: Alert, routingKey: string): unknown;
   /** The path to post to, if the URL doesn't end with it. */
   readonly path?: string;
 }
 
 export const ALERT_FORMATS = {
   json: {
-    ends: "marked",
-    body: ({ text, pool, labels, finding, incident, isEnd, acceptance, link }) => {
-      const about = { version: 1, text, pool, cluster: labels["cluster"], incident: incident?.id, url: link };
+    kind: "script",
+    body: (alert) => {
+      const { pool, labels, finding, isEnd, isLate, acceptance, link } = alert;
+      // Mattermost and Slack show the `text` of any JSON.
+      const text = withoutMentions(alert.text);
+      const incident = incidentIdOf(alert);
+      const about = { version: 1, text, pool, cluster: labels["cluster"], incident, url: link };
       if (acceptance !== undefined) return { ...about, acceptance };
       if (isEnd === true) return { ...about, ended: true };
-      return finding === undefined ? { version: 1, text, test: true } : { ...about, finding };
+      if (finding === undefined) return { version: 1, text, test: true };
+      return { ...about, severity: labels["severity"], late: isLate, finding };
     },
   },
   // Source: Alertmanager's api/v2/openapi.yaml.
   alertmanager: {
-    ends: "resolved",
+    kind: "alertmanager",
     path: "/api/v2/alerts",
-    body: ({ text, labels, finding, incident, owner, startsAtMs, endsAtMs, link }) => [
+    body: ({ text, labels, finding, incident, incidentId, owner, startsAtMs, endsAtMs, link }) => [
       {
         labels,
         // The default templates print these by name, so `about` puts the words first.
         annotations: {
-          about: text,
+          about: withoutMentions(text),
           certainty: finding?.certainty,
-          incident: incident?.id,
-          summary: text,
-          watcher_state: incident && storedText(incident, owner),
+          incident: incidentId ?? incident?.id,
+          summary: withoutMentions(text),
+          watcher_state: incident && withoutMentionsInJson(storedText(incident, owner)),
         },
         generatorURL: link,
         startsAt: new Date(startsAtMs).toISOString(),
@@ -81,20 +96,44 @@ export const ALERT_FORMATS = {
       },
     ],
   },
-  // Members choose their names, and `<!channel>` would notify a whole channel. With markup, `web_1_a` would be in italics.
+  // Source: PagerDuty's Events API v2, "Send an Alert Event".
+  pagerduty: {
+    kind: "pagerduty",
+    path: "/v2/enqueue",
+    body: (alert, routingKey) => {
+      const { text, pool, labels, startsAtMs, link } = alert;
+      const event = { routing_key: routingKey, dedup_key: `lanekeeper-${fingerprintOf(labels)}` };
+      if (alert.isEnd === true) return { ...event, event_action: "resolve" };
+      return {
+        ...event,
+        event_action: "trigger",
+        client: "Lanekeeper",
+        ...(link && { links: [{ href: link, text: "Open the Dashboard" }] }),
+        payload: {
+          summary: pagerDutySummary(alert),
+          source: labels["cluster"] ?? "Lanekeeper",
+          severity: labels["severity"],
+          timestamp: new Date(startsAtMs).toISOString(),
+          component: pool || undefined,
+          class: labels["kind"],
+          custom_details: { text: withoutMentions(text), incident: incidentIdOf(alert) },
+        },
+      };
+    },
+  },
+  // With markup, `web_1_a` would be in italics.
   slack: {
-    ends: "posted",
-    body: ({ text, link }) => ({
-      text: (link ? `${text}\n${link}` : text)
-        .replaceAll("&", "&amp;")
-        .replaceAll("<", "&lt;")
-        .replaceAll(">", "&gt;"),
-      mrkdwn: false,
-    }),
+    kind: "chat",
+    body: ({ text, link }) => {
+      const escaped = (words: string): string =>
+        words.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+      const words = withoutMentions(escaped(text));
+      return { text: link ? `${words}\n${escaped(link)}` : words, mrkdwn: false };
+    },
   },
   // A workflow of Teams takes an Adaptive Card. Unlike a TextBlock, a TextRun doesn't read Markdown.
   teams: {
-    ends: "posted",
+    kind: "chat",
     body: ({ text, link }) => ({
       type: "message",
       attachments: [
@@ -111,6 +150,34 @@ export const ALERT_FORMATS = {
     }),
   },
 } as const satisfies Readonly<Record<string, AlertFormat>>;
+
+/**
+ * Members choose their names, and users their reasons. `@channel` and `<!channel>` would notify a whole channel of
+ * Mattermost or Slack, and `@everyone` and `<@123>` one of Discord. A zero-width space prevents that. In a command, as in
+ * `ssh root@web-7`, it would be copied along, so an @ within a word stays unless it names everybody.
+ */
+function withoutMentions(text: string): string {
+  return text.replace(/(?<![a-z\d])@|@(?=everyone|here)|<(?=!)/gi, "$&\u200b");
+}
+
+/** The same for JSON that is read back. */
+function withoutMentionsInJson(json: string): string {
+  return json.replaceAll("@", "\\u0040").replaceAll("<", "\\u003c");
+}
+
+const SUMMARY_BYTES_MAX = 1_024;
+
+/** Half of an advice may lack its caution, so a long text loses all of it. The details have the whole. */
+function pagerDutySummary({ text, pool, labels, finding }: Alert): string {
+  const whole = withoutMentions(text);
+  if (Buffer.byteLength(whole) <= SUMMARY_BYTES_MAX) return whole;
+
+  const short = withoutMentions(
+    finding ? t`${labels["cluster"] ?? pool}: ${withoutTechnical(finding.sentence)}` : text,
+  );
+  const { read } = new TextEncoder().encodeInto(short, new Uint8Array(SUMMARY_BYTES_MAX));
+  return short.slice(0, read);
+}
 
 const STORED_NAMES_MAX = 30;
 
@@ -129,15 +196,51 @@ function shortened(symptom: Tracked): Tracked {
   return { ...symptom, names: names.slice(0, STORED_NAMES_MAX), sampleOf: names.length };
 }
 
-export const ALERT_NAMES = { merge: "GossipPoolsMixed", trouble: "GossipPoolTrouble" } as const;
+export const ALERT_NAMES = {
+  merge: "GossipPoolsMixed",
+  critical: "GossipPoolTrouble",
+  warning: "GossipPoolWarning",
+} as const;
 
-export function labelsOf(cluster: string, pool: string, { id, kind }: NamedFinding): Alert["labels"] {
-  const alertname = isMerge({ kind: fromPublicKind(kind) }) ? ALERT_NAMES.merge : ALERT_NAMES.trouble;
-  return { alertname, severity: "critical", cluster, pool, finding: id };
+export function labelsOf(
+  cluster: string,
+  pool: string,
+  { id, kind }: NamedFinding,
+  severity: Severity,
+): Alert["labels"] {
+  const alertname = ALERT_NAMES[isMerge({ kind: fromPublicKind(kind) }) ? "merge" : severity];
+  return { alertname, severity, cluster, pool, kind, finding: id };
 }
 
+/** Equal for equal labels, in any process. */
+export function fingerprintOf(labels: Alert["labels"]): string {
+  return hashOf(
+    JSON.stringify(
+      Object.keys(labels)
+        .sort()
+        .map((name) => [name, labels[name]]),
+    ),
+  );
+}
+
+export function isSameAlert(a: Alert["labels"], b: Alert["labels"]): boolean {
+  return Object.keys({ ...a, ...b }).every((name) => a[name] === b[name]);
+}
+
+export function incidentIdOf({ incidentId, incident }: Alert): string | undefined {
+  return incidentId ?? incident?.id;
+}
+
+/** Long, so that an alert doesn't look resolved just because Lanekeeper has stopped. */
+const LASTS_MS = 24 * 3_600_000;
 /** Long enough for Alertmanager to notify, and too short for it to repeat that. */
 const ACCEPTANCE_LASTS_MS = 15 * 60_000;
+
+/** How long Alertmanager should keep the alert, unless it is sent again. 0 for an end. */
+export function lastsMsOf({ isEnd, acceptance }: Alert): number {
+  if (acceptance !== undefined) return acceptance.untilMs === undefined ? 0 : ACCEPTANCE_LASTS_MS;
+  return isEnd === true ? 0 : LASTS_MS;
+}
 
 export function acceptanceAlert(
   acceptance: AcceptanceNotice,
@@ -155,9 +258,15 @@ export function acceptanceAlert(
         ? t`No longer accepted, by a click on the dashboard: ${what}.`
         : t`Accepted on the dashboard until ${utcText(untilMs)}: ${what}. Reason: ${why}`,
     finding: undefined,
-    labels: { alertname: "LanekeeperAccepted", severity: "info", cluster, accepted: conditions.join(",") },
+    labels: {
+      alertname: "LanekeeperAccepted",
+      severity: "info",
+      cluster,
+      kind: "accepted",
+      accepted: conditions.join(","),
+    },
     startsAtMs: nowMs,
-    endsAtMs: untilMs === undefined ? nowMs : nowMs + ACCEPTANCE_LASTS_MS,
+    endsAtMs: nowMs,
   };
 }
 

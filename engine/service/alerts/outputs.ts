@@ -1,8 +1,15 @@
 /** Where a watcher sends what it finds: its webhooks, and the server for metrics. */
+import { hostname } from "node:os";
+import path from "node:path";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { systemClock } from "../../io/clock.ts";
+import { hashOf, usualClustersFile, usualStateFolder } from "../../io/files/stateFolder.ts";
 import { warn } from "../../io/log.ts";
+import { AlertFiles } from "../state/alertFiles.ts";
+import type { StateOptions } from "../state/clusterFolder.ts";
 import { parseReceivers, type Receiver, type WebhookOptions } from "./receivers.ts";
 import { parseMetricsAddress, PoolMetrics } from "./poolMetrics.ts";
+import { TICK_MS, Watchdog } from "./watchdog.ts";
 
 export interface OutputOptions extends WebhookOptions {
   /** Address to serve metrics at, as `parseMetricsAddress` reads it. */
@@ -11,9 +18,20 @@ export interface OutputOptions extends WebhookOptions {
   readonly metricsMembers?: boolean;
 }
 
+/** What a command watches, besides its words. */
+interface Watched extends StateOptions {
+  readonly all?: boolean;
+  readonly http?: unknown;
+  readonly rpc?: unknown;
+  readonly kube?: unknown;
+}
+
 export interface Outputs {
   readonly metrics: PoolMetrics | undefined;
   readonly webhooks: readonly Receiver[];
+  /** Its `alerts` raise and end alerts about the service itself. */
+  readonly watchdog: Watchdog;
+  end(): Promise<void>;
 }
 
 export function wrongOutputs({ metrics, metricsMembers, clusterName }: OutputOptions): string | undefined {
@@ -21,11 +39,54 @@ export function wrongOutputs({ metrics, metricsMembers, clusterName }: OutputOpt
   return clusterName?.trim() === "" ? "--cluster-name is empty" : undefined;
 }
 
-/** The caller must end the metrics. */
-export async function openOutputs(options: OutputOptions): Promise<Result<Outputs, string>> {
+/** The caller must end them. `words` are the clusters or addresses that the command was given. */
+export async function openOutputs(
+  options: OutputOptions & Watched,
+  words: readonly string[],
+): Promise<Result<Outputs, string>> {
   const webhooks = parseReceivers(options);
   if (!webhooks.ok) return webhooks;
-  if (options.metrics === undefined) return ok({ metrics: undefined, webhooks: webhooks.value });
+  const metrics = await serveMetrics(options);
+  if (!metrics.ok) return metrics;
+
+  const files = serviceAlertFiles(options, words);
+  const watchdog = new Watchdog(webhooks.value, {
+    clock: systemClock,
+    warn,
+    host: hostname(),
+    stores: files,
+  });
+  const tick = (): void => {
+    watchdog.tick();
+    files.flush();
+  };
+  const timer = webhooks.value.length > 0 ? setInterval(tick, TICK_MS).unref() : undefined;
+
+  return ok({
+    metrics: metrics.value,
+    webhooks: webhooks.value,
+    watchdog,
+    async end() {
+      clearInterval(timer);
+      files.release();
+      await metrics.value?.end();
+    },
+  });
+}
+
+/** Two processes are one service if they were told to watch the same. Others may share its folder and its receivers. */
+function serviceAlertFiles(
+  { stateDir, all, clustersFile, http, rpc, kube }: Watched,
+  words: readonly string[],
+): AlertFiles {
+  const watched =
+    all === true ? path.resolve(clustersFile ?? usualClustersFile()) : [words.toSorted(), http, rpc, kube];
+  const folder = path.resolve(stateDir ?? usualStateFolder(), "service");
+  return new AlertFiles(folder, () => true, `-${hashOf(JSON.stringify(watched))}`);
+}
+
+async function serveMetrics(options: OutputOptions): Promise<Result<PoolMetrics | undefined, string>> {
+  if (options.metrics === undefined) return ok(undefined);
 
   const address = parseMetricsAddress(options.metrics);
   if (!address.ok) return fail(`--metrics: ${address.error}`);
@@ -36,5 +97,5 @@ export async function openOutputs(options: OutputOptions): Promise<Result<Output
   warn(`metrics at ${url.value}`);
   if (address.value.isOpen)
     warn("anyone who can reach that address can read the names of pools and datacenters, without a login");
-  return ok({ metrics, webhooks: webhooks.value });
+  return ok(metrics);
 }

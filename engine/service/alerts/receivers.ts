@@ -1,15 +1,9 @@
 /** The receivers that `--webhook` and `--webhook-format` name. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitUrls } from "../../base/shell.ts";
-import {
-  getJson,
-  parseWebhook,
-  postJson,
-  type Webhook,
-  type WebhookFailure,
-} from "../../io/network/http/webhook.ts";
+import { getJson, parseWebhook, postJson, type WebhookFailure } from "../../io/network/http/webhook.ts";
 import { hashOf } from "../../io/files/stateFolder.ts";
-import { ALERT_FORMATS, ALERT_NAMES, type Alert, type AlertFormat } from "./formats.ts";
+import { ALERT_FORMATS, ALERT_NAMES, type Alert, type AlertFormat, type ReceiverKind } from "./formats.ts";
 
 type FormatName = keyof typeof ALERT_FORMATS;
 
@@ -18,6 +12,7 @@ export interface WebhookOptions {
   readonly webhook?: readonly string[] | true;
   /** One for all addresses, or one for each. */
   readonly webhookFormat?: readonly FormatName[];
+  readonly pagerdutyWarnings?: boolean;
   readonly clusterName?: string;
   readonly webhookTest?: boolean;
   /** Also decides the exit code of `--once`. */
@@ -29,23 +24,42 @@ export interface Receiver {
   readonly name: string;
   /** Tells it from other receivers after a restart, without giving away its address. */
   readonly id?: string;
-  readonly ends: AlertFormat["ends"];
+  readonly kind: ReceiverKind;
   /** Whether it gets all troubles, and not only merges. */
   readonly wantsTrouble?: boolean;
+  /** False if it gets only critical alerts. */
+  readonly wantsWarnings?: boolean;
   send(alert: Alert): Promise<Result<void, WebhookFailure>>;
   /** The alerts that Alertmanager has under our names. */
   list(): Promise<Result<unknown, WebhookFailure>>;
 }
 
+const ROUTING_KEY_VARIABLE = "LANEKEEPER_PAGERDUTY_KEY";
+
+/** The addresses that take only one format. Slack's workflows and PagerDuty's own transformers take any JSON. */
+const OWN_ADDRESSES: readonly (readonly [RegExp, FormatName])[] = [
+  [/^hooks\.slack(?:-gov)?\.com\/(?!workflows\/|triggers\/)/, "slack"],
+  [/^events(?:\.eu)?\.pagerduty\.com\/(?!integration\/)/, "pagerduty"],
+];
+
+/** A receiver's id begins with this word. Its alerts are stored under that id, so the words never change. */
+const ID_WORDS: Readonly<Record<ReceiverKind, string>> = {
+  alertmanager: "resolved",
+  pagerduty: "pagerduty",
+  chat: "posted",
+  script: "marked",
+};
+
 /** Empty if the options name none. */
 export function parseReceivers({
   webhook,
   webhookFormat: formats = [],
+  pagerdutyWarnings = false,
   alarmOn,
 }: WebhookOptions): Result<Receiver[], string> {
-  if (webhook === undefined) return formats.length === 0 ? ok([]) : fail("--webhook-format needs --webhook");
+  if (webhook === undefined && formats.length > 0) return fail("--webhook-format needs --webhook");
 
-  const addresses = webhook === true ? splitUrls(process.env["LANEKEEPER_WEBHOOK"] ?? "") : webhook;
+  const addresses = webhook === true ? splitUrls(process.env["LANEKEEPER_WEBHOOK"] ?? "") : (webhook ?? []);
   if (addresses.includes(""))
     return fail("give the address after --webhook, or in the variable LANEKEEPER_WEBHOOK");
 
@@ -59,24 +73,39 @@ export function parseReceivers({
     if (!parsed.ok) return parsed;
     if (addresses.indexOf(address) < at) continue;
 
+    const { url } = parsed.value;
+    const given = formats.at(isPaired ? at : -1);
+    const own = OWN_ADDRESSES.find(([pattern]) => pattern.test(`${url.hostname}${url.pathname}`))?.[1];
+    const format: AlertFormat = ALERT_FORMATS[given ?? own ?? "json"];
+    const key = format.kind === "pagerduty" ? routingKey() : ok("");
+    if (!key.ok) return key;
+
+    const path = url.pathname.replace(/\/$/, "");
+    if (format.path !== undefined) url.pathname = path.endsWith(format.path) ? path : `${path}${format.path}`;
+    const { kind } = ALERT_FORMATS[given ?? "json"];
     receivers.push({
-      ...inFormat(parsed.value, ALERT_FORMATS[formats.at(isPaired ? at : -1) ?? "json"]),
       name: addresses.length === 1 ? "the webhook" : `webhook ${at + 1}`,
+      id: hashOf(`${ID_WORDS[kind]} ${url.origin}${url.pathname}${url.search}${key.value}`),
+      kind: format.kind,
       wantsTrouble: alarmOn !== "merge",
+      wantsWarnings: format.kind !== "pagerduty" || pagerdutyWarnings,
+      send: (alert) => postJson(parsed.value, format.body(alert, key.value), [key.value]),
+      list: () => getJson(parsed.value, { filter: `alertname=~"${Object.values(ALERT_NAMES).join("|")}"` }),
     });
   }
+
+  if (pagerdutyWarnings && !receivers.some(({ kind }) => kind === "pagerduty"))
+    return fail("--pagerduty-warnings needs a webhook with the format pagerduty");
   return ok(receivers);
 }
 
-function inFormat(webhook: Webhook, format: AlertFormat): Omit<Receiver, "name"> {
-  const { url } = webhook;
-  const path = url.pathname.replace(/\/$/, "");
-  if (format.path !== undefined) url.pathname = path.endsWith(format.path) ? path : `${path}${format.path}`;
-
-  return {
-    id: hashOf(`${format.ends} ${url.origin}${url.pathname}${url.search}`),
-    ends: format.ends,
-    send: (alert) => postJson(webhook, format.body(alert)),
-    list: () => getJson(webhook, { filter: `alertname=~"${Object.values(ALERT_NAMES).join("|")}"` }),
-  };
+/** Source: PagerDuty's Events API v2, "Send an Alert Event". A key of its REST API has 20 characters. */
+function routingKey(): Result<string, string> {
+  const key = process.env[ROUTING_KEY_VARIABLE]?.trim() ?? "";
+  if (/^\w{32}$/.test(key)) return ok(key);
+  return fail(
+    key === ""
+      ? `PagerDuty needs the integration key of a service. Put it into the variable ${ROUTING_KEY_VARIABLE}.`
+      : `${ROUTING_KEY_VARIABLE} isn't an integration key of PagerDuty's Events API v2, which has 32 letters and digits.`,
+  );
 }

@@ -17,6 +17,7 @@ import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { acceptWords } from "../../view/text/commandWords.ts";
 import { durationText } from "../../view/text/formatting.ts";
 import { setCommandWords } from "../../cli/terminal.ts";
+import { AlertFiles } from "./alertFiles.ts";
 import { HistoryFolder } from "./historyFolder.ts";
 import {
   areKeptApart,
@@ -50,8 +51,7 @@ const WAYS_MAX = 50;
 
 export class ClusterFolder {
   readonly store: FolderStore<StoredParts & { index: ClusterIndex }>;
-  /** Has each webhook's pages. Those have no single writer, since they belong to whoever has that webhook. */
-  readonly alerts: FolderStore<Record<string, unknown>>;
+  readonly alerts: AlertFiles;
   private readonly history: HistoryFolder;
   private readonly lock: WriterLock | undefined;
   private readonly earlier: ClusterIndex | undefined;
@@ -94,7 +94,7 @@ export class ClusterFolder {
       warn: warnOnce,
       shared: ["answers"],
     });
-    this.alerts = new FolderStore(folder, { mayWrite: () => this.isKept, warn: warnOnce });
+    this.alerts = new AlertFiles(folder, () => this.isKept);
     this.history = new HistoryFolder(folder, this.store);
     this.taken = role === "check" ? this.whatIsKept() : undefined;
     this.adviseOnAnswers();
@@ -159,6 +159,7 @@ export class ClusterFolder {
 
   end(): void {
     this.lock?.release();
+    this.alerts.release();
   }
 
   get isWatcher(): boolean {

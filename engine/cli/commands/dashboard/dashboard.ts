@@ -54,7 +54,7 @@ export async function runDashboard(
   if (options.alarmOn !== undefined && options.webhook === undefined)
     return exitWith(2, "--alarm-on needs --webhook");
 
-  const receivers = await openOutputs(options);
+  const receivers = await openOutputs(options, words);
   if (!receivers.ok) return exitWith(2, receivers.error);
   try {
     const clusters = await clustersOf(words, options, {
@@ -64,7 +64,7 @@ export async function runDashboard(
     if (!clusters.ok) return exitWith(clusters.error.code, clusters.error.text);
     return await serve(clusters.value, address.value, options, stopped);
   } finally {
-    await receivers.value.metrics?.end();
+    await receivers.value.end();
   }
 }
 

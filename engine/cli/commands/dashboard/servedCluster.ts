@@ -153,9 +153,9 @@ export class ServedCluster {
   }
 
   private linked(): Outputs {
-    const { metrics, webhooks, publicUrl } = this.receivers;
+    const { webhooks, publicUrl } = this.receivers;
     return {
-      metrics,
+      ...this.receivers,
       webhooks: webhooks.map((receiver) => ({
         ...receiver,
         send: (alarm) =>

@@ -40,7 +40,7 @@ export async function runObserve(
   if (misuse !== undefined) return exitWith(2, misuse);
   if (typed.webhookTest === true) return sendTestAlert(clusters[0]?.options ?? typed);
 
-  const receivers = await openOutputs(typed);
+  const receivers = await openOutputs(typed, words);
   if (!receivers.ok) return exitWith(2, receivers.error);
 
   const { metrics } = receivers.value;
@@ -48,7 +48,7 @@ export async function runObserve(
   try {
     return await observeAll(clusters, receivers.value, stopped);
   } finally {
-    await metrics?.end();
+    await receivers.value.end();
   }
 }
 

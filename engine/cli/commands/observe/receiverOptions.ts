@@ -16,6 +16,7 @@ export function receiverOptions(command: Command, alarmOn: string): Command {
       "send an alert to this address for a merge, a lost quorum and other trouble (default: LANEKEEPER_WEBHOOK)",
     )
     .addOption(webhookFormatOption())
+    .option("--pagerduty-warnings", "send warnings to PagerDuty too (default: only critical alerts)")
     .option(
       "--cluster-name <name>",
       "name of the cluster in alerts, such as prod-eu (default: an ID read from the cluster)",
@@ -31,7 +32,7 @@ function webhookFormatOption(): Option {
   const formats = Object.keys(ALERT_FORMATS);
   return new Option(
     "--webhook-format <format>",
-    "kind of receiver, once for all addresses or once for each (default: json)",
+    "kind of receiver, once for all addresses or once for each (default: slack and pagerduty for their own hosts, else json)",
   )
     .choices(formats)
     .argParser((format: string, before: readonly string[] | undefined) => {

@@ -19,7 +19,12 @@ export async function sendTestAlert({
     pool: "",
     text: "This is a test of Lanekeeper's alert for gossip pools. No pool was read.",
     finding: undefined,
-    labels: { alertname: "LanekeeperTest", severity: "info", ...(clusterName && { cluster: clusterName }) },
+    labels: {
+      alertname: "LanekeeperTest",
+      severity: "info",
+      kind: "test",
+      ...(clusterName && { cluster: clusterName }),
+    },
     startsAtMs: nowMs,
     endsAtMs: nowMs + TEST_LASTS_MS,
   };
@@ -27,9 +32,12 @@ export async function sendTestAlert({
 }
 
 async function sendTest(receiver: Receiver, alert: Alert): Promise<number> {
-  const sent = await receiver.send(alert);
+  let sent = await receiver.send(alert);
+  // PagerDuty would keep it open.
+  if (sent.ok && receiver.kind === "pagerduty") sent = await receiver.send({ ...alert, isEnd: true });
   if (sent.ok) return exitWith(0, `${receiver.name} accepted the test message; check that it arrived`);
 
-  const { reason, advice = "Check the address and --webhook-format." } = sent.error;
-  return exitWith(1, `the test message was not delivered to ${receiver.name}: ${reason}. ${advice}`);
+  const { reason, answer, advice = "Check the address and --webhook-format." } = sent.error;
+  const why = answer === undefined ? reason : `${reason}, “${answer}”`;
+  return exitWith(1, `the test message was not delivered to ${receiver.name}: ${why}. ${advice}`);
 }

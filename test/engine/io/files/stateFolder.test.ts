@@ -1,5 +1,5 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { FolderStore } from "../../../../engine/io/files/stateFolder.ts";
@@ -78,14 +78,25 @@ it("keeps in RAM what it can't write, and writes it later", () => {
   expect([open().read("names"), store.failure]).toEqual([["web-1"], undefined]);
 });
 
-it.each([
-  ["a running process", `${hostname()} ${process.ppid}`, 0, false],
-  ["a process on another host", "elsewhere 1", 0, false],
-  ["one that has stopped renewing it", "elsewhere 1", 31_000, true],
-  ["a process that was killed", `${hostname()} 99999999`, 0, true],
-])("whether the lock of %s is taken over", (_, holder, ageMs, isTaken) => {
-  const { folder, open } = newFolder();
-  open().write("names", []);
-  writeFileSync(path.join(folder, "writer"), `${holder} ${Date.now() - ageMs}\n`);
+it.each<[string, Record<number, string | number>, number, boolean]>([
+  ["a running process", { 1: process.ppid }, 0, false],
+  ["a process on another host", { 0: "elsewhere" }, 0, false],
+  ["one that has stopped renewing it", { 0: "elsewhere" }, 31_000, true],
+  ["a process that was killed", { 1: 99_999_999 }, 0, true],
+  ["a container with our host name and process number", { 2: "another-namespace" }, 0, false],
+  ["a container whose process we can't see", { 1: 99_999_999, 2: "another-namespace" }, 0, false],
+])("whether the lock of %s is taken over", (_, differences, ageMs, isTaken) => {
+  const { folder } = newFolder();
+  const file = path.join(folder, "writer");
+  new WriterLock(folder).hold();
+  const own = readFileSync(file, "utf8").split(" ");
+  writeFileSync(file, Object.assign(own, differences, { 3: "another-token" }).join(" "));
+  utimesSync(file, new Date(), new Date(Date.now() - ageMs));
   expect(new WriterLock(folder).hold()).toBe(isTaken);
+});
+
+it("a lock that can't be written is held", () => {
+  const { folder } = newFolder();
+  writeFileSync(folder, "a file is in the way");
+  expect(new WriterLock(folder).hold()).toBe(true);
 });

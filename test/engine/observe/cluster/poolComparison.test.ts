@@ -108,7 +108,7 @@ it("is a merge of pools for scripts and guards, and has the alert's labels of 0.
   const alarm = alertFinding(report.problems[0] ?? expect.fail("no problem"), report, 0);
 
   expect([alarm.kind, toAssessment(report).reasons[0]]).toEqual(["onePool", "P"]);
-  expect(labelsOf("prod", "a", alarm)).toMatchObject({
+  expect(labelsOf("prod", "a", alarm, "critical")).toMatchObject({
     alertname: "GossipPoolsMixed",
     finding: "onePool/10.1.0.4:8301",
   });

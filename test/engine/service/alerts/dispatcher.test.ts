@@ -18,7 +18,7 @@ it("ends an earlier alert at every receiver, whichever has listed it, while anot
   const sent: string[] = [];
   const holding = (name: string, alerts: unknown): Receiver => ({
     name,
-    ends: "resolved",
+    kind: "alertmanager",
     list: () => Promise.resolve(ok(alerts)),
     send: ({ text }) => Promise.resolve(ok(void sent.push(`${name} ${text.split(" after")[0]}`))),
   });
@@ -42,13 +42,34 @@ it("ends an earlier alert at every receiver, whichever has listed it, while anot
 
 const [A, B, C] = ["http://a.invalid/x,y", "http://b.invalid", "http://c.invalid"] as const;
 
+const SLACK = "https://hooks.slack.com/services/T/B/x";
+
 it.each<[WebhookOptions, unknown]>([
-  [{ webhook: true, webhookFormat: ["slack"] }, ["posted", "posted", "posted"]],
-  [{ webhook: [A, B], webhookFormat: ["slack", "alertmanager"] }, ["posted", "resolved"]],
-  [{ webhook: [A, A] }, ["marked"]],
+  [{ webhook: true, webhookFormat: ["slack"] }, ["chat", "chat", "chat"]],
+  [{ webhook: [A, B], webhookFormat: ["slack", "alertmanager"] }, ["chat", "alertmanager"]],
+  [{ webhook: [A, A] }, ["script"]],
+  [
+    { webhook: [SLACK, "https://events.eu.pagerduty.com", `${A}/hooks.slack.com/`] },
+    ["chat", "pagerduty", "script"],
+  ],
+  [{ webhook: [SLACK], webhookFormat: ["json"] }, ["script"]],
+  [{ webhook: ["https://hooks.slack.com/triggers/T/1"] }, ["script"]],
+  [{ webhook: [SLACK], pagerdutyWarnings: true }, expect.stringContaining("needs a webhook with the format")],
   [{ webhook: [A, B, C], webhookFormat: ["slack", "json"] }, expect.stringContaining("one for each")],
 ])("gives each address its format: %j", (options, expected) => {
   vi.stubEnv("LANEKEEPER_WEBHOOK", `${A} ${B},${C}\n`);
+  vi.stubEnv("LANEKEEPER_PAGERDUTY_KEY", `${"a".repeat(32)}\n`);
   const receivers = parseReceivers(options);
-  expect(receivers.ok ? receivers.value.map(({ ends }) => ends) : receivers.error).toEqual(expected);
+  expect(receivers.ok ? receivers.value.map(({ kind }) => kind) : receivers.error).toEqual(expected);
 });
+
+it.each(["", "u+AKeyOfTheRestApi12"])(
+  "names the variable of PagerDuty's key, and not its value: %j",
+  (key) => {
+    vi.stubEnv("LANEKEEPER_PAGERDUTY_KEY", key);
+    expect(parseReceivers({ webhook: [A], webhookFormat: ["pagerduty"] })).toEqual({
+      ok: false,
+      error: expect.stringMatching(/^(?!.*RestApi).*LANEKEEPER_PAGERDUTY_KEY/) as string,
+    });
+  },
+);

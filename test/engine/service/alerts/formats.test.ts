@@ -1,6 +1,12 @@
 import { expect, it } from "vitest";
-import { ALERT_FORMATS, alertFinding, labelsOf } from "../../../../engine/service/alerts/formats.ts";
+import {
+  ALERT_FORMATS,
+  alertFinding,
+  labelsOf,
+  type AlertFormat,
+} from "../../../../engine/service/alerts/formats.ts";
 import { parseEarlierAlerts } from "../../../../engine/service/alerts/earlierAlerts.ts";
+import { severityOf } from "../../../../engine/incidents/severity.ts";
 import { opensIncident } from "../../../../engine/incidents/track.ts";
 import { kindRow } from "../../../../engine/view/kinds/findingKinds.ts";
 import { PROBLEMS, type ProblemKind } from "../../../../engine/view/kinds/problemKinds.ts";
@@ -16,6 +22,30 @@ it("a member's name notifies no channel in Slack, and formats no text", () => {
     text: "&lt;!channel&gt; &amp; [this](https://example.org) joined",
     mrkdwn: false,
   });
+});
+
+it.for(["json", "slack", "alertmanager", "pagerduty"] as const)(
+  "no name mentions a channel in %s, and commands stay whole",
+  (name) => {
+    const names = "@channel web-@all x.@here a@everyone <@123> <!here> @oncall";
+    const format: AlertFormat = ALERT_FORMATS[name];
+    const body = JSON.stringify(format.body({ ...alert, text: `${names} \`ssh root@web-7\`` }, ""));
+    expect(body.match(/@\w+|<!/g)?.filter((each) => each !== "@web")).toEqual([]);
+    expect(body).toContain("ssh root@web-7");
+  },
+);
+
+it("PagerDuty's summary loses all of an advice that doesn't fit, and at most 1,024 bytes are left", () => {
+  const summaryOf = (sentence: string) => {
+    const finding = { ...alertFinding(problemOf("noServer"), HEALTHY, 0), sentence };
+    const body = ALERT_FORMATS.pagerduty.body(
+      { ...alert, finding, text: `${sentence} ${"Delete it. ".repeat(99)}` },
+      "",
+    );
+    return "payload" in body ? body.payload.summary : "";
+  };
+  expect(summaryOf("s3 is down.")).toBe("dc1: s3 is down.");
+  expect(summaryOf("ü".repeat(900))).toBe(`dc1: ${"ü".repeat(509)}`);
 });
 
 it("Teams gets a card, with the text where no Markdown is read", () => {
@@ -65,7 +95,7 @@ it("Alertmanager prints the words first, and a short state of a large wave last"
   const printed = Object.entries(alerts[0]?.annotations ?? {})
     .sort()
     .map(([, value]) => value ?? "");
-  expect(printed[0]).toBe(text);
+  expect(printed[0]).toBe(text.replace("<", "<\u200b"));
   expect(printed.at(-1)?.length).toBeLessThan(700);
   expect(parseEarlierAlerts(alerts)).toMatchObject([
     { incident: { symptoms: [{ sampleOf: 5_000, clients: 9_000 }] } },
@@ -81,7 +111,14 @@ function problemOf(kind: ProblemKind, status = PROBLEMS[kind].status ?? "error")
 }
 
 function labelsFor(problem: Problem): string {
-  return Object.values(labelsOf("prod", "fra LAN", alertFinding(problem, HEALTHY, 0))).join(", ");
+  const { kind, ...labels } = labelsOf(
+    "prod",
+    "fra LAN",
+    alertFinding(problem, HEALTHY, 0),
+    severityOf(problem),
+  );
+  expect(kind).toBe(labels["finding"]?.split("/")[0]);
+  return Object.values(labels).join(", ");
 }
 
 /** The label `finding` that 0.5.0 gives to each problem that pages without a finding. */

@@ -43,15 +43,14 @@ function watchWith(
   let nowMs = 0;
 
   const send = (alert: Alert) => {
-    sent.push({ ...alert, atS: nowMs / 1_000, isEnd: alert.endsAtMs <= nowMs });
+    sent.push({ ...alert, atS: nowMs / 1_000, isEnd: alert.isEnd === true });
     const failure = failures.shift();
     return Promise.resolve(failure === undefined ? ok(undefined) : fail(failure));
   };
-  const { ends } = ALERT_FORMATS[format];
+  const { kind } = ALERT_FORMATS[format];
   const notifier = new Notifier(
-    { name: "the webhook", ends, wantsTrouble, send },
-    (warning) => warnings.push(warning),
-    () => nowMs,
+    { name: "the webhook", kind, wantsTrouble, send },
+    { warn: (warning) => warnings.push(warning), clock: { now: () => nowMs, dateMs: () => nowMs } },
   );
 
   const see = async (findings: readonly FindingRow[], seconds: number, more: Partial<PoolView> = {}) => {
@@ -60,7 +59,8 @@ function watchWith(
       nowMs = playback.nowMs;
       for (const event of playback.see(report, 1))
         notifier.handle(event, report, { owner: OWNER, pool: "dc1", atMs: nowMs });
-      for (const incident of playback.tracking.open) notifier.reword(incident, report, OWNER);
+      for (const incident of playback.tracking.open)
+        notifier.remind(incident, report, { owner: OWNER, pool: "dc1", atMs: nowMs });
       await notifier.flush();
     }
   };
@@ -74,7 +74,11 @@ function watchWith(
 }
 
 const refusals = (count: number, retryAfterMs = 0): WebhookFailure[] =>
-  Array.from({ length: count }, () => ({ reason: "it answered with status 503", retryAfterMs }));
+  Array.from({ length: count }, () => ({
+    cause: "down",
+    reason: "it answered with status 503",
+    retryAfterMs,
+  }));
 
 describe("a receiver that shows each message", () => {
   it("gets a merge once, and once more when it is certain", async () => {
@@ -160,12 +164,17 @@ describe("a receiver that shows each message", () => {
     expect(times()).toEqual([0, 30, 3_630]);
   });
 
-  it("isn't asked after the merge has ended, and the loss is reported", async () => {
-    const { see, times, warnings } = watchWith("json", refusals(99));
+  it("is told of a trouble that has passed while it was down, without the advice, and then of its end", async () => {
+    const { see, sent } = watchWith("json", refusals(6));
     await see([MERGE], 2);
     await see([], 600);
-    expect(times()).toEqual([0, 1, 6, 26]);
-    expect(warnings.at(-1)).toContain("never delivered");
+    expect(sent.slice(6).map((alert) => ALERT_FORMATS.json.body(alert))).toMatchObject([
+      {
+        late: true,
+        text: expect.stringMatching(/is late.* 3 members of dc2 are in the LAN pool of dc1\.$/) as string,
+      },
+      { ended: true },
+    ]);
   });
 });
 
@@ -200,7 +209,11 @@ describe("a receiver that keeps alerts", () => {
     for (const findings of [[DOWN], [OUTAGE], [DOWN], [OUTAGE], []]) await see(findings, 50);
     const released = { alertname: "GossipPoolTrouble", severity: "critical", cluster: "prod", pool: "dc1" };
     expect(sent.filter(({ isEnd }) => isEnd).map(({ labels }) => labels)).toEqual(
-      ["down", "outage", "outage@155000"].map((finding) => ({ ...released, finding })),
+      [
+        ["serversDown", "down"],
+        ["noLeader", "outage"],
+        ["noLeader", "outage@2"],
+      ].map(([kind, finding]) => ({ ...released, kind, finding })),
     );
     expect(sent[0]).toMatchObject({ startsAtMs: 5_000, endsAtMs: 5_000 + 24 * 3_600_000 });
   });
@@ -281,7 +294,7 @@ describe("two servers of five that fail one after the other", () => {
     const { see, sent } = await bothDown(format);
     await see([], 40, fra("s4 s5:failed", 4, /s5/));
 
-    const ends = sent.filter(({ isEnd }) => isEnd);
+    const ends = sent.filter(({ isEnd }, at) => (format === "slack" ? at >= 2 : isEnd));
     expect(ends.map(({ text }) => text)).toEqual([expect.stringMatching(/^dc1: s4 is back\. Still open: /)]);
     if (format === "alertmanager") expect(ends[0]?.labels).toEqual(sent[1]?.labels);
   });
@@ -303,13 +316,15 @@ it("tells a chat once which answer ends a merge whose other side can't be read",
   const texts: string[] = [];
   const send = ({ text }: Alert) => Promise.resolve(ok(void texts.push(text)));
   const watch = new MergedWatch();
-  const receiver = { name: "the webhook", ends: "posted", wantsTrouble: false, send } as const;
-  const notifier = new Notifier(receiver, expect.unreachable, () => watch.nowMs);
+  const receiver = { name: "the webhook", kind: "chat", wantsTrouble: false, send } as const;
+  const notifier = new Notifier(receiver, {
+    warn: expect.unreachable,
+    clock: { now: () => watch.nowMs, dateMs: () => watch.nowMs },
+  });
   const see = async (seconds: number) => {
     watch.watch(seconds);
     for (const incident of watch.incidents) {
-      notifier.catchUp(incident, watch.report, { owner: OWNER, pool: "cache", atMs: watch.nowMs });
-      notifier.reword(incident, watch.report, OWNER);
+      notifier.remind(incident, watch.report, { owner: OWNER, pool: "cache", atMs: watch.nowMs });
     }
     await notifier.flush();
   };

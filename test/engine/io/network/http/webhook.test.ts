@@ -6,9 +6,10 @@ import { listening } from "../../../../promises/user.ts";
 let answer: [status: number, headers?: OutgoingHttpHeaders] = [204];
 let last: IncomingMessage | undefined;
 let address = "";
+let explanation = "";
 const server = createServer((request, response) => {
   last = request;
-  response.writeHead(...answer).end();
+  response.writeHead(...answer).end(explanation);
 });
 beforeAll(async () => void (address = await listening(server)));
 afterAll(() => void server.close());
@@ -31,7 +32,7 @@ it.each([
 
 it("reads Retry-After as seconds or as a date, and ignores anything else", async () => {
   const waitMs = async (value: string): Promise<number> => {
-    const sent = await post(`http://${address}/`, 429, { "retry-after": value });
+    const sent = await post(`http://${address}/`, 503, { "retry-after": value });
     return sent.ok ? NaN : sent.error.retryAfterMs;
   };
   expect(await waitMs("30")).toBe(30_000);
@@ -42,10 +43,29 @@ it("reads Retry-After as seconds or as a date, and ignores anything else", async
 it("follows no redirect, and quotes no part of the address", async () => {
   expect(await post(`http://${address}/T0KEN`, 302, { location: "/T0KEN/login" })).toEqual({
     ok: false,
-    error: { reason: "it answered with status 302", retryAfterMs: 0 },
+    error: { cause: "down", status: 302, reason: "it answered with status 302", retryAfterMs: 0 },
   });
   expect(await post(`https://${address}/T0KEN`, 200)).toMatchObject({ error: { reason: "EPROTO" } });
   expect(JSON.stringify(parseWebhook("T0KEN"))).not.toContain("T0KEN");
+});
+
+it("tells a refusal of one message from a receiver that is down, and waits 30 s at a rate limit", async () => {
+  const failures = [];
+  for (const status of [400, 413, 500, 404, 503, 429])
+    failures.push(await post(`http://${address}/`, status));
+  expect(failures.map((sent) => sent.ok || `${sent.error.cause} ${sent.error.retryAfterMs}`)).toEqual([
+    ...Array<string>(3).fill("refused 0"),
+    "down 0",
+    "down 0",
+    "down 30000",
+  ]);
+});
+
+it("quotes the receiver's reason without any part of the address", async () => {
+  explanation = "no route for\n/hooks/T0KEN%2Fx?sig=S1GNATURE of ops";
+  const sent = await post(`http://ops:pw@${address}/hooks/T0KEN%2Fx?sig=S1GNATURE`, 400);
+  explanation = "";
+  expect(sent).toMatchObject({ error: { answer: "no route for /•••/•••?•••=••• of •••" } });
 });
 
 it("goes through HTTP_PROXY", async () => {
