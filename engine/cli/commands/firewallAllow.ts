@@ -59,8 +59,9 @@ export async function firewallAllow(options: AllowOptions): Promise<number> {
     warn(`wrote ${files.map(({ path }) => path).join(", ")}`);
   }
 
+  const blocksOf = process.stdout.isTTY ? rulesToRead : scriptsToRun;
   const document = [
-    ...documentOf({ ...sheet.value, groups: output === undefined ? groups : [] }),
+    ...documentOf(sheet.value, output === undefined ? blocksOf(groups) : []),
     paragraph(
       format === undefined
         ? t`For the rules, add --format ${FORMATS}.`
@@ -88,7 +89,7 @@ async function readSheet(options: AllowOptions, wanted: Wanted): Promise<Result<
   return sheet.ok ? sheet : fail({ code: sheet.error.isRefused ? 1 : 2, text: sheet.error.text });
 }
 
-function documentOf({ summary, table: ports, warnings, groups, notes }: AllowSheet): Document {
+function documentOf({ summary, table: ports, warnings, notes }: AllowSheet, rules: Document): Document {
   return [
     title(summary),
     ports === undefined
@@ -98,12 +99,30 @@ function documentOf({ summary, table: ports, warnings, groups, notes }: AllowShe
           ports.rows,
         ),
     warning(...warnings),
-    ...groups.flatMap(({ where, lines, undo }) => [
-      [title(`${where}:`), script(lines)],
-      [paragraph(t`To undo that:`), script(undo)],
-    ]),
+    ...rules,
     paragraph(...notes),
   ];
+}
+
+/** The bare rules of each kind of host. Their script is many times as long, and would scroll them off the screen. */
+function rulesToRead(groups: readonly HostAcceptRules[]): Document {
+  if (groups.length === 0) return [];
+  return [
+    ...groups.map(({ where, plain }) => [
+      title(`${where}:`),
+      ...plain.flatMap(({ place, lines }) => [paragraph(place && `${place}:`), script(lines, "text")]),
+    ]),
+    paragraph(
+      t`To apply these rules safely, add \`-o FOLDER\`, and run the scripts that it writes. They check that no other rule still drops the packets, and each has its undo.`,
+    ),
+  ];
+}
+
+function scriptsToRun(groups: readonly HostAcceptRules[]): Document {
+  return groups.flatMap(({ where, lines, undo }) => [
+    [title(`${where}:`), script(lines)],
+    [paragraph(t`To undo that:`), script(undo)],
+  ]);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** A firewall format turns a policy into files that the user applies. Lanekeeper never runs them. */
 import { t, type Message } from "../../base/message.ts";
+import { isWanPool, PRODUCTS } from "../../base/products.ts";
 import type { CommandGroup, PlainLines } from "../../view/separation/commandSheet.ts";
 import type { Policy } from "./policy.ts";
 
@@ -58,24 +59,47 @@ export function setWarnings(policy: Policy, format: FirewallFormat): readonly st
   return shortcoming === undefined ? policy.warnings : [shortcoming, ...policy.warnings];
 }
 
-export function stepsToApply(
-  { confirmWithinSeconds }: Policy,
-  { isScript, group }: FirewallFormat,
-): string[] {
-  if (!isScript) return [t`The header of the file says where it belongs and what it can't do.`];
+/** The way from the block to its undo. */
+export function stepsToApply(policy: Policy, { isScript, group }: FirewallFormat): string[] {
+  const { confirmWithinSeconds } = policy;
+  if (!isScript)
+    return [
+      t`The header of the file says where it belongs and what it can't do.`,
+      ...stepsBeforeUndo(policy),
+      t`Only then remove the rules. Any sooner, the pools merge again.`,
+    ];
 
   return [
     group === "Router"
       ? t`Copy the script to every router between the two sides. A single missing router, or another path between the sides, keeps the pools connected.`
       : t`Copy the script to every host of both sides. It finds its side by itself.`,
     t`As root on each, run \`sh rules.sh check\`, which loads nothing, and then \`sh rules.sh apply\`.`,
-    t`Check that your shell still works, and that an agent of each side still lists its own members as alive.`,
+    t`Check that your shell still works, and that an agent of each side still lists its own members as alive. If not, run \`sh rules.sh undo\` at once.`,
     ...(confirmWithinSeconds > 0
       ? [
           t`Within ${confirmWithinSeconds} s, run \`sh rules.sh confirm\` on each, or the rules are removed again. \`apply --confirm-within 600\` gives you longer.`,
         ]
       : []),
     t`\`sh rules.sh verify\` shows whether the rules are in place and drop packets.`,
-    t`When the pools are separate for good, or if anything looks wrong, run \`sh rules.sh undo\`.`,
+    ...stepsBeforeUndo(policy),
+    t`Only then run \`sh rules.sh undo\` on each. Any sooner, the pools merge again.`,
+  ];
+}
+
+/** Rules only pause a merge: agents keep trying to reach their join addresses, and the members that they list as failed. */
+function stepsBeforeUndo({ kind, plane }: Policy): string[] {
+  const { commands } = PRODUCTS[kind];
+  const removeJoin = t`Remove the join that merged the pools from the configs of both sides. \`lanekeeper lint\` finds it.`;
+  if (commands === undefined)
+    return [
+      removeJoin,
+      t`Restart the members that had that join, and wait until no member of either side lists one of the other.`,
+    ];
+
+  const members = isWanPool(kind, plane) ? `${commands.members} -wan` : commands.members;
+  return [
+    removeJoin,
+    t`Once \`${members}\` shows the other side as failed, force-leave its members. Do that on both sides: \`lanekeeper force-leave\` writes a script for each.`,
+    t`Check that no agent of either side still lists a member of the other as alive or failed.`,
   ];
 }

@@ -194,10 +194,10 @@ function failureText({ a, b, kind, plane }: Policy): string {
 }
 
 function steps(policy: Policy, format: FirewallFormat): Block[] {
-  const all = stepsToApply(policy, format);
-  if (!format.isScript) return [paragraph(...all)];
+  const numbered = paragraph(...stepsToApply(policy, format).map((step, index) => `${index + 1}. ${step}`));
+  if (!format.isScript) return [numbered];
   return [
-    paragraph(...all.map((step, index) => `${index + 1}. ${step}`)),
+    numbered,
     paragraph(
       t`The \`.txt\` file beside the script has the bare rules that it loads, for a quick review. \`sh undo.sh\` removes them without the script.`,
     ),

@@ -33,6 +33,21 @@ it("takes the ports from the configs and the sources from the ranges, never from
   expect(said).not.toMatch(/192\.168|10\.2\.0\.0\/16 to any port 8301/);
 });
 
+it.each(["nftables", "iptables", "ufw", "firewalld"])(
+  "shows the bare rules for %s on a terminal, and gives a pipe their script",
+  async (format) => {
+    const piped = await allow(FEDERATION, FRA, AMS, `--format=${format}`);
+    expect(piped).toMatch(/Not open yet[^]*To undo that/);
+
+    const { isTTY } = process.stdout;
+    onTestFinished(() => void (process.stdout.isTTY = isTTY));
+    process.stdout.isTTY = true;
+    const shown = await allow(FEDERATION, FRA, AMS, `--format=${format}`);
+    expect(shown).toMatch(/On the servers of fra[^]*10\.2\.0\.0\/16.*8300[^]*-o FOLDER/);
+    expect(shown).not.toMatch(/Not open yet|lanekeeper-allow/);
+  },
+);
+
 it("opens nothing between datacenters that aren't federated", async () => {
   const said = await allow({ "fra.hcl": server("fra"), "ams.hcl": server("ams") }, FRA, AMS);
   expect(said).toContain("the servers of fra 8302 TCP+UDP servers of fra (10.1.0.0/16)");

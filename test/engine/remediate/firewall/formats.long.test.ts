@@ -33,6 +33,13 @@ describe.each(FIREWALL_FORMATS.map(({ id }) => id))("the format %s", (id) => {
     }
   });
 
+  it("has a README that removes the join and force-leaves both sides before the rules go", () => {
+    const format = firewallFormatOf(id);
+    expect(format && setReadme(policyOf(mergedRoster()), format)).toMatch(
+      /Remove the join[^]*force-leave.*both sides[^]*Only then (run `sh rules.sh undo`|remove the rules)/,
+    );
+  });
+
   it("says in its header whether it was tested, and warns of what the policy warns of", () => {
     const format = firewallFormatOf(id);
     const policy = policyOf(mergedRoster(), { observerIps: ["10.2.0.11"] });
