@@ -132,9 +132,10 @@ function headline(given: Case, failed: number): Message {
     evidence.warnings.length === 0
       ? msg`Nothing wrong in ${lines}{this line|these # lines}.`
       : msg`No open problem in ${lines}{this line|these # lines}.`;
+  const harmless = evidence.warnings.find(({ isHarmless }) => isHarmless)?.means ?? "";
   const answer =
     failed === 0
-      ? withoutFailed
+      ? joinMessages([withoutFailed, harmless])
       : msg`${failed}{One member has|# members have} failed. Nothing else is wrong in ${lines}{this line|these # lines}.`;
   if (pools.length === 0) return answer;
 

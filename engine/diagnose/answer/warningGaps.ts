@@ -110,7 +110,7 @@ export function mostTellingLogLine(given: Case, unproved: readonly DiagnosisGap[
 
   const isOnlyExcerpt = unproved.every(({ kind }) => kind === "excerpt");
   const shown = isOnlyExcerpt ? shownByExcerpt(given, first) : [];
-  if (given.pools.length > 0 || shown.some(({ kind }) => kind === "warning")) return shown;
+  if (given.pools.length > 0 || shown.some(({ quotes }) => quotes !== undefined)) return shown;
 
   // Fall back on a line that the catalog explains, such as one missed ping. It is too mild to show as a warning in the
   // report, so its gap gets the kind "unfinished".
@@ -126,11 +126,12 @@ const LIKE_ERROR = /^(?:failed|error|fatal|cannot|can't|unable|could not|couldn'
  * For input whose only gap is that it doesn't show the whole pool. Returns a gap for the first of these that applies:
  * - an open warning, however mild;
  * - a warning or error that the catalog doesn't know, or else a line without a level that looks like an error;
+ * - an error that the rest of the log shows to be harmless;
  * - the remark that the lines about gossip show no trouble.
  */
 function shownByExcerpt(given: Case, { ask }: DiagnosisGap): DiagnosisGap[] {
   const { warnings, logs } = given.evidence;
-  const notice = warnings.find(({ end }) => end === undefined);
+  const notice = warnings.find((each) => each.end === undefined && each.isHarmless !== true);
   if (notice !== undefined) return [aboutWarning(notice, given)];
 
   // Look for an unknown warning that wasn't rated because it isn't about the pool: "[WARN] agent: Check is now
@@ -148,6 +149,10 @@ function shownByExcerpt(given: Case, { ask }: DiagnosisGap): DiagnosisGap[] {
     const quotes = [quoted({ first, count: other.count })];
     return [{ kind: "warning", what: inOwnWords({ first }), ask, quotes, step: [] }];
   }
+
+  const harmless = warnings.find((each) => each.isHarmless);
+  if (harmless !== undefined)
+    return [{ kind: "unfinished", what: harmless.means, ask, quotes: [quoted(harmless)], step: [] }];
 
   // The log counts as quiet if all of these hold:
   // - It has routine gossip lines, such as "[DEBUG] memberlist: Stream connection from=…".

@@ -13,7 +13,7 @@ import { compareNames } from "../../view/text/nameOrder.ts";
 import type { Cause } from "../catalog/entry.ts";
 import { symptomOf } from "../catalog/symptoms.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
-import { REPEATED_MIN } from "../evidence/logFact.ts";
+import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import { isEffect } from "../evidence/failure.ts";
 import { ERROR_FIELD, inOneLine, ownReasonOf, upTo } from "../input/logs/failures.ts";
 import { hasLogLines, isHarmless, WARNING_LEVEL, type LogMessageGroup } from "../input/logs/messageGroups.ts";
@@ -79,9 +79,32 @@ function weigh(group: LogMessageGroup, text: Paste, history: LogHistory): Logged
   if (isHarmless(group) && group.causes.length === 0) return undefined;
 
   const course = history.courseOf(text, key, endingsOf(group));
+  const settled = settledBy(text, group);
+  if (settled !== undefined) {
+    const notice = toWarning(settled, course, "notice");
+    return notice && { ...notice, todo: "", isHarmless: true };
+  }
+
   const severity =
     match === undefined && group.causes.length === 0 ? severityOfUnknown(group) : severityOf(group, course);
   return severity && toWarning(group, course, severity);
+}
+
+/** The group with its harmless meaning, if all its messages are about the agent that wrote them, and that makes them so. */
+function settledBy({ evidence: { logs } }: Paste, group: LogMessageGroup): LogMessageGroup | undefined {
+  const { match, members } = group;
+  const means = match?.of.meansInOwnLog?.(match.names);
+  if (match === undefined || means === undefined) return undefined;
+
+  const isOwn = logs.length > 0 && logs.every((log) => members.every((name) => isWrittenBy(log, name)));
+  return isOwn ? { ...group, match: { ...match, of: { ...match.of, means } } } : undefined;
+}
+
+function isWrittenBy({ reporter, ip, symptoms = [] }: AgentLog, name: string): boolean {
+  const atOwnAddress = symptoms.filter((each) => each.kind === "joined" && ip !== "" && each.ip === ip);
+  return (
+    reporter === name || (atOwnAddress.length > 0 && atOwnAddress.every(({ member }) => member === name))
+  );
 }
 
 /**

@@ -97,6 +97,8 @@ export interface CatalogEntry extends Explanation {
   readonly weight: Weight;
   /** It is harmless in some clusters, so it rules out an all-clear but isn't reported as an error. */
   readonly mayBeHarmless?: true;
+  /** What it means if the log is that of its `member`, which makes it harmless. Undefined if that settles nothing. */
+  readonly meansInOwnLog?: (names: Names) => string | undefined;
   /** It says that something failed, but not why. `call`, `fails` and `endedBy` imply this. */
   readonly isEffect?: true;
   /** Other programs use the same words, so it is known only behind its library's name. */

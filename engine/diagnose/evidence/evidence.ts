@@ -158,6 +158,8 @@ export interface LoggedWarning extends RepeatedLine {
   readonly isFailure: boolean;
   /** The error that the line gives as its reason, if the catalog doesn't know it; else "". */
   readonly ownReason: string;
+  /** The rest of its log shows that it needs nothing to be done, as `means` says. */
+  readonly isHarmless?: true;
   /** Its cause is on the agent's own host. */
   readonly isLocal: boolean;
   /** Whether it says why something failed, or only that it did. Undefined for an unknown message. */

@@ -1,5 +1,10 @@
 /** Nomad's servers: how they find each other, through a join list or through Consul, and when they found a cluster. */
-import { family, NOT_JOINED } from "../entry.ts";
+import { family, NOT_JOINED, type Names } from "../entry.ts";
+
+/** A server's name ends with its region: `web-1.eu`. */
+function isInOneRegion({ member = "", other = "" }: Names): boolean {
+  return member.split(".").at(-1) === other.split(".").at(-1);
+}
 
 export const NOMAD_SERVERS = family("Nomad", [
   {
@@ -194,19 +199,23 @@ export const NOMAD_SERVERS = family("Nomad", [
   },
   {
     id: "nomad-bootstrap-conflict",
-    line: /^(?:nomad: )?skipping adding Raft peer because an existing peer is in bootstrap mode[^=]*: existing_peer=(?<other>\S+) joining_peer=(?<added>\S+)$/,
+    line: /^(?:nomad: )?skipping adding Raft peer because an existing peer is in bootstrap mode[^=]*: existing_peer=(?<other>\S+) joining_peer=(?<member>\S+)$/,
     example:
       "skipping adding Raft peer because an existing peer is in bootstrap mode and only one server should be in bootstrap mode: existing_peer=web-1.global joining_peer=web-3.global",
     weight: "act",
     mayBeHarmless: true,
     means:
-      "{added} and {other} both bootstrap a cluster alone (`bootstrap_expect = 1`), so the leader doesn't add {added} to Raft.",
-    todo: "Nothing, if {added} is this server and {other} is in another region (the part after the last dot): the check compares all regions. If not, `bootstrap_expect` is wrong, or two clusters have met. {copyRaft}",
+      "{member} and {other} both bootstrap a cluster alone (`bootstrap_expect = 1`), so the leader doesn't add {member} to Raft.",
+    todo: "Nothing, if {member} is this server and {other} is in another region (the part after the last dot): the check compares all regions. If not, `bootstrap_expect` is wrong, or two clusters have met. {copyRaft}",
     source: "nomad nomad/leader.go, addRaftPeer",
     // Nomad says it of servers of other regions too, which never share its Raft.
-    fact: ({ added = "", other = "" }) =>
-      added.split(".").at(-1) === other.split(".").at(-1)
-        ? { kind: "bootstrapConflict", node: other, other: added }
+    meansInOwnLog: (names) =>
+      isInOneRegion(names)
+        ? undefined
+        : "The error about bootstrap mode is harmless: {member} and {other} are in different regions, which share no Raft.",
+    fact: (names) =>
+      isInOneRegion(names)
+        ? { kind: "bootstrapConflict", node: names["other"] ?? "", other: names["member"] ?? "" }
         : undefined,
   },
   {
