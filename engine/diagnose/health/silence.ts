@@ -87,7 +87,7 @@ function isMissedAfter(sign: Signal, later: readonly Signal[]): boolean {
   );
 }
 
-function isSignOfLife({ kind }: Signal): boolean {
+export function isSignOfLife({ kind }: Signal): boolean {
   return kind === "returned" || kind === "rise";
 }
 

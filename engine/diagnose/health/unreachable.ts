@@ -2,12 +2,21 @@
 import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { isDown } from "../../view/members/memberStates.ts";
+import { isServer } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { NamedDetection } from "../model/detector.ts";
 import { doubtsAbout, otherClusters } from "./sharedWords.ts";
 import { withPingedCuts } from "./pingedCuts.ts";
-import { isContact, isRunningUnreached, isSilent, isTimingOutAlive, reachedOverTcpBy } from "./silence.ts";
+import {
+  isContact,
+  isRunningUnreached,
+  isSignOfLife,
+  isSilent,
+  isTimingOutAlive,
+  reachedBy,
+  reachedOverTcpBy,
+} from "./silence.ts";
 import { isUnanswered, type Tally } from "../model/tally.ts";
 import { behindCuts, isStopped, namesIn, wanCuts, type WanCut } from "./wanCuts.ts";
 
@@ -26,13 +35,21 @@ export function unreachableAddress(tally: Tally): NamedDetection[] {
   );
   const local = HOST_LOCAL.flatMap(([pattern]) => unreachedIn(tally, troubled, pattern));
 
+  // web-3 advertises fd00::3 in a pool of IPv4 addresses.
+  const ofOtherFamily = inOtherFamily(tally, troubled).filter((name) => !local.includes(name));
+
   // Its address looks fine, but nothing answers there. A whole datacenter is for `datacenterUnreachable`.
   const lost = behindCuts(tally);
   const others = tally.subjects.filter(
-    (name) => !local.includes(name) && !lost.has(name) && isRunningUnreached(tally, name),
+    (name) =>
+      !local.includes(name) &&
+      !ofOtherFamily.includes(name) &&
+      !lost.has(name) &&
+      isRunningUnreached(tally, name),
   );
   return [
     ...(local.length > 0 ? [hostLocalAddress(tally, local)] : []),
+    ...ofOtherFamily.map((member) => otherFamily(tally, member)),
     ...others.map((member) => deadAddress(tally, member)),
   ];
 }
@@ -74,6 +91,46 @@ function hostLocalAddress(tally: Tally, members: readonly string[]): NamedDetect
       ]),
     toBeCertain: msg`Try to connect to ${tally.address(members[0] ?? "")} from another member's host.`,
     scope: "host",
+  };
+}
+
+function familyOf(ip: string): 4 | 6 {
+  return ip.includes(":") ? 6 : 4;
+}
+
+/**
+ * The members that the pool misses, and whose IP family none of its healthy members has. Hosts with both families can mix
+ * them, so a member doesn't count if a peer reaches it, if it has stopped, or if it is a server without a sign of life.
+ */
+function inOtherFamily(tally: Tally, troubled: readonly HealthMember[]): string[] {
+  const healthy = tally.pool.members.filter(
+    ({ name, ip, state }) => ip !== "" && state === "alive" && !tally.isDoubted(name),
+  );
+  const [family, another] = new Set(healthy.map(({ ip }) => familyOf(ip)));
+  if (family === undefined || another !== undefined) return [];
+
+  return troubled
+    .filter((member) => member.ip !== "" && familyOf(member.ip) !== family)
+    .filter((member) => !isServer(member) || showsLife(tally, member.name))
+    .map(({ name }) => name)
+    .filter((name) => tally.isDoubted(name) && !tally.explained.has(name))
+    .filter((name) => !tally.wasStopped(name) && reachedBy(tally, name).length === 0);
+}
+
+function showsLife(tally: Tally, member: string): boolean {
+  return tally.about(member).some((signal) => isContact(signal) || isSignOfLife(signal));
+}
+
+function otherFamily(tally: Tally, member: string): NamedDetection {
+  const own = familyOf(tally.members.get(member)?.ip ?? "");
+  return {
+    kind: "unreachableAddress",
+    certainty: showsLife(tally, member) ? "likely" : "possible",
+    members: [member],
+    sentence: msg`${tally.names([member])} advertises the IPv${own} address ${tally.address(member)}, but its pool gossips over IPv${own === 4 ? 6 : 4}.`,
+    evidence: doubtsAbout(tally, member),
+    toBeCertain: msg`Check that its agent runs, and try to connect to ${tally.address(member)} from another member's host.`,
+    isOfOtherFamily: true,
   };
 }
 

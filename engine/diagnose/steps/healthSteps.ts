@@ -361,6 +361,8 @@ export const HEALTH_STEPS = {
       : msg`Look at the uptime and the log of ${who}. Don't force-leave a member that keeps coming back.`,
   advertiseHost: ({ program, port, plane }) =>
     msg`Set ${advertiseSetting(program, port, plane)} to the host's address and publish ${gossipPort(port)} for ${transportsOf(program)}, or use host networking.`,
+  useSameFamily: ({ who = "", program, port, plane }) =>
+    msg`Set ${advertiseSetting(program, port, plane)} of ${who} to an address of the other members' IP family, and restart it.`,
   correctAddress: ({ who = "", program, port, plane }) =>
     msg`Correct ${advertiseSetting(program, port, plane)} of ${who}. If it is right, open ${gossipPort(port)} for ${transportsOf(program)}.`,
   openWanPort: ({ who = "", port }) =>

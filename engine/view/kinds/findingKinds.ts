@@ -342,7 +342,10 @@ export const KINDS = {
     ...ABSENCE,
     title: msg`Unreachable address`,
     check: "network",
-    when: [{ scope: "host", step: "advertiseHost" }],
+    when: [
+      { scope: "host", step: "advertiseHost" },
+      { isOfOtherFamily: true, step: "useSameFamily" },
+    ],
     step: "correctAddress",
   },
   wanUnreachable: {

@@ -88,6 +88,8 @@ export interface StepFacts {
    * members, an IP range (`network`), or a whole datacenter.
    */
   readonly scope?: "host" | "paths" | "network" | "datacenter";
+  /** Set if a member advertises an IPv6 address in a pool of IPv4 addresses, or the reverse. No firewall rule mends that. */
+  readonly isOfOtherFamily?: true;
   /** What is known of the servers that are missing. */
   readonly missing?:
     | "peers" //     Raft was read, and still lists them as peers
