@@ -112,12 +112,16 @@ async function askByUrl(
 }
 
 /** Source: alertmanager config/coordinator.go, cluster/cluster.go. */
-function inMetrics(metrics: string): Pick<AskedPeer, "configHash" | "failedPeers"> {
+function inMetrics(metrics: string): Pick<AskedPeer, "configHash" | "failedPeers" | "departures"> {
   const valueOf = (name: string): string | undefined =>
     new RegExp(`^alertmanager_${name} (\\S+)$`, "m").exec(metrics)?.[1];
-  const failed = valueOf("cluster_failed_peers");
+  const countOf = (name: string): number | undefined => {
+    const value = valueOf(name);
+    return value === undefined ? undefined : Number(value);
+  };
   return {
     configHash: valueOf("config_hash"),
-    failedPeers: failed === undefined ? undefined : Number(failed),
+    failedPeers: countOf("cluster_failed_peers"),
+    departures: countOf("cluster_peers_left_total"),
   };
 }

@@ -80,5 +80,9 @@ function withOtherSources(own: Survey, all: Survey): Survey {
     federated,
     servers,
     down,
+    // The pings count only the gossip addresses as named. The URLs beside them may name more.
+    peers: (all.peers?.named ?? 0) > (own.peers?.named ?? 0) ? all.peers : own.peers,
+    arePeersRead: all.arePeersRead,
+    peerLosses: all.peerLosses,
   };
 }

@@ -23,15 +23,22 @@ export function listedPeers(cluster: WholeCluster, gaps: readonly Gap[]): Reason
   if (unnamed.length > 0) return unnamed;
 
   const running = runningPeers(views[0]).map(({ name }) => name);
-  const asked = (views[0].named?.peers ?? []).filter(({ name }) => running.includes(name));
+  // Only an answer by URL has the hash of a config.
+  const { named } = views.find(({ info }) => info.attach === "api") ?? views[0];
+  const asked = (named?.peers ?? []).filter(({ name }) => running.includes(name));
   return [...differentConfigs(asked), ...(views.length === 1 ? missedBy(asked, views[0]) : [])];
 }
 
-/** Whoever names several Alertmanagers means them to be all. Nothing else tells two clusters of them apart. */
+/**
+ * Whoever names several Alertmanagers means them to be all. Nothing else tells two clusters of them apart. One URL and
+ * one gossip address are only two ways in.
+ */
 function notNamed(views: readonly PoolView[]): Reason[] {
   const ips = unnamedPeers(views).map(ipOf);
-  const named = new Set(views.flatMap(namedPeers).map(({ address }) => address));
-  if (named.size < 2 || ips.length === 0) return [];
+  const namesSeveral = [...groupBy(views, ({ info }) => info.attach).values()].some(
+    (alike) => new Set(alike.flatMap(namedPeers).map(({ address }) => address)).size > 1,
+  );
+  if (!namesSeveral || ips.length === 0) return [];
 
   const count = ips.length;
   return [

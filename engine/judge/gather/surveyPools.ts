@@ -27,7 +27,7 @@ import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../
 import { rpcAddressOf } from "../../view/members/role.ts";
 import { peerCount, placesOf, type DownMember, type Survey } from "../../view/cluster/survey.ts";
 import { arePartitionsRead } from "../../view/pool/ringCopy.ts";
-import { areOneWholeCluster } from "../../view/pool/askedPeers.ts";
+import { areOneWholeCluster, peerLossesOf } from "../../view/pool/askedPeers.ts";
 import type { Leadership } from "../../view/pool/raft.ts";
 import {
   countStates,
@@ -212,6 +212,7 @@ function withCurrentSources(joined: Survey, pools: readonly ClusterPool[]): Surv
     ...joined,
     ...ofRings,
     peers: peerCount(joined.kind, named, unnamedPeers(views).length),
+    peerLosses: peerLossesOf(views.flatMap((view) => view.named?.peers ?? [])),
     arePeersRead: views.some((view) =>
       areOneWholeCluster(
         view.named?.peers ?? [],

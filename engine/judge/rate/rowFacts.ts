@@ -127,6 +127,7 @@ function members(survey: Survey, given: Given): RowFacts {
     acceptedLeftovers.length === 0
       ? ""
       : msg`${listed(acceptedLeftovers, LEFTOVERS_NAMED_MAX)} accepted as failed`,
+    given.isOneLook === true ? countedLosses(survey) : "",
   );
   const unread = [
     PRODUCTS[kind].onlyServersGossip && { what: msg`the clients (\`nomad node status\`)` },
@@ -149,8 +150,19 @@ function members(survey: Survey, given: Given): RowFacts {
     return row({ status: "ok", facts }, ...unread);
   return row({
     status: "unchecked",
-    facts: msg`${facts}; this pool forgets failed members, so check that number`,
+    facts: survey.peerLosses ? facts : msg`${facts}; this pool forgets failed members, so check that number`,
   });
+}
+
+/** A single check can't tell a crash loop from past rollouts, which raise the same counters. A watch sees it happen. */
+function countedLosses({ peerLosses }: Survey): Message {
+  if (peerLosses === undefined) return "";
+  const { departures, notReturned } = peerLosses;
+  return clauses(
+    departures === 0 ? "" : msg`peers have left ${departures}{once|# times} since the oldest one started`,
+    notReturned === 0 ? "" : msg`${notReturned}{one peer hasn't|# peers haven't} returned`,
+    msg`to see whether that goes on, use ${CLI.observe}`,
+  );
 }
 
 function aliveAndFailed(

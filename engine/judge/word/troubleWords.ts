@@ -184,8 +184,9 @@ function ofState(problem: Problem, place: Message, survey: Survey): Message {
   if (kind === "disagreement") return splitIn(place);
 
   // Most other problems use their own sentence. Only a `gap` (something doubtful, but not diagnosed) gets a general
-  // headline, unless it is about the WAN, or logs were read.
-  if (kind !== "gap" || check === "wan" || survey.hasLogs) return sentence;
+  // headline, unless it is about the WAN, or logs were read, or that headline would name datacenters that it isn't about.
+  const hasBystanders = survey.clusters.length > 1 && datacentersIn(problem.subject).length === 0;
+  if (kind !== "gap" || check === "wan" || survey.hasLogs || hasBystanders) return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`
     : msg`Some members of ${place} don't answer reliably`;

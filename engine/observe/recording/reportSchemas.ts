@@ -193,7 +193,14 @@ function federatedSchema(texts: Texts) {
 
 function peerPoolFields({ name, names, address, id, role }: Texts) {
   const answer = v.optional(v.picklist(["asPeer", "forOthers", "none"]));
-  const peer = v.object({ name, ip: name, lists: names, configHash: v.optional(id), failedPeers: count });
+  const peer = v.object({
+    name,
+    ip: name,
+    lists: names,
+    configHash: v.optional(id),
+    failedPeers: count,
+    departures: count,
+  });
   // A report asks only which rings were read.
   const none = v.pipe(
     v.unknown(),

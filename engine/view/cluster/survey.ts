@@ -16,6 +16,7 @@ import type { Federated } from "../pool/otherDatacenters.ts";
 import type { UnreadRing } from "../pool/ringCopy.ts";
 import { compareNames } from "../text/nameOrder.ts";
 import { isLeaderRead, type Leadership, type LinkCount } from "../pool/raft.ts";
+import type { PeerLosses } from "../pool/askedPeers.ts";
 
 export interface Survey {
   readonly kind: PoolKind;
@@ -66,7 +67,9 @@ export interface Survey {
   /** In a live pool without Raft: how many running members are at addresses that the user gave, and how many aren't. */
   readonly peers?: { readonly named: number; readonly unnamed: number } | undefined;
   /** The answers of all listed peers, or their pods, show one whole cluster. */
-  readonly arePeersRead?: boolean;
+  readonly arePeersRead?: boolean | undefined;
+  /** What Alertmanager's own counters say of peers that have gone, if that is more than a rollout. */
+  readonly peerLosses?: PeerLosses | undefined;
   /** The product may be Mimir or Tempo, which can keep data in Kafka partitions. None were read. */
   readonly mayHavePartitions?: boolean;
   /** The ring has one ingester, and the replication factor is unknown. */

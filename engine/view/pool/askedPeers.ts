@@ -8,6 +8,21 @@ export interface AskedPeer {
   /** Only from an Alertmanager's metrics: the hash of its config, and how many peers it has lost in the last six hours. */
   readonly configHash?: string | undefined;
   readonly failedPeers?: number | undefined;
+  /** From the same metrics: how often a peer has left or failed since this one started. */
+  readonly departures?: number | undefined;
+}
+
+export interface PeerLosses {
+  readonly departures: number;
+  readonly notReturned: number;
+}
+
+/** The highest counters of these peers. Undefined if one rollout explains them: each peer has left once, and is back. */
+export function peerLossesOf(asked: readonly AskedPeer[]): PeerLosses | undefined {
+  const departures = Math.max(0, ...asked.map((peer) => peer.departures ?? 0));
+  const notReturned = Math.max(0, ...asked.map((peer) => peer.failedPeers ?? 0));
+  const size = Math.max(0, ...asked.map(({ lists }) => lists.length));
+  return notReturned > 0 || departures > size ? { departures, notReturned } : undefined;
 }
 
 /**

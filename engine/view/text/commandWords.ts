@@ -13,6 +13,7 @@ import type { PoolProblem } from "../pool/poolView.ts";
 export const CLI = {
   checkPool: term("`lanekeeper check-pool`"),
   diagnose: term("`lanekeeper diagnose`"),
+  observe: term("`lanekeeper observe`"),
   runbook: term("`lanekeeper unmix plan`"),
   checkNetwork: term("give `lanekeeper check-pool` a gossip address and --cidr"),
   addCidr: term("add --cidr {0}"),
@@ -98,6 +99,7 @@ export function editorWords(): Bundle {
   return {
     ...Object.fromEntries(Object.values(CLI).map(({ pattern }) => [pattern, ""])),
     [CLI.checkPool.pattern]: t`“Check Pool Health”`,
+    [CLI.observe.pattern]: t`“Observe Pool”`,
     [CLI.checkNetwork.pattern]: t`observe a gossip address, and run “Check Pool Health”`,
     [CLI.addCidr.pattern]: t`add ${"{0}"} to the pool's IP ranges`,
     [CLI.acceptOne.pattern]: t`choose “Accept as Known”`,

@@ -173,3 +173,12 @@ it.each([
   expect(outcomeOf(shown)).toBe(outcome);
   expect(toDiagnoseVerdict(shown)).not.toBe("apart");
 });
+
+it("names no datacenter in the headline that the trouble isn't about", () => {
+  const sentence = "Not running: srv-1.riga and srv-2.riga.";
+  const gaps: Gap[] = [{ kind: "gap", sentence, effect: { check: "network", status: "warning" } }];
+  const headlineIn = (...clusters: string[]): string => textOf(report({ clusters }, [], gaps).headline);
+
+  expect(headlineIn("bern", "oslo", "riga")).toBe("Not running: srv-1.riga and srv-2.riga");
+  expect(headlineIn("riga")).toBe("Some members of riga don't answer reliably");
+});

@@ -34,6 +34,20 @@ describe("one URL of Alertmanager", () => {
     },
   );
 
+  it.each([
+    [10, 1, /peers have left 10 times.*one peer hasn't returned.*lanekeeper observe/s],
+    [10, 0, /peers have left 10 times since the oldest one started; to see/],
+    [2, 0, /Members +2 alive\n/],
+  ])("says what the counters show: %d have left, and %d are still gone", async (left, failed, words) => {
+    const metrics = `alertmanager_config_hash 1\nalertmanager_cluster_failed_peers ${failed}\nalertmanager_cluster_peers_left_total ${left}\n`;
+    const urls = await servePeers(
+      (self, listed) => ({ ...alertmanagerPages(self, listed), "/metrics": metrics }),
+      "12 12",
+    );
+    expect((await check(...urls.slice(0, 1))).stdout).toMatch(words);
+    expect((await check(...urls)).stdout).toMatch(words);
+  });
+
   it("can't tell with --no-ask-servers", async () => {
     const [url = ""] = await servePeers(withMetrics("111", "000"), "123 123 123");
     expect((await check(url, "--no-ask-servers")).status).toBe(2);
