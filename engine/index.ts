@@ -53,7 +53,7 @@ export { coveringRanges, missingRanges } from "./observe/client/connection/range
 export type { Diagnosis } from "./diagnose/answer/diagnosis.ts";
 export type { RunbookCase } from "./remediate/runbook/state/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation/isolation.ts";
-export type { Journal } from "./remediate/runbook/state/journal.ts";
+export { rulesState, type Journal } from "./remediate/runbook/state/journal.ts";
 export type { IsolationRow } from "./remediate/runbook/state/observation.ts";
 export type { RunbookStatus } from "./remediate/runbook/runbook.ts";
 export type { PoolsRead } from "./remediate/runbook/readings/runbookPools.ts";

@@ -41,7 +41,7 @@ export function createServices(context: vscode.ExtensionContext) {
     .migrate(() => [...sessions.listedIds(), ...runbooks.tokenIds()])
     .catch((cause: unknown) => log.error(`Keys and tokens couldn't be read: ${messageOf(cause)}`));
   const ruleSets = own(new RuleSets(workspaceState));
-  const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
+  const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)), reports);
   const statuses = own(new PoolStatuses(sessions, runbooks));
 
   return {

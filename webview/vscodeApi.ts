@@ -1,4 +1,5 @@
 /** VS Code's webview API, acquired once; and what the page keeps across reloads. */
+import type { SheetSubject } from "./protocol.ts";
 
 interface VsCodeApi {
   postMessage(message: unknown): void;
@@ -14,6 +15,8 @@ export interface PageState {
   readonly filter?: string;
   /** Id of the runbook that the Separate page shows. */
   readonly runbook?: string;
+  /** The open sheet, if it opens ports. The others name members by ids, which a reload may change. */
+  readonly sheet?: (SheetSubject & { readonly kind: "allow" }) | undefined;
   /** Pictures are shown as tables. */
   readonly isTable?: boolean;
   /** Columns of the member table. */

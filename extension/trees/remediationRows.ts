@@ -1,6 +1,6 @@
 /** The rows of runbooks and of generated firewall rules. No VS Code here. */
 import { sidesTitle } from "../../engine/view/text/groupNames.ts";
-import { series, momentText, type Journal, type RunbookStatus } from "../../engine/index.ts";
+import { series, momentText, rulesState, type Journal, type RunbookStatus } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS } from "../../webview/words.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
@@ -93,8 +93,8 @@ export function ruleSetRow(set: RuleSetRecord, runbooks: readonly RunbookRowFact
 function progressOf({ files }: RuleSetRecord, runbooks: readonly RunbookRowFacts[]): string | undefined {
   const { journal } =
     runbooks.find((each) => JSON.stringify(each.journal.case.givenRules) === JSON.stringify(files)) ?? {};
-  if (journal?.verified.isolate === undefined) return undefined;
-  return journal.liftedAtMs === undefined ? t`applied` : t`removed`;
+  const state = journal && rulesState(journal);
+  return state && { applied: t`applied`, kept: t`kept`, removed: t`removed` }[state];
 }
 
 /** Shows when the rules were verified, because they may have changed since. */

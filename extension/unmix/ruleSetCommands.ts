@@ -14,7 +14,6 @@ import { knownMergesIn } from "../../engine/view/report/report.ts";
 import { isClean } from "../../engine/view/separation/knownMerge.ts";
 import { t } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
-import { openDocument } from "../workbench/documents.ts";
 import { NeedsFirst } from "../workbench/log.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { chooseOne, askInDialog, showStatusMessage } from "../workbench/quickInput.ts";
@@ -26,7 +25,7 @@ import type { RuleSetRecord, RuleSets } from "./ruleSets.ts";
 import { chooseSides, chooseView, onClick, withAllAssigned, type Observed } from "./sides.ts";
 import { verifyIsolation } from "./verifyIsolation.ts";
 
-export function registerRuleSetCommands({ sessions, statuses, ruleSets }: Services): void {
+export function registerRuleSetCommands({ sessions, statuses, ruleSets, reports }: Services): void {
   onClick(REMEDY_COMMANDS.verifyIsolation, (click) =>
     click.kind === "ruleSet"
       ? verifySet(sessions, ruleSets, find(ruleSets, click.id))
@@ -37,7 +36,7 @@ export function registerRuleSetCommands({ sessions, statuses, ruleSets }: Servic
     const set = await pick(ruleSets, click);
     const wanted = click.kind === "ruleSet" ? click.file : undefined;
     const file = set?.files.find(({ name }) => wanted === undefined || name === wanted);
-    if (file !== undefined) await openDocument(file);
+    if (file !== undefined) await reports.openFile(file);
   });
 
   onClick(REMEDY_COMMANDS.copyUndo, async (click) => {

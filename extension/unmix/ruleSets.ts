@@ -14,6 +14,7 @@ import {
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
+import { REPORT_SCHEME } from "../workbench/documents.ts";
 import {
   fromPublicFields,
   toPublicFields,
@@ -151,7 +152,8 @@ export function registerRuleLenses(ruleSets: RuleSets): vscode.Disposable {
       return [];
     },
   };
-  return vscode.languages.registerCodeLensProvider([{ scheme: "untitled" }, { scheme: "file" }], provider);
+  const selector = ["untitled", "file", REPORT_SCHEME].map((scheme) => ({ scheme }));
+  return vscode.languages.registerCodeLensProvider(selector, provider);
 }
 
 /** Whether the line is the header line with the revision in one of the set's files. */

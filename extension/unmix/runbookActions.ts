@@ -3,7 +3,7 @@ import * as vscode from "vscode";
 import { commandBlocks, type Action, type Journal, type RuleFile } from "../../engine/index.ts";
 import type { RunbookAnswer } from "../../engine/view/separation/runbookPage.ts";
 import { t } from "../../webview/l10n.ts";
-import { openDocument, saveFiles } from "../workbench/documents.ts";
+import { saveFiles, type ReportPages } from "../workbench/documents.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { pickOne } from "../workbench/quickInput.ts";
 import { showWarning } from "../workbench/showMessage.ts";
@@ -16,6 +16,7 @@ export class RunbookActions {
     readonly runbooks: Runbooks,
     private readonly sessions: Sessions,
     private readonly records: RunbookPages,
+    private readonly reports: ReportPages,
   ) {}
 
   /** Records that the commands of the action `key` were shown. Throws if the action is no longer allowed. */
@@ -58,7 +59,7 @@ export class RunbookActions {
   async openFile(id: string, commands: string, name: string): Promise<void> {
     const file = (await this.shownFiles(id, commands)).find((each) => each.name === name);
     if (file === undefined) throw new Error(outdatedText());
-    await openDocument(file);
+    await this.reports.openFile(file);
   }
 
   async saveFiles(id: string, commands: string): Promise<void> {

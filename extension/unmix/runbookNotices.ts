@@ -5,7 +5,7 @@ import { UNMIX_COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { messageOf } from "../workbench/log.ts";
 import type { Services } from "../services.ts";
-import { showError, showInformation, showWarning } from "../workbench/showMessage.ts";
+import { showInformation, showWarning } from "../workbench/showMessage.ts";
 import { setCommand } from "../status/statusBar.ts";
 import type { Runbooks } from "./runbooks.ts";
 import { barText, noticeOf, reopenedNotice, stepNumber, type Notice } from "./runbookTexts.ts";
@@ -72,9 +72,8 @@ function showBar(item: vscode.StatusBarItem, runbooks: Runbooks): void {
  * them.
  */
 async function notify(runbookId: string, { kind, message }: Notice): Promise<void> {
-  let show = showInformation;
-  if (kind === "alarm") show = showError;
-  if (kind === "reopened") show = showWarning;
+  // An error would stay on screen until it is closed. The status bar is red for just as long as the alarm lasts.
+  const show = kind === "alarm" || kind === "reopened" ? showWarning : showInformation;
   if ((await show(message, t`Open Runbook`)) !== undefined)
     await vscode.commands.executeCommand(UNMIX_COMMANDS.openRunbook, { runbookId });
 }

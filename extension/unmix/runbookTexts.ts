@@ -3,7 +3,7 @@ import { sidesTitle } from "../../engine/view/text/groupNames.ts";
 import type * as vscode from "vscode";
 import type { RunbookStatus, Journal } from "../../engine/index.ts";
 import { KINDS, MERGE_KINDS, type MergeKind } from "../../engine/view/kinds/findingKinds.ts";
-import { capital } from "../../engine/view/text/formatting.ts";
+import { capital, clockText } from "../../engine/view/text/formatting.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 
 export interface RunbookStanding {
@@ -52,10 +52,18 @@ export function stepNumber({ status }: Pick<RunbookStanding, "status">): number 
 
 /** The notice that a reading has reopened finished steps. */
 export function reopenedNotice({ journal, status }: RunbookStanding): Notice {
-  const why = journal.log.at(-1)?.text ?? "";
+  const why = whatHappened(journal.log.findLast(({ reopenedFor }) => reopenedFor)?.reopenedFor ?? "");
   const title = status.current?.title ?? "";
   const message = t`${titleOf(journal)}: back to “${title}”. ${why}`;
   return { key: `back/${journal.stepSinceMs}`, kind: "reopened", message };
+}
+
+/**
+ * The first sentence of a problem, without what to do about it. VS Code can't take a notification back, so orders in it
+ * would outlive their cause.
+ */
+function whatHappened(problem: string): string {
+  return problem.split(/(?<=\.) /, 1).join("");
 }
 
 function titleOf({ case: { names, pool, kind } }: Journal): string {
@@ -66,7 +74,11 @@ function titleOf({ case: { names, pool, kind } }: Journal): string {
 export function noticeOf({ journal, status, needsPerson }: RunbookStanding): Notice | undefined {
   const { current, check, alarm, actions } = status;
   const runbook = titleOf(journal);
-  if (alarm !== "") return { key: `alarm/${alarm}`, kind: "alarm", message: t`${runbook}: stop. ${alarm}` };
+  if (alarm !== "") {
+    const { atMs = journal.stepSinceMs } = journal.log.findLast(({ text }) => text === alarm) ?? {};
+    const message = t`${runbook}: stopped at ${clockText(atMs)}. ${whatHappened(alarm)}`;
+    return { key: `alarm/${alarm}`, kind: "alarm", message };
+  }
   if (current === undefined)
     return { key: "done", kind: "done", message: t`${runbook}: all steps are done.` };
   if (!needsPerson) return undefined;

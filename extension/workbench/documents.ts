@@ -141,18 +141,18 @@ export async function showResult(poolId: string, result: ShownResult): Promise<v
   await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page, result });
 }
 
-const SCHEME = "lanekeeper-report";
+export const REPORT_SCHEME = "lanekeeper-report";
 /** How many pages are kept; the tabs of older ones lose their text. */
 const PAGES_MAX = 20;
 
-/** Shows generated Markdown, such as a diagnosis, in VS Code's Markdown preview. The texts are kept in memory only. */
+/** Shows generated texts read-only, such as a diagnosis in VS Code's Markdown preview. The texts are kept in memory only. */
 export class ReportPages implements vscode.Disposable {
   private readonly pages = new Map<string, string>();
   private readonly registration: vscode.Disposable;
   private count = 0;
 
   constructor() {
-    this.registration = vscode.workspace.registerTextDocumentContentProvider(SCHEME, {
+    this.registration = vscode.workspace.registerTextDocumentContentProvider(REPORT_SCHEME, {
       provideTextDocumentContent: ({ path }) =>
         this.pages.get(path) ?? t`This result is no longer available. Run the command again.`,
     });
@@ -160,19 +160,30 @@ export class ReportPages implements vscode.Disposable {
 
   /** Opens a new page, beside the active text editor if there is one. */
   async open(title: string, markdown: string): Promise<void> {
-    this.count += 1;
-    const uri = vscode.Uri.from({ scheme: SCHEME, path: `/${title} ${this.count}.md` });
-    this.pages.set(uri.path, markdown);
-    for (const oldest of this.pages.keys()) if (this.pages.size > PAGES_MAX) this.pages.delete(oldest);
+    const uri = this.add((count) => `/${title} ${count}.md`, markdown);
     await vscode.workspace.openTextDocument(uri);
     const isTextShown = vscode.window.activeTextEditor !== undefined;
     const command = isTextShown ? "markdown.showPreviewToSide" : "markdown.showPreview";
     await vscode.commands.executeCommand(command, uri);
   }
 
+  /** Shows a file that is kept elsewhere, such as a rule set's `undo.sh`. Unlike a draft, it closes without a question. */
+  async openFile({ name, text }: Pick<MadeFile, "name" | "text">): Promise<void> {
+    const uri = this.add((count) => `/${count}/${name}`, text);
+    await vscode.window.showTextDocument(uri, { preview: false });
+  }
+
+  private add(pathOf: (count: number) => string, text: string): vscode.Uri {
+    this.count += 1;
+    const uri = vscode.Uri.from({ scheme: REPORT_SCHEME, path: pathOf(this.count) });
+    this.pages.set(uri.path, text);
+    for (const oldest of this.pages.keys()) if (this.pages.size > PAGES_MAX) this.pages.delete(oldest);
+    return uri;
+  }
+
   /** Whether the URI is that of one of these pages. */
   owns({ scheme }: vscode.Uri): boolean {
-    return scheme === SCHEME;
+    return scheme === REPORT_SCHEME;
   }
 
   dispose(): void {

@@ -195,7 +195,7 @@ export function blocksOf(
   { hosts: all, member, choosesClean = false }: Driven,
 ): PrintedBlock[] {
   const hostOf = (name: string): string[] => all.filter((host) => member(host) === name);
-  const one = /^On ONE agent of .+?, (\S+)\. /.exec(where)?.[1];
+  const one = /^On ONE agent of .+?, (\S+)(?: \(\S+\))?\. /.exec(where)?.[1];
   if (one === undefined && where.startsWith("On ONE agent")) throw new Error(where);
   return commandBlocks(printed).flatMap(({ hosts, lines }) => {
     const [, when = "", names] = /^(?:(.*): )?on (.+)$/.exec(hosts) ?? [];

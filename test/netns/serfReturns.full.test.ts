@@ -79,7 +79,7 @@ describe.skipIf(isSkipped)("agents that reconnect every three seconds", () => {
       (await Promise.all(HOSTS.map(hearsForeign))).includes(true),
     );
     expect((await drive.look()).current?.id).toBe("isolate");
-    expect(drive.journal.log.at(-1)?.text).toContain("Open again from isolate on.");
+    expect(drive.journal.log.at(-1)?.text).toContain("Back to “Isolate”.");
   });
 });
 
@@ -146,7 +146,7 @@ describe.skipIf(isSkipped)("an agent that was stopped while the pools were mixed
     writeFileSync(snapshot, remembered);
     await pools.start("a2", { args: ["-snapshot=serf.snapshot"] });
     await eventually("the board to say so", async () => (await drive.look()).current?.id === "isolate");
-    expect(drive.journal.log.at(-1)?.text).toMatch(/Members of the other side are back: .*a2 is alive on b/);
+    expect(drive.journal.log.at(-1)?.text).toMatch(/The pools have merged again: .*a2 is alive on b/);
   });
 });
 

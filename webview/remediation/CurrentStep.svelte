@@ -2,10 +2,12 @@
   /** The current step: one instruction, its commands, one button, and its progress. The reasons are folded. */
   import { onMount, untrack } from "svelte";
   import { knownMergesIn } from "../../engine/view/report/report.ts";
+  import { hasMergedAgain } from "../../engine/view/separation/knownMerge.ts";
+  import { applyOnRest, whyMergedAgain } from "../../engine/view/separation/partingWords.ts";
   import type { NowView, RunbookView, StepView } from "../../engine/view/separation/runbookPage.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
-  import { listed, t } from "../l10n.ts";
+  import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Commands from "./Commands.svelte";
   import JoinLines from "./JoinLines.svelte";
@@ -13,6 +15,7 @@
   import PasteOutput from "./PasteOutput.svelte";
   import { waitOf } from "./progress.ts";
   import Readings from "./Readings.svelte";
+  import Sheet from "./Sheet.svelte";
   import StepReasons from "./StepReasons.svelte";
 
   let { runbook, now, step }: { runbook: RunbookView; now: NowView; step: StepView } = $props();
@@ -21,9 +24,15 @@
   const isAlarm = $derived(runbook.alarm !== "");
   const { joinLines } = $derived(dashboard.remedy.current);
 
-  const withoutRules = $derived(
-    knownMergesIn(dashboard.report).flatMap(({ separation }) => separation.withoutRules),
-  );
+  /** What the cluster's report has seen go wrong with the rules. It knows sooner than the step does. */
+  const slip = $derived.by(() => {
+    const merge = knownMergesIn(dashboard.report).find(({ cure }) => cure?.runbook === runbook.id);
+    if (merge === undefined || (now.reopenedFor !== "" && now.step === "isolate")) return "";
+    return hasMergedAgain(merge)
+      ? t`The pools have merged again. ${whyMergedAgain(merge)}`
+      : textOf(applyOnRest(merge.separation) ?? "");
+  });
+  const needsRulesAgain = $derived(slip !== "" && now.rulesAgain.length > 0);
 
   /** The list of missing items expands once the step outlasts both its expected time and one round of readings. */
   const READING_ROUND_MS = 45_000;
@@ -81,12 +90,17 @@
     {#if step.outage !== ""}
       <p class="outage" role="note">⚠ <Sentence text={step.outage} /></p>
     {/if}
-    {#if now.step === "waitFailed" && withoutRules.length > 0}
-      <p class="outage" role="status">
-        ⚠ {t`Apply the rules on ${listed(withoutRules)} too, and keep them on all other hosts.`}
-      </p>
+    {#if needsRulesAgain || (slip !== "" && now.step === "isolate")}
+      <p class="outage" role="status">⚠ <Sentence text={slip} /></p>
     {/if}
-    <p class="instruction"><Sentence text={step.instruction} /></p>
+    {#if needsRulesAgain}
+      <p class="instruction">
+        {t`Apply the rules where they are missing. This step then goes on by itself.`}
+      </p>
+      <Sheet sheet={{ groups: now.rulesAgain }} />
+    {:else}
+      <p class="instruction"><Sentence text={step.instruction} /></p>
+    {/if}
   {/if}
   {#if runbook.data !== ""}<p>{t`Data found on ${runbook.data}.`}</p>{/if}
   <!-- In later steps too: such a line merges the pools again once the rules are removed. -->

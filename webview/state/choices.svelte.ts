@@ -107,8 +107,18 @@ export class PictureState {
 /** The runbooks of this pool, and which of them the page shows. */
 export class RemedyState {
   current = $state.raw<Remediation>(NO_REMEDIATION);
-  sheet = $state.raw<SheetSubject | undefined>();
+  private openSheet = $state.raw<SheetSubject | undefined>(keptState().sheet);
   private chosenId = $state(keptState().runbook ?? "");
+
+  get sheet(): SheetSubject | undefined {
+    return this.openSheet;
+  }
+
+  /** VS Code reloads the page whenever its tab comes back to the front. */
+  set sheet(subject: SheetSubject | undefined) {
+    this.openSheet = subject;
+    keepState({ sheet: subject?.kind === "allow" ? subject : undefined });
+  }
 
   /** The chosen runbook, or else the newest; undefined if there is none. */
   get runbook(): RunbookView | undefined {

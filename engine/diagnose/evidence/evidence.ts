@@ -40,6 +40,8 @@ export interface MemberList {
   readonly isLoose: boolean;
   /** A watched pool whose list comes from an agent's API, and so has no join times. */
   readonly isFromApi?: boolean;
+  /** A live list that came with Serf's own state, or from its API. Its members are no ring, whatever their names. */
+  readonly isOfSerf?: boolean;
   /** Consul's catalog, which also has nodes that were registered by hand. */
   readonly isCatalog?: boolean;
   /** Set for Loki, Tempo, Mimir and Alertmanager: the pool's members, or only one ring's instances. */

@@ -53,6 +53,7 @@ export class ViewReader {
       isPartial: false,
       isLoose: false,
       isFromApi: view.info.attach === "api",
+      isOfSerf: view.info.kind === "serf",
       ...(isRingView(view) ? { ring: "members" } : {}),
       ...(view.info.plane === "wan" && { reaped: reapedIds(view).map((id) => this.member(view, id)) }),
       beganAs: beganAs(members),

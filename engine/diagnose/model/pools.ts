@@ -71,9 +71,9 @@ export function toPool(list: MemberList): Pool {
   };
 }
 
-function programOfList({ ring, members }: MemberList, product: Product): ProductId {
+function programOfList({ ring, members, isOfSerf }: MemberList, product: Product): ProductId {
   if (ring !== undefined) return isAlertmanager(members) ? "alertmanager" : "ring";
-  if (!mayBeRing({ product, members })) return product;
+  if (isOfSerf === true || !mayBeRing({ product, members })) return product;
   return members.every(({ name }) => isNamedAtStart(name) && systemOfName(name) !== "")
     ? "ring"
     : "serfOrRing";

@@ -155,6 +155,7 @@ const runbookCase = v.object({
   pool: v.string(),
   poolKind: v.picklist(POOL_KINDS),
   plane: v.picklist(["lan", "wan"]),
+  isEncrypted: v.exactOptional(v.boolean()),
   names: v.object({ a: v.string(), b: v.string() }),
   members: v.pipe(
     v.array(member),

@@ -8,6 +8,7 @@
  * called cache and queue, the report says:
  * - while they gossip in one pool: "merged", as the diagnosis last worded it;
  * - while the rules go on: "partly apart" (`parting.ts`);
+ * - if they were apart, and are one pool once more: "merged again", and the likely reason;
  * - once they are blocked, or one is down: "were merged", and that cache still lists queue-1;
  * - if cache is clean, but queue can't be read: "were merged", and that queue may still try to reconnect;
  * - after both have been clean for a minute: nothing, and the merge is forgotten.
@@ -32,6 +33,7 @@ import {
   areOneMerge,
   hasForgotten,
   hasLostMembers,
+  hasMergedAgain,
   isClean,
   isLongApart,
   isUpToUser,
@@ -40,10 +42,12 @@ import {
   type Cure,
   type KnownMerge,
   type KnownSide,
+  type SeparatedMerge,
   type Separation,
   type SideState,
 } from "../../view/separation/knownMerge.ts";
 import { mergeStart } from "../../view/separation/mergedPool.ts";
+import { applyOnRest, whyMergedAgain } from "../../view/separation/partingWords.ts";
 import { readSides } from "../../view/separation/sideLists.ts";
 import { sidesToRemember } from "../../view/separation/sides.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
@@ -200,20 +204,22 @@ function reasonFor(
   if (cure === undefined && nowMs - (cleanSinceMs ?? nowMs) >= CLEAN_MS) return undefined;
 
   const hasMetAgain = isMixed && isLongApart(merge, nowMs);
+  const next = {
+    ...merge,
+    ...parting,
+    ...(hasMetAgain && { beganAtMs: mergeStart(pool, rowsOfSides(merge, pool)) ?? nowMs }),
+    apartSinceMs: isMixed ? undefined : (merge.apartSinceMs ?? nowMs),
+    cleanSinceMs,
+    isSaidClean: undefined,
+    separation,
+  };
   const common = {
-    merge: {
-      ...merge,
-      ...parting,
-      ...(hasMetAgain && { beganAtMs: mergeStart(pool, rowsOfSides(merge, pool)) ?? nowMs }),
-      apartSinceMs: isMixed ? undefined : (merge.apartSinceMs ?? nowMs),
-      cleanSinceMs,
-      isSaidClean: undefined,
-      separation,
-    },
+    merge: next,
     pool,
     ...(live?.live && { live: inWordsOf(finding, live.live) }),
     ...(separation.stage === "partlyApart" && partlyApart(merge, separation)),
-    ...(cure && { step: [{ text: cure.alarm || whatRemains(separation, cure) }] }),
+    ...(cure && { step: [{ text: cure.alarm || toGoOn(separation, cure) }] }),
+    ...(hasMergedAgain(next) && mergedAgain(next)),
   };
 
   // Servers that are only down still have the other side's Raft, and share it again when they start.
@@ -239,12 +245,27 @@ function inWordsOf(remembered: FindingWords | undefined, live: PoolFinding): Poo
 /** A merge that rules would make worse keeps its own words, and its step. */
 function partlyApart({ finding, cure }: KnownMerge, separation: Separation): Partial<Reason> {
   if (finding !== undefined && forbidsCut(finding)) return {};
-  const { withoutRules } = separation;
   const text =
-    withoutRules.length > 0
-      ? msg`Apply the rules on ${listed(withoutRules)} too, and keep them on all other hosts.`
-      : msg`If you are blocking the two sides, apply the rules on every host of both.`;
+    applyOnRest(separation) ?? msg`If you are blocking the two sides, apply the rules on every host of both.`;
   return { label: msg`partly apart`, sentence: whatRemains(separation, cure), step: [{ text }] };
+}
+
+/** Without a runbook, the step stays that of the merge. So do the words of one that rules would make worse. */
+function mergedAgain(merge: SeparatedMerge): Partial<Reason> {
+  const { finding, cure } = merge;
+  if (cure === undefined && finding !== undefined && forbidsCut(finding)) return {};
+  const sentence = whyMergedAgain(merge);
+  return { label: msg`merged again`, sentence, ...(cure && { step: [{ text: cure.alarm || sentence }] }) };
+}
+
+/** The step while a runbook separates the sides. Its own page has the commands. */
+function toGoOn(separation: Separation, cure: Cure): Message {
+  const isHalfWay = separation.stage === "apart" && cure.isCleaned !== true;
+  return joinMessages([
+    whatRemains(separation, cure),
+    applyOnRest(separation) ?? "",
+    isHalfWay ? msg`Keep any firewall rules until both sides are clean.` : "",
+  ]);
 }
 
 /** Whether we have read Raft's peers outside of this side, and none of them is of this side. */

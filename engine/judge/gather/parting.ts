@@ -26,7 +26,9 @@ const RENEW_MS = 15_000;
 /** Limits what is stored. With more hosts left, the rules are still going on. */
 const REACHED_MAX = 20;
 
-export type Parting = Pick<KnownMerge, "partingAtMs" | "reached"> & { readonly separation: Separation };
+export type Parting = Pick<KnownMerge, "partingAtMs" | "lastApart" | "reached"> & {
+  readonly separation: Separation;
+};
 
 /** A split of sides that have only possibly merged may well be an outage, unless a runbook separates them. */
 export function partingOf(merge: KnownMerge, lists: SideLists, view: PoolView, nowMs: number): Parting {
@@ -52,12 +54,13 @@ export function partingOf(merge: KnownMerge, lists: SideLists, view: PoolView, n
     nowMs,
   );
   const quietMs = nowMs - (partingAtMs ?? -Infinity);
-  const mixed = quietMs < HEALED_MS ? "partlyApart" : "onePool";
+  const isOneAgain = merge.lastApart !== undefined && lists.isFullyMixed;
+  const mixed = quietMs < HEALED_MS && !isOneAgain ? "partlyApart" : "onePool";
   const stage = isMixed ? mixed : apart;
 
   const near = stage === "partlyApart" ? withoutLeaks(lists.near) : lists.near;
   const far = stage === "partlyApart" ? withoutLeaks(lists.far) : lists.far;
-  const reached = stage === "partlyApart" ? stillReached(merge, { isMixed, near, far }, nowMs) : undefined;
+  const reached = stage === "partlyApart" ? stillReached(merge, { ...lists, near, far }, nowMs) : undefined;
   const isSettling = quietMs < AFTERMATH_MS;
   const nearExcused = near.isCurrent ? running(near, notFailed(near, isSettling)) : [];
   const heard = withGossip(far, view);
@@ -67,9 +70,10 @@ export function partingOf(merge: KnownMerge, lists: SideLists, view: PoolView, n
       : notFailed(heard, isSettling || !isMixed);
   return {
     partingAtMs,
+    lastApart: isMixed ? merge.lastApart : apart,
     reached,
     separation: {
-      isMixed,
+      ...lists,
       near,
       far,
       stage,

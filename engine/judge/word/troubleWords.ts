@@ -15,6 +15,7 @@ import type { PlainFinding } from "../../view/report/inputs.ts";
 import { isCompared } from "../../view/report/places.ts";
 import type { Problem } from "../../view/report/report.ts";
 import { isKnownClient, leadershipOf, placeOf, type Survey } from "../../view/cluster/survey.ts";
+import { hasMergedAgain } from "../../view/separation/knownMerge.ts";
 import { datacentersIn, withoutDatacenter } from "../../view/kinds/subject.ts";
 
 /** The pieces from which the headline for a finding is made. */
@@ -104,6 +105,8 @@ export function trouble(problem: Problem, survey: Survey, named: readonly string
   const mayCut = cure !== undefined || !forbidsCut(problem);
   if (mayCut && withoutRules.length > 0)
     return msg`${listed(withoutRules)} ${withoutRules.length}{lacks|lack} the rules that separate ${listed(sides)}`;
+  if (mayCut && problem.merge !== undefined && hasMergedAgain(problem.merge))
+    return msg`Pools ${listed(sides)} have merged again`;
   if (cure !== undefined)
     return cure.alarm === ""
       ? msg`Separating ${listed(sides)}. Next: ${cure.nextStep}`

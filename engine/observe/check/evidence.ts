@@ -29,6 +29,7 @@ export function evidenceOf(results: Results): Evidence {
       isPartial: unsettledLists.some((list) => list.from === from),
       isLoose: false,
       ...(kind === "ring" || rings !== undefined ? { ring: "members" } : {}),
+      isOfSerf: kind === "serf",
       beganAs: "",
       members: [...members.values(), ...results.newcomers],
       coverage: ALL_READ,

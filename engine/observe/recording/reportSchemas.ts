@@ -292,6 +292,7 @@ function mergeSchema(texts: Texts) {
     beganAtMs: count,
     partingAtMs: count,
     apartSinceMs: count,
+    lastApart: v.optional(v.picklist(["apart", "clean"])),
     reached: v.optional(v.object({ members: names, sinceMs: number })),
     untilMs: number,
     cleanSinceMs: count,

@@ -16,6 +16,8 @@ export interface Roster {
   readonly name: string;
   readonly kind: PoolKind;
   readonly plane: Plane;
+  /** Whether the pool has a gossip key. Pasted lists don't show that. */
+  readonly isEncrypted?: boolean | undefined;
   readonly members: readonly RosterMember[];
   /** Rows of pasted lists that were not understood. Each may be a member that is missing here. */
   readonly unread: readonly TextLine[];
@@ -58,6 +60,7 @@ export function rosterOfView(view: PoolView): Roster {
     name,
     kind,
     plane,
+    isEncrypted: view.info.encrypted,
     members,
     unread: [],
     isPartial,

@@ -145,12 +145,22 @@ export function reconsider(journal: Journal, remembered: Observation, nowMs: num
 /** Records a person's statement. `done` and `kept` count only for the step that is open now. */
 export function recordStatement(journal: Journal, said: Omit<UserStatement, "atMs">, nowMs: number): Journal {
   const known: UserStatement = { ...said, atMs: nowMs };
-  const who = said.member === undefined ? "" : ` (${allAgents(journal.case)[said.member]?.name ?? "?"})`;
+  const who = allAgents(journal.case)[said.member ?? -1]?.name ?? "?";
+  const words = {
+    done: msg`You marked “${titleOf(journal, said.step)}” as done.`,
+    kept: msg`You chose to keep the rules.`,
+    down: msg`You said that ${who} stays stopped.`,
+    unread: msg`You said that you check the side of ${who} yourself.`,
+  };
   return addToLog(
     { ...journal, said: [...journal.said, known].slice(-STATEMENTS_MAX) },
     nowMs,
-    t`Recorded for ${said.step}: ${said.what}${who}.`,
+    words[said.what],
   );
+}
+
+function titleOf(journal: Journal, step: StepId): Message {
+  return runbookOf(journal.case).steps.find(({ id }) => id === step)?.title ?? step;
 }
 
 /**
@@ -183,9 +193,18 @@ export function offer(journal: Journal, seen: Observation, action: Action, nowMs
     runbookStatus(journal, seen, nowMs).actions.some((each) => actionKey(each) === key),
     "only what the status allows is offered",
   );
-  const names = action.kind === "forceLeave" ? `: ${namesOf(journal, action.members)}` : "";
-  const noted = addToLog(withOffer(journal, key, nowMs), nowMs, t`Commands were shown: ${key}${names}.`);
+  const noted = addToLog(withOffer(journal, key, nowMs), nowMs, shownText(journal, action));
   return action.kind === "lift" ? { ...noted, liftedAtMs: nowMs } : noted;
+}
+
+function shownText(journal: Journal, action: Action): Message {
+  if (action.kind === "forceLeave")
+    return msg`The commands that force-leave ${namesOf(journal, action.members)} on ${journal.case.names[action.on]} were shown.`;
+  if (action.kind === "rejoin")
+    return msg`The commands that let ${namesOf(journal, action.members)} join again were shown.`;
+  return action.kind === "rollBack"
+    ? msg`The commands that undo the rules were shown.`
+    : msg`The commands of “${currentStep(journal)?.title ?? ""}” were shown.`;
 }
 
 /**
@@ -298,7 +317,7 @@ function reopenStep(journal: Journal, backTo: StepId, reason: string, nowMs: num
     alarm: "",
     doubt: undefined,
   };
-  return addToLog(open, nowMs, t`Open again from ${backTo} on. ${reason}`, { reopenedFor: reason });
+  return addToLog(open, nowMs, t`Back to “${titleOf(journal, backTo)}”. ${reason}`, { reopenedFor: reason });
 }
 
 function namesOf({ case: { members } }: Journal, ids: readonly number[]): string {

@@ -39,6 +39,8 @@ export interface KnownMerge {
   readonly partingAtMs?: number | undefined;
   /** Since when the sides haven't gossiped. */
   readonly apartSinceMs?: number | undefined;
+  /** How far the sides had come when they last didn't gossip. It stays set if they meet again. */
+  readonly lastApart?: "apart" | "clean" | undefined;
   /** The few members that the other side has kept reaching, and since when it has lost the rest. */
   readonly reached?: { readonly members: readonly string[]; readonly sinceMs: number } | undefined;
   /** When it is forgotten, even if it wasn't seen to end. */
@@ -94,6 +96,8 @@ export interface Separation extends SideLists {
 export interface SideLists {
   /** Whether members of both sides still gossip in one pool. */
   readonly isMixed: boolean;
+  /** Whether the newest list of each side that is read has every running member of the other as alive. */
+  readonly isFullyMixed: boolean;
   /** The side through which the pool is read, and the other one. */
   readonly near: SideState;
   readonly far: SideState;
@@ -147,6 +151,11 @@ export function isLongApart({ apartSinceMs = Infinity }: KnownMerge, nowMs: numb
 
 /** A remembered merge as a report has it. */
 export type SeparatedMerge = KnownMerge & { readonly separation: Separation };
+
+/** Whether the sides were apart, and are one pool again. */
+export function hasMergedAgain({ lastApart, separation }: SeparatedMerge): boolean {
+  return lastApart !== undefined && separation.stage === "onePool";
+}
 
 /** Whether this side has forgotten the other, and only the user can tell that of the lists that weren't read. */
 export function isUpToUser(separation: Separation): boolean {

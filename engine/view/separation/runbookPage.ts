@@ -122,6 +122,8 @@ export interface NowView {
   readonly actions: readonly ActionView[];
   /** The commands that were shown in this window and are still allowed. */
   readonly commands: readonly CommandsView[];
+  /** While the step waits for the block to work: its rules and commands, for a host that turns out to lack them. */
+  readonly rulesAgain: readonly CommandGroup[];
   /** The answers that the user may give now. */
   readonly statements: readonly RunbookAnswer[];
   /** The other datacenters to which the user has to give one of the two `sides`. */

@@ -81,10 +81,16 @@ export function readSides(
     return newest && newest.reporter.answeredAtMs >= Math.max(...cameAtMs) ? false : undefined;
   };
   const doBothRun = running.some((sides) => sides.every(Boolean));
+  const sides = [stateOfSide(0), stateOfSide(1)] as const;
+  const gone = new Set(sides.flatMap(({ failedAtHome, leftAtHome }) => [...failedAtHome, ...leftAtHome]));
+  const newest = [listsOf(0)[0], listsOf(1)[0]].filter((list) => list !== undefined);
+  const hasAll = (list: List): boolean =>
+    list.other.every((id) => stateIn(list, id) === "alive" || gone.has(memberName(list.view, id)));
   return {
     isMixed: (doBothRun && reachesOther(near) !== false) || reachesOther(far) === true,
-    near: stateOfSide(near),
-    far: stateOfSide(far),
+    isFullyMixed: newest.length > 0 && newest.every(hasAll),
+    near: sides[near],
+    far: sides[far],
   };
 }
 

@@ -83,7 +83,7 @@ it.each([
   });
 });
 
-it("is applied or removed as its own runbook has recorded, and not verified beside the runbook of other rules", () => {
+it("is applied, kept or removed as its own runbook has recorded, and not verified beside the runbook of other rules", () => {
   const opened = sampleJournal();
   const status = runbookStatus(opened, NOTHING_SEEN, later);
   const stateBeside = (givenRules: RuleSetRecord["files"], more: Partial<typeof opened>): string => {
@@ -94,7 +94,16 @@ it("is applied or removed as its own runbook has recorded, and not verified besi
 
   expect(stateBeside(set().files, {})).toBe("not verified · nftables");
   expect(stateBeside(set().files, { verified })).toBe("applied · nftables");
-  expect(stateBeside(set().files, { verified, liftedAtMs: later })).toBe("removed · nftables");
+  const undoShown = { verified, liftedAtMs: later };
+  expect(stateBeside(set().files, undoShown)).toBe("applied · nftables");
+  const answered = (what: "done" | "kept") =>
+    ({
+      ...undoShown,
+      verified: { ...verified, lift: later },
+      said: [{ step: "lift", what, atMs: later }],
+    }) as const;
+  expect(stateBeside(set().files, answered("kept"))).toBe("kept · nftables");
+  expect(stateBeside(set().files, answered("done"))).toBe("removed · nftables");
   expect(stateBeside([file("other.sh")], { verified })).toBe("not verified · nftables");
 });
 

@@ -51,17 +51,18 @@ it("shows step, agents and the time that is left in the status bar", () => {
 
 it("says why steps that were done are open again", () => {
   const journal = upTo("isolate");
-  const log = [...journal.log, { atMs: now, text: "dc2-1 came back." }];
+  const log = [...journal.log, { atMs: now, text: "", reopenedFor: "dc2-1 came back. Apply the rules." }];
   expect(reopenedNotice(factsOf({ ...journal, log })).message).toMatch(
     /: back to “Isolate”. dc2-1 came back.$/,
   );
 });
 
 it("puts an alarm before everything else, in the status bar and in the notification", () => {
-  const facts = factsOf({ ...upTo("waitFailed"), alarm: "The rules block too much." });
+  const facts = factsOf({ ...upTo("waitFailed"), alarm: "dc1-2 has failed. Undo the rules." });
   expect(barText(facts, now)).toBe("Separating: stop");
   expect(noticeOf(facts)).toMatchObject({ kind: "alarm" });
-  expect(noticeOf(facts)?.message).toContain("stop. The rules block too much.");
+  // The notification may outlive the alarm, so it has the time, and no orders.
+  expect(noticeOf(facts)?.message).toMatch(/stopped at \d+:\d\d.*\. dc1-2 has failed\.$/);
 });
 
 it("offers the likeliest kind of merge first, and those of Raft and WAN only where there is one", () => {

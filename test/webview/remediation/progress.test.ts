@@ -110,6 +110,7 @@ it("says how far a wait is: by the computed window, or until it may end", () => 
     longestMs: 60_000,
     actions: [],
     commands: [],
+    rulesAgain: [],
     statements: [],
     unplaced: [],
     needsOutput: false,

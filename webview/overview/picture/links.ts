@@ -26,7 +26,7 @@ import type { RulesSubject } from "../../protocol.ts";
 import { hasLeft, splitsIn, type DrawnGroup } from "./groups.ts";
 import { TONE_KINDS, type SignKind } from "../signs.ts";
 import { roundTripText } from "./roundTrips.ts";
-import { isPoolOf, rowsOfSides } from "../../../engine/view/separation/knownMerge.ts";
+import { hasMergedAgain, isPoolOf, rowsOfSides } from "../../../engine/view/separation/knownMerge.ts";
 
 export interface GroupLink {
   /** The plane and the keys of both groups, in sorted order. Two merged pools thus give their link the same key. */
@@ -55,7 +55,10 @@ type Described = Omit<GroupLink, "key">;
  * - If a datacenter is drawn as several sides, each further side is linked to the first.
  */
 export function linksOf(view: PoolView, groups: readonly DrawnGroup[], report: Report): GroupLink[] {
-  const linked = groups.filter((group) => group.by !== "unplaced" && !hasLeft(group));
+  // A side that ours has force-left still tries to reconnect, until it is clean too.
+  const isLinked = (group: DrawnGroup): boolean =>
+    !hasLeft(group) || mergeAbout(group, mergesIn(report))?.merge !== undefined;
+  const linked = groups.filter((group) => group.by !== "unplaced" && isLinked(group));
   // A datacenter's first group has the datacenter's name as its key, and represents it.
   const datacenters = linked.filter(({ key, datacenter }) => key === datacenter);
 
@@ -224,7 +227,9 @@ function mergeLink(from: DrawnGroup, to: DrawnGroup, merge: Problem): Described 
 
   const atMs = known?.beganAtMs ?? mergeStart(to.view, [from.ids, to.ids]);
   const detail = atMs === undefined ? t`before observing began` : t`since ${clockText(atMs)}`;
-  return { ...ends, kind: TONE_KINDS[tone], label: mergeLabel(finding?.certainty ?? "certain"), detail };
+  const label =
+    known && hasMergedAgain(known) ? t`merged again` : mergeLabel(finding?.certainty ?? "certain");
+  return { ...ends, kind: TONE_KINDS[tone], label, detail };
 }
 
 /**

@@ -8,6 +8,7 @@ import {
 import { isUrgent, type StepPart } from "../../../engine/view/kinds/reportParts.ts";
 import { rowsNamedBy } from "../../../engine/view/report/places.ts";
 import { uncheckedIn, type Problem, type Report } from "../../../engine/view/report/report.ts";
+import { hasMergedAgain } from "../../../engine/view/separation/knownMerge.ts";
 import { actionsOn } from "../../../engine/view/testCluster/testMembers.ts";
 import { t, textOf } from "../../l10n.ts";
 import type { ShownCluster } from "../../protocol.ts";
@@ -37,7 +38,8 @@ export function secondLine(report: Report): readonly BannerPart[] {
   if (step.some(({ caution }) => caution !== undefined))
     return step.filter((part) => part === first || part.caution === "always");
 
-  const isParting = lead.merge !== undefined && lead.merge.separation.stage !== "onePool";
+  const isParting =
+    lead.merge !== undefined && (lead.merge.separation.stage !== "onePool" || hasMergedAgain(lead.merge));
   const finding = lead.tone === "recovering" || isParting ? undefined : lead.live?.finding;
   const reason =
     lead.status === "unchecked" || (isParting && !lead.merge?.cure?.alarm)

@@ -15,10 +15,12 @@
 import { formatAddress } from "../../../base/address.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { t } from "../../../base/message.ts";
-import { agentProductOf, hasRaft, isWanPool, raftProductOf, type PoolKind } from "../../../base/products.ts";
+import { agentProductOf, hasRaft, isWanPool, raftProductOf } from "../../../base/products.ts";
 import { shellWord } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
+import type { RuleFile } from "../../firewall/format.ts";
+import { commentText } from "../../firewall/plainText.ts";
 import { agentControl } from "./agentControl.ts";
 import { DATA_DIR, hostNames, onEach, serverFolder } from "./agentText.ts";
 import {
@@ -170,28 +172,37 @@ const REJOINS_AWK = [
 /** The variable SNAPSHOT, or else the setting in Serf's usual folder. */
 const SERF_SNAPSHOT = String.raw`${"${"}SNAPSHOT:-$(sed -n 's/.*"snapshot_path" *: *"\([^"]*\)".*/\1/p' /etc/serf/*.json 2>/dev/null || :)}`;
 
-/** Searches each host's Serf snapshot of the merged pool for the other side's addresses. */
-function searchLines(runbookCase: RunbookCase, hostsOn: (side: SideKey) => CaseMember[]): string[] {
+/** A script for each side, which searches a host's Serf snapshot of the merged pool for the other side's addresses. */
+function snapshotSearches(
+  runbookCase: RunbookCase,
+  prefix: string,
+  hostsOn: (side: SideKey) => CaseMember[],
+): { readonly file: RuleFile; readonly lines: string[] }[] {
   const { poolKind, plane } = runbookCase;
   const inFolder = isWanPool(poolKind, plane)
     ? "serf/remote.snapshot"
     : raftProductOf(poolKind).files.serfSnapshot;
-  const kinds = sideKinds(runbookCase);
-  const fileOf = (kind: PoolKind): string =>
-    hasRaft(kind) ? `"${serverFolder(kind)}/${inFolder}"` : SERF_SNAPSHOT;
 
-  return (["a", "b"] as const).flatMap((side) => {
-    const others = runbookCase.members.filter((member) => member.side === otherSide(side));
-    const addresses = others
+  return (["a", "b"] as const).map((side) => {
+    const kind = sideKinds(runbookCase)[side];
+    const variable = hasRaft(kind) ? DATA_DIR : "SNAPSHOT";
+    const addresses = runbookCase.members
+      .filter((member) => member.side === otherSide(side))
       .flatMap(addressesOf)
       .filter(({ ip }) => ip !== "")
       .map((address) => formatAddress(address).replace(/[.[\]]/g, "\\$&"));
-    return [
-      ...onEach(hostsOn(side)),
-      `file=${fileOf(kinds[side])}`,
-      `[ -r "$file" ] || echo "NOT CHECKED: can't read '$file'. Set ${hasRaft(kinds[side]) ? DATA_DIR : "SNAPSHOT"}, and run this again."`,
+    const script = [
+      "#!/bin/sh",
+      `# ${commentText(t`Prints the members of ${runbookCase.names[otherSide(side)]} that this host's agent would join when it starts. Changes nothing.`)}`,
+      `file=${hasRaft(kind) ? `"${serverFolder(kind)}/${inFolder}"` : SERF_SNAPSHOT}`,
+      `[ -r "$file" ] || echo "NOT CHECKED: can't read '$file'. Set ${variable}, and run this again."`,
       `[ ! -r "$file" ] || awk '${REJOINS_AWK}' "$file" | grep -E '^(${addresses.join("|")}) ' || echo "$file names no member of the other side"`,
     ];
+    const name = `${prefix}-${side}.sh`;
+    return {
+      file: { name, languageId: "shellscript", text: `${script.join("\n")}\n` },
+      lines: [...onEach(hostsOn(side)), `${variable}="$${variable}" sh ${name}`],
+    };
   });
 }
 
@@ -199,6 +210,12 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
   const kinds = sideKinds(runbookCase);
   const wanCase = wanCaseOf(runbookCase);
   const unaddressed = runbookCase.members.filter(({ ip }) => ip === "");
+  const searches = [
+    ...snapshotSearches(runbookCase, "check-snapshot", (side) => hostsOf(runbookCase, side)),
+    ...(wanCase
+      ? snapshotSearches(wanCase, "check-wan-snapshot", (side) => wanHostsOf(runbookCase, side))
+      : []),
+  ];
 
   return {
     title: t`Find snapshots that bring the other side back`,
@@ -210,17 +227,14 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
           : t`Unless the agent's snapshot_path is in /etc/serf, first set SNAPSHOT to it. An agent without one needs no check.`,
       ),
     ].join(" "),
-    files: [],
-    lines: [
-      ...searchLines(runbookCase, (side) => hostsOf(runbookCase, side)),
-      ...(wanCase === undefined ? [] : searchLines(wanCase, (side) => wanHostsOf(runbookCase, side))),
-    ],
+    files: searches.map(({ file }) => file),
+    lines: searches.flatMap(({ lines }) => lines),
     notes: [
       t`If a line names a member, the agent joins it when it starts, whatever its configuration says. Stop that agent, delete the file, and start it again.`,
       ...(unaddressed.length === 0
         ? []
         : [
-            t`These lines can't find ${hostNames(unaddressed)}, whose addresses are unknown. Search the files for those names.`,
+            t`These scripts can't find ${hostNames(unaddressed)}, whose addresses are unknown. Search the files for those names.`,
           ]),
     ],
   };

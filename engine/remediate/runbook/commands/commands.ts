@@ -12,18 +12,17 @@
  */
 import { unreachable } from "../../../base/assert.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { joinMessages, t, textOf } from "../../../base/message.ts";
+import { joinMessages, msg, t, textOf } from "../../../base/message.ts";
 import { setWarnings, type FirewallFormat, type RuleFile } from "../../firewall/format.ts";
 import { fingerprint, lineText } from "../../firewall/plainText.ts";
 import { mayRun } from "../../firewall/roster.ts";
 import { hostAccessNotes, withApiSettings } from "../readings/access.ts";
 import { agentCommands } from "./agentCommands.ts";
-import { hostNames } from "./agentText.ts";
 import { caseRoster, caseSplit, federatedServers, otherSide, SIDES, type CaseMember } from "../state/case.ts";
-import { memberNames, readingsSince } from "../readings/listChecks.ts";
+import { memberNames, readingsSince, withAddresses } from "../readings/listChecks.ts";
 import { LEAVE_DEFAULTS, planForceLeave, type LeaveSet } from "../../forceLeave/leavePlan.ts";
 import { forceLeaveFiles } from "../../forceLeave/forceLeaveScript.ts";
-import { downMembers, offeredAt, type Journal } from "../state/journal.ts";
+import { downMembers, offeredAt, rulesState, type Journal } from "../state/journal.ts";
 import { forgetCommands, restartCommands } from "./labelCommands.ts";
 import { defaultFormat } from "../../forceLeave/leaveFormats.ts";
 import type { ListReading } from "../state/observation.ts";
@@ -71,9 +70,18 @@ export function commandsOf(context: RunbookContext, action: Action): Result<Show
 
 /** What is left to do once all steps are done; undefined for nothing. */
 export function remainingOf(journal: Journal): Remaining | undefined {
-  const remaining = runbookOf(journal.case).remaining?.(journal);
+  const own = runbookOf(journal.case).remaining?.(journal);
+  const remaining =
+    rulesState(journal) === "kept"
+      ? {
+          ...(own ?? { headline: msg`the two pools are separate` }),
+          notes: [RULES_KEPT, ...(own?.notes ?? [])],
+        }
+      : own;
   return remaining?.commands ? { ...remaining, commands: withApi(journal, remaining.commands) } : remaining;
 }
+
+const RULES_KEPT = msg`The firewall rules are still in place, as you chose. Most firewalls lose them at a reboot, and the header of their file says whether yours does. If so, apply them again before the agent starts.`;
 
 /** Adds what a host needs to call its own API, if that uses TLS or an unusual port. */
 function withApi(journal: Journal, commands: ActionCommands): ActionCommands {
@@ -158,7 +166,7 @@ function blockCommands(journal: Journal, asked: BlockedPorts): Result<ActionComm
     title: hasRpc
       ? t`Block ${policy.a.name} from ${policy.b.name}: gossip and RPC`
       : t`Block ${policy.a.name} from ${policy.b.name}: gossip`,
-    where: withOtherServers(appliedWhere(format), journal),
+    where: withHosts(appliedWhere(format), format, journal),
     files: isSecondSet
       ? [
           ...withSetNames(files, ports),
@@ -211,12 +219,24 @@ function appliedWhere({ group }: FirewallFormat): string {
   }
 }
 
-function withOtherServers(where: string, { case: runbookCase }: Journal): string {
+/** More hosts than this are listed only in the rule set's README. */
+const HOSTS_MAX = 12;
+
+/** Adds the hosts that `where` means, and the servers of other datacenters. */
+function withHosts(where: string, { group }: FirewallFormat, journal: Journal): string {
+  const runbookCase = journal.case;
+  const hosts = SIDES.flatMap((side) => mayRun(runbookCase.members.filter((each) => each.side === side)));
+  const named =
+    hosts.length <= HOSTS_MAX
+      ? t`They are ${withAddresses(hosts, HOSTS_MAX)}.`
+      : t`The README of the rules lists them, with their addresses.`;
   const sentences = SIDES.flatMap((side) => {
     const servers = federatedServers(runbookCase).filter((server) => server.side === side);
-    return servers.length === 0 ? [] : t`${runbookCase.names[side]} includes ${hostNames(servers)}.`;
+    return servers.length === 0
+      ? []
+      : t`${runbookCase.names[side]} includes ${withAddresses(servers, Infinity)}.`;
   });
-  return [where, ...sentences].join(" ");
+  return [where, ...(group === "Host" ? [named] : []), ...sentences].join(" ");
 }
 
 /**
@@ -241,7 +261,7 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
 
   return ok({
     title: kind === "lift" ? t`Remove the rules` : t`Undo the rules, if they block too much`,
-    where: withOtherServers(hasScript ? where : t`Where the rules were put, for both sides.`, journal),
+    where: withHosts(hasScript ? where : t`Where the rules were put, for both sides.`, format, journal),
     files: undo,
     lines: hasScript ? ["sh undo.sh"] : [],
     notes: [
@@ -348,7 +368,7 @@ function whereText(
     .sort((one, other) => targetCount(other) - targetCount(one))
     .flatMap(({ agent }) => all[agent] ?? []);
   if (ownLists.length === 0)
-    return t`On ONE agent of ${names[on]}, ${memberNames(own.slice(0, 1))}. Not on ${names[otherSide(on)]}.`;
+    return t`On ONE agent of ${names[on]}, ${withAddresses(own.slice(0, 1))}. Not on ${names[otherSide(on)]}.`;
   if (chosen === undefined)
     return t`On ONE agent of ${names[on]} that shows another member of its own side as alive. None of the agents that were read does.`;
 
@@ -357,10 +377,10 @@ function whereText(
     .flatMap(({ agent }) => all[agent] ?? []);
   return textOf(
     joinMessages([
-      t`On ONE agent of ${names[on]}, ${memberNames([chosen])}.`,
+      t`On ONE agent of ${names[on]}, ${withAddresses([chosen])}.`,
       stragglers.length === 0
         ? ""
-        : t`If any of these still show a member as failed afterwards, run it there too: ${hostNames(stragglers)}.`,
+        : t`If any of these still show a member as failed afterwards, run it there too: ${withAddresses(stragglers, Infinity)}.`,
       t`Not on ${names[otherSide(on)]}.`,
     ]),
   );

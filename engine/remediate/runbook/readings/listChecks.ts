@@ -241,8 +241,8 @@ export function lackingRulesText(context: RunbookContext, sinceMs: number): Mess
   }).filter((reached) => reached.length > 0);
 
   return few.length === 0 || others.length > 0
-    ? msg`A host probably lacks the rules, so verify the rules on every host.`
-    : msg`${memberNames(few)} probably ${few.length}{lacks|lack} the rules, so verify them there first.`;
+    ? msg`A host probably lacks the rules. Verify the rules on every host.`
+    : msg`${withAddresses(few)} probably ${few.length}{lacks|lack} the rules. Verify them there first.`;
 }
 
 /** Whether an agent may be unread only because its turn hasn't come since the step began, or the editor started. */
@@ -279,6 +279,14 @@ export function sightingText(found: readonly Sighting[]): Message[] {
 
 export function memberNames(members: readonly CaseMember[]): Message {
   return listed(members.map((member) => name(member)));
+}
+
+/** For the hosts on which the user has to act: `web-1 (10.1.0.4)`. */
+export function withAddresses(members: readonly CaseMember[], max?: number): Message {
+  return listed(
+    members.map((member) => (member.ip === "" ? name(member) : `${name(member)} (${member.ip})`)),
+    max,
+  );
 }
 
 function name(member: CaseMember | undefined): string {

@@ -11,6 +11,7 @@ import { sidesTitle } from "../../../view/text/groupNames.ts";
 import { joinMessages, t, textOf } from "../../../base/message.ts";
 import { groupOfFile } from "../../firewall/format.ts";
 import { lineText } from "../../firewall/plainText.ts";
+import type { CommandGroup } from "../../../view/separation/commandSheet.ts";
 import {
   PAIRS_MAX,
   type ActionView,
@@ -27,7 +28,7 @@ import { commandsId, commandsOf, remainingOf } from "../commands/commands.ts";
 import type { AllowedCommands, RunbookState } from "../driver.ts";
 import type { IsolationPlan } from "../isolation/isolation.ts";
 import { judgeLists, pairsOf, reportIsolation } from "../isolation/isolationReport.ts";
-import { reopeningOf, type Journal } from "../state/journal.ts";
+import { reopeningOf, rulesState, type Journal } from "../state/journal.ts";
 import type { IsolationRow } from "../state/observation.ts";
 import { canPractice } from "../commands/practiceCommands.ts";
 import { readingsView } from "./readingsView.ts";
@@ -111,7 +112,7 @@ function stepView(
     id: step.id,
     state,
     verifiedAtMs: verifiedAtMs ?? 0,
-    title: textOf(step.title),
+    title: step.id === "lift" && rulesState(journal) === "kept" ? t`Keep the rules` : textOf(step.title),
     why: textOf(step.why),
     instruction: textOf(
       state === "current" ? currentInstruction(step, journal, actions) : instructionOf(step, journal),
@@ -146,6 +147,7 @@ function nowView(facts: RunbookViewInput, nowMs: number): NowView | undefined {
     longestMs: window?.toMs ?? 0,
     actions: actionViews(facts, nowMs),
     commands: shown.map((each) => commandsView(journal.case, each)),
+    rulesAgain: current.id === "waitFailed" && journal.failedSinceMs === undefined ? rulesAgain(facts) : [],
     statements: answers,
     unplaced: (check.unplaced ?? []).map(({ name, question }) => ({
       name,
@@ -158,6 +160,22 @@ function nowView(facts: RunbookViewInput, nowMs: number): NowView | undefined {
     missingAccess,
     unreadSide: unread === undefined || current.id === "isolate" ? "" : journal.case.names[unread],
   };
+}
+
+function rulesAgain(context: RunbookState): CommandGroup[] {
+  const made = commandsOf(context, { kind: "block", ports: "gossip" });
+  if (!made.ok) return [];
+
+  const { files, lines, afterwards } = made.value;
+  return [
+    ...files.slice(0, 1).map((file) => groupOfFile(file)),
+    ...(afterwards === undefined
+      ? []
+      : [
+          { where: t`Then, as root:`, lines },
+          { where: afterwards.check, lines: afterwards.lines },
+        ]),
+  ];
 }
 
 function actionViews({ journal, status, seen, shown }: RunbookViewInput, nowMs: number): ActionView[] {

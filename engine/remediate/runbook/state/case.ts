@@ -117,6 +117,8 @@ export interface RunbookCase {
   readonly isPractice?: true;
   readonly poolKind: PoolKind;
   readonly plane: Plane;
+  /** Whether the pool has a gossip key; absent if that wasn't seen. */
+  readonly isEncrypted?: boolean;
   /** The names of the sides, safe to print. For kind `lan-wan`, all members are on side `a`. */
   readonly names: Readonly<Record<SideKey, string>>;
   readonly members: readonly CaseMember[];
@@ -213,6 +215,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     pool: lineText(roster.name),
     poolKind: roster.kind,
     plane: roster.plane,
+    ...(roster.isEncrypted !== undefined && { isEncrypted: roster.isEncrypted }),
     names: { a: lineText(names.a, 40), b: lineText(names.b, 40) },
     members: caseMembers(roster, split, detected.kind),
     firewallFormat: options.firewallFormat,

@@ -344,6 +344,17 @@ export function hasStatement(
   return said.some((each) => each.step === step && each.what === what && each.atMs >= stepSinceMs);
 }
 
+/**
+ * What the user has said of the firewall rules; undefined until they are in place. That their undo was shown
+ * (`liftedAtMs`) doesn't mean that it was run.
+ */
+export function rulesState({ verified, said }: Journal): "applied" | "kept" | "removed" | undefined {
+  if (verified.isolate === undefined) return undefined;
+  if (verified.lift === undefined) return "applied";
+  const answer = said.findLast(({ step, what }) => step === "lift" && (what === "kept" || what === "done"));
+  return answer?.what === "kept" ? "kept" : "removed";
+}
+
 /** Ids of the members that a person declared permanently stopped. */
 export function downMembers({ said }: Journal): ReadonlySet<number> {
   return downIn(said);

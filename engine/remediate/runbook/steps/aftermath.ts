@@ -8,7 +8,7 @@
  * judged. A mark is a KV key or job that only one side had, and a clean snapshot is one from before the merge.
  */
 import { joinMessages, msg, t, type Message } from "../../../base/message.ts";
-import { PRODUCTS, raftProductOf } from "../../../base/products.ts";
+import { agentProductOf, hasForceLeave, raftProductOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { onEach } from "../commands/agentText.ts";
@@ -66,15 +66,24 @@ export function reviewCommands(journal: Journal, more: readonly string[]): Actio
 }
 
 export function sharedKeyNote(runbookCase: RunbookCase): Message {
+  const { isEncrypted } = runbookCase;
+  const same = isEncrypted
+    ? msg`Both sides still have the same gossip key.`
+    : msg`Both sides still have the same gossip key, or none.`;
   return joinMessages([
-    msg`Both sides still have the same gossip key, or none. One join merges them again, until one side has a new key.`,
+    isEncrypted === false ? msg`Neither side has a gossip key.` : same,
+    msg`One join merges them again, until one side has a new key.`,
     rotationText(runbookCase),
   ]);
 }
 
-export function rotationText({ poolKind }: RunbookCase): Message {
-  const { commands } = PRODUCTS[poolKind];
-  return commands === undefined
-    ? ""
-    : msg`Rotate it with \`${commands.keyring}\` while all agents run: install a new key, use it, and remove the old one. Then update the configs.`;
+/** How to give one side a new key. An agent without a key has no keyring to change. */
+export function rotationText({ poolKind, isEncrypted }: RunbookCase): Message {
+  if (!hasForceLeave(poolKind)) return "";
+  const { commands, settings } = agentProductOf(poolKind);
+  const rotate = msg`Rotate it with \`${commands.keyring}\` while all agents run: install a new key, use it, and remove the old one. Then update the configs.`;
+  const firstKey = msg`make one with \`${commands.keygen}\`, set it as \`${settings.gossipKey}\` on each agent of one side, and restart those together. Agents with and without the key can't gossip.`;
+
+  if (isEncrypted === undefined) return msg`${rotate} If there is no key, ${firstKey}`;
+  return isEncrypted ? rotate : msg`For a first key, ${firstKey}`;
 }

@@ -43,8 +43,10 @@ export const lift: RunbookStep = {
     const hold = journal.leftAtMs === undefined ? {} : { untilMs: journal.leftAtMs + HOLD_MS };
     if (isKept) return { isDone: true, progress: msg`the rules stay`, missing: [], ...hold };
     if (isLifted) return { isDone: true, progress: msg`lifted, as you confirmed`, missing: [], ...hold };
-    if (obstacle !== undefined)
-      return { isDone: false, progress: msg`the rules must stay for now`, missing: [obstacle], ...hold };
+    if (obstacle !== undefined) {
+      const { text, ...wait } = obstacle;
+      return { isDone: false, progress: msg`the rules must stay for now`, missing: [text], ...wait };
+    }
     return {
       isDone: false,
       progress: msg`may be lifted`,
@@ -57,25 +59,33 @@ export const lift: RunbookStep = {
 
 /**
  * Why the rules must stay for now; undefined if they may go. Needs new lists: a straggler keeps trying to
- * reconnect.
+ * reconnect. `untilMs` is set only if waiting helps.
  */
-function liftObstacle(context: RunbookContext): Message | undefined {
+function liftObstacle(context: RunbookContext): { text: Message; untilMs?: number } | undefined {
   const { journal, nowMs } = context;
   if (journal.leftAtMs === undefined)
-    return msg`Not every agent was seen to show every member of the other side as left.`;
+    return { text: msg`Not every agent was seen to show every member of the other side as left.` };
   const untilMs = journal.leftAtMs + HOLD_MS;
   if (nowMs < untilMs)
-    return msg`Wait ${waitText(untilMs - nowMs)} more, because a connection attempt may still be in progress.`;
+    return {
+      text: msg`Wait ${waitText(untilMs - nowMs)} more, because a connection attempt may still be in progress.`,
+      untilMs,
+    };
 
   if (journal.presentSinceMs === undefined) {
     const missing = context.seen.lists.length === 0 ? [] : missingAgents(context);
-    return missing.length === 0 || isStillReading(context)
-      ? msg`Read all agents first.`
-      : msg`Not read, or not in contact with its own side: ${memberNames(missing)}. An agent that starts again tries to reach the members in its snapshot. Bring it back first, or stop it, delete its snapshot files, and record that it stays stopped.`;
+    const text =
+      missing.length === 0 || isStillReading(context)
+        ? msg`Read all agents first.`
+        : msg`Not read, or not in contact with its own side: ${memberNames(missing)}. An agent that starts again tries to reach the members in its snapshot. Bring it back first, or stop it, delete its snapshot files, and record that it stays stopped.`;
+    return { text };
   }
   const startedMs = journal.presentSinceMs + HOLD_MS - nowMs;
   if (startedMs > 0)
-    return msg`Wait ${waitText(startedMs)} more. All agents were read only now, and an agent that has just started tries to reach the members in its snapshot.`;
+    return {
+      text: msg`Wait ${waitText(startedMs)} more. All agents were read only now, and an agent that has just started tries to reach the members in its snapshot.`,
+      untilMs: nowMs + startedMs,
+    };
 
   const again = everyAgentShows(
     context,
@@ -83,7 +93,9 @@ function liftObstacle(context: RunbookContext): Message | undefined {
     "out",
     hasLeft,
   );
-  return again.isDone ? undefined : msg`Read all agents again first. ${joinMessages(again.missing)}`;
+  return again.isDone
+    ? undefined
+    : { text: msg`Read all agents again first. ${joinMessages(again.missing)}` };
 }
 
 export const watch: RunbookStep = {

@@ -20,7 +20,7 @@ import {
   type Relapse,
   type RunbookStep,
 } from "../state/step.ts";
-import { hasRuleScripts, undoRulesText } from "./productText.ts";
+import { hasRuleScripts, rulesGoneText, undoRulesText } from "./productText.ts";
 import { allFailed, neverFailed } from "./waitFailed.ts";
 import { isolationOutage } from "./outages.ts";
 
@@ -133,9 +133,10 @@ export function isolationRelapse(context: RunbookContext, stopped?: SideKey): Re
     : {
         backTo: "isolate",
         reason: joinMessages([
+          msg`The pools have merged again: ${joinMessages(sightingText(alive))}`,
           journal.liftedAtMs === undefined
-            ? msg`The rules don't isolate the sides: ${joinMessages(sightingText(alive))}`
-            : msg`Members of the other side are back: ${joinMessages(sightingText(alive))}`,
+            ? rulesGoneText(journal.case)
+            : msg`If the rules were removed, an agent has probably joined through its config or its Serf snapshot.`,
           ...context.seen.returns.slice(0, 3),
         ]),
       };

@@ -34,6 +34,13 @@ export function readRaftText({ poolKind }: RunbookCase): Message {
   return msg`Let Lanekeeper read Raft on every server, or give it the output of \`${listPeers(poolKind)}\` from each.`;
 }
 
+/** Why sides that were apart usually meet again. */
+export function rulesGoneText(runbookCase: RunbookCase): Message {
+  return hasRuleScripts(runbookCase)
+    ? msg`The rules are probably gone: an undo or a reboot removes them, and so does their timer if \`confirm\` wasn't run. Apply and confirm them again on every host.`
+    : msg`The rules are probably gone. Apply them again.`;
+}
+
 /** Whether the rules are scripts with a rollback timer, and not a file for another tool. */
 export function hasRuleScripts(runbookCase: RunbookCase): boolean {
   return (

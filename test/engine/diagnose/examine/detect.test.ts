@@ -155,6 +155,13 @@ describe("kind P, the rings of two systems", () => {
     expect(findingsIn(listed(8301), lanes).map(({ step }) => step)).toEqual(["readRaft"]);
   });
 
+  it("is no ring if its list came with Serf's own state", () => {
+    const pasted = evidence([ring("i-0e5508b3", "i-0c91d7e0").map((each) => ({ ...each, port: 7946 }))]);
+    const live = { ...pasted, lists: pasted.lists.map((list) => ({ ...list, isOfSerf: true })) };
+    const lanes = [lane("10.8.0.1/32"), lane("10.8.0.2/32")];
+    expect([pasted, live].map((each) => findingsIn(each, lanes)[0]?.step)).toEqual(["labelOrCut", "cut"]);
+  });
+
   it("is not seen in a name that says nothing, nor in tagged pools", () => {
     expect(told(evidence([ring("loki-1", "loki-2", "loki-tempo-gateway", "ingester-3")]))).toEqual([]);
     expect(

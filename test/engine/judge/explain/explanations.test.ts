@@ -46,6 +46,7 @@ function cutFrom(name: string): SeparatedMerge {
   const separation = {
     stage: "apart",
     isMixed: false,
+    isFullyMixed: false,
     isSettling: false,
     near,
     far,

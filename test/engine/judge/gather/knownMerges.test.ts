@@ -188,8 +188,31 @@ describe("a merge that was seen", () => {
     watch.block().watch(600);
 
     expect(watch.set("cache", "alive", QUEUE).watch(30)).toContainEqual(expect.stringMatching(/^worsened/));
-    expect(watch.headline).toMatch(/Pools cache and queue have (probably )?merged/);
+    expect(watch.headline).toMatch(/Pools cache and queue have merged again/);
   });
+
+  it.each([
+    ["blocked", "failed", false, /undone too early, or never confirmed/],
+    ["blocked by a runbook", "failed", true, /`confirm` wasn't run/],
+    ["clean", "left", true, /joined again, through its config/],
+  ] as const)(
+    "has merged again as soon as sides that were %s list each other as alive",
+    (_, state, hasRunbook, why) => {
+      const watch = merged(...QUEUE);
+      if (hasRunbook) watch.runbooks = [runbook(watch, false)];
+      watch.block().watch(20);
+      watch.set("cache", state, QUEUE).set("queue", state, CACHE).watch(20);
+      watch.set("cache", "alive", QUEUE).set("queue", "alive", CACHE);
+
+      for (const seconds of [5, 30, 120]) {
+        watch.watch(seconds);
+        expect(watch.headline).toBe("Pools cache and queue have merged again");
+        expect(sentence(watch)).toMatch(why);
+      }
+      watch.block().watch(30);
+      expect(watch.headline).not.toContain("again");
+    },
+  );
 
   it("is forgotten after 72 hours, without an Over", () => {
     const watch = merged();
@@ -229,6 +252,7 @@ describe("while the rules go on", () => {
     expect(watch.watch(30)).toEqual([]);
     expect(watch.headline).toBe("cache-2 lacks the rules that separate cache and queue");
     expect(watch.marks).toEqual(["cache-2: without rules"]);
+    expect(textOf(watch.report.step[0]?.text ?? "")).toContain("Apply the rules on cache-2 (10.64.4.2)");
 
     watch.block().watch(15);
     expect([watch.headline, watch.marks]).toEqual([WERE_MERGED, []]);

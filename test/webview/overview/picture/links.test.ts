@@ -21,3 +21,16 @@ it("draws the sides of a runbook as apart only once they no longer gossip", () =
   watch.block().watch(120);
   expect(labels(watch)).toEqual(["were merged"]);
 });
+
+it("keeps the link to a side that only ours has force-left, and says when they have merged again", () => {
+  const watch = new MergedWatch();
+  const labels = ({ report }: MergedWatch) =>
+    report.whole && pictureOf(report.whole, report).links.map(({ label }) => label);
+  watch.watch(30);
+  watch.block().watch(60);
+  watch.set("cache", "left", QUEUE).watch(60);
+  expect(labels(watch)).toEqual(["were merged"]);
+
+  watch.set("cache", "alive", QUEUE).watch(5);
+  expect(labels(watch)).toEqual(["merged again"]);
+});

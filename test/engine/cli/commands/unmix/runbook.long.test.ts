@@ -317,7 +317,7 @@ describe("unmix next", () => {
     const text = await next(lists("alive"));
     expect(text).toContain("Step 4 of 9: Isolate");
     expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain(
-      "The rules don't isolate the sides",
+      "The pools have merged again",
     );
   });
 

@@ -153,7 +153,7 @@ describe("a force-leave", () => {
     const seen = { ...NOTHING, lists: [reading(1, "failed"), reading(2, "failed"), reading(5, "failed")] };
     const { files, where } = made(journalOf("pools"), action, seen);
     expect(files[0]?.text.match(/(?<=^ +)leave '.*$/gm)).toEqual(["leave 'edge-1'"]);
-    expect(where).toContain("On ONE agent of dc1, web-1.");
+    expect(where).toMatch(/On ONE agent of dc1, web-1 \(10\.[\d.]+\)\./);
     expect(where).toContain("there too: web-2");
   });
 
@@ -163,14 +163,16 @@ describe("a force-leave", () => {
       stateOf: (id) => (id < 4 ? "alive" : undefined),
     };
     const seen = { ...NOTHING, lists: [restarted, reading(2, "failed")] };
-    expect(made(journalOf("pools"), action, seen).where).toContain("On ONE agent of dc1, web-2.");
+    expect(made(journalOf("pools"), action, seen).where).toMatch(
+      /On ONE agent of dc1, web-2 \(10\.[\d.]+\)\./,
+    );
   });
 
   it("asks for another own agent that hears it only where one runs", () => {
     const down = (id: number) => ({ step: "evidence", what: "down", member: id, atMs: NOW }) as const;
     const seen = { ...NOTHING, lists: [reading(1, "failed")] };
     const alone = { ...journalOf("pools"), said: [0, 2, 3].map(down) };
-    expect(made(alone, action, seen).where).toContain("On ONE agent of dc1, web-1.");
+    expect(made(alone, action, seen).where).toMatch(/On ONE agent of dc1, web-1 \(10\.[\d.]+\)\./);
     expect(made(alone, action, seen).files[0]?.text).toContain('[ "$(count alive)" -ge 1 ]');
     expect(made(journalOf("pools"), action, seen).files[0]?.text).toContain('[ "$(count alive)" -ge 2 ]');
   });
@@ -239,18 +241,20 @@ describe("a snapshot", () => {
       "alive: b1 10.2.0.1:8301\nnot-alive: b1\nalive: a1 10.1.0.1:8301\n",
       "FILE names no member of the other side\n",
     ],
-  ])("that %s is found by the line for each host", (_, text, found) => {
+  ])("that %s is found by the script for its side", (_, text, found) => {
     const sides = [
       member({ id: 0, name: "a1", ip: "10.1.0.1", datacenter: "dc1" }),
       member({ id: 1, name: "b1", ip: "10.2.0.1", datacenter: "dc2" }),
       member({ id: 2, name: "b2", ip: "10.2.0.1", port: 8311, datacenter: "dc2" }),
     ];
-    const { lines } = made(journalOf("pools", roster(sides)), { kind: "readSnapshots" });
+    const { files, lines } = made(journalOf("pools", roster(sides)), { kind: "readSnapshots" });
     const folder = mkdtempSync(path.join(tmpdir(), "lk-data-"));
     mkdirSync(path.join(folder, "serf"));
     writeFileSync(path.join(folder, "serf", "local.snapshot"), text);
-    const shell = { encoding: "utf8", env: { ...process.env, DATA_DIR: folder } } as const;
-    const printed = execFileSync("sh", ["-e", "-c", lines.slice(0, 4).join("\n")], shell);
+    for (const file of files) writeFileSync(path.join(folder, file.name), file.text);
+    // The variable is set, but not exported.
+    const typed = [`DATA_DIR=${folder}`, ...lines.slice(0, 2)].join("\n");
+    const printed = execFileSync("sh", ["-e", "-c", typed], { encoding: "utf8", cwd: folder });
     expect(printed.replace(path.join(folder, "serf", "local.snapshot"), "FILE")).toBe(found);
     rmSync(folder, { recursive: true });
   });

@@ -4,6 +4,8 @@ import { textOf } from "../../../../../engine/base/message.ts";
 import { membersAgainstRest } from "../../../../../engine/diagnose/census/sides.ts";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
 import { runbookMerge } from "../../../../../engine/remediate/runbook/screens/runbookMerge.ts";
+import { runbookView } from "../../../../../engine/remediate/runbook/screens/runbookView.ts";
+import type { RunbookView } from "../../../../../engine/view/separation/runbookPage.ts";
 import { caseOfRules } from "../../../../../engine/remediate/runbook/state/case.ts";
 import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/state/observation.ts";
@@ -41,8 +43,11 @@ class Repair {
   private nowMs = NOW;
   private journal: Journal;
 
-  constructor(private lists: Lists) {
-    const opened = caseOfRules(POOL, SIDES, OPTIONS, RULES);
+  constructor(
+    private lists: Lists,
+    isEncrypted?: boolean,
+  ) {
+    const opened = caseOfRules({ ...POOL, isEncrypted }, SIDES, OPTIONS, RULES);
     if (opened === undefined) throw new Error("no runbook");
     this.journal = openJournal(opened, NOW);
     this.wait(5);
@@ -65,7 +70,7 @@ class Repair {
     }
   }
 
-  answer(answer: "done" | "unread"): boolean {
+  answer(answer: "done" | "kept" | "unread"): boolean {
     const isTaken = this.use((driver) => driver.answer(this.step ?? "", answer));
     this.wait(5);
     return isTaken;
@@ -74,6 +79,21 @@ class Repair {
   /** The text of all commands that the open step gives. */
   commands(): string[] {
     return this.use((driver) => driver.show(() => true)).map((shown) => JSON.stringify(shown));
+  }
+
+  get view(): RunbookView {
+    const facts = { isAttached: true, through: "", shown: [], canVerify: false, running: undefined };
+    return runbookView({ ...this.state, ...facts }, this.nowMs);
+  }
+
+  /** Goes on until the undo is offered. */
+  cleanBothSides(): void {
+    this.block({ cache: "failed", queue: "failed" });
+    this.wait(120);
+    this.wait(5, { cache: "left", queue: "left" });
+    this.answer("done");
+    this.answer("done");
+    this.wait(60);
   }
 
   block(lists: Lists): void {
@@ -134,7 +154,7 @@ describe("with both sides read", () => {
     const repair = new Repair({ cache: "alive", queue: "alive" });
     repair.block({ cache: "alive", queue: "alive" });
     repair.wait(40, { cache: "alive", queue: "alive", lost: 1 });
-    expect(textOf(repair.state.status.alarm)).toContain("verify the rules on every host");
+    expect(textOf(repair.state.status.alarm)).toContain("Verify the rules on every host");
 
     repair.wait(10, { cache: "failed", queue: "failed", lost: 1 });
     expect(textOf(repair.state.status.alarm)).toContain("Only if they run, the rules block too much");
@@ -144,7 +164,7 @@ describe("with both sides read", () => {
     const repair = new Repair({ cache: "alive", queue: "alive" });
     repair.block({ cache: "alive", queue: "alive" });
     repair.wait(40, { cache: "alive", queue: "failed", lost: 1, reached: 2 });
-    expect(repair.state.status.alarm).toMatch(/^cache-3 probably lacks the rules/);
+    expect(repair.state.status.alarm).toMatch(/^cache-3 \(10\.1\.0\.12\) probably lacks the rules/);
   });
 
   it("suggests stopping an unread agent only once it has had the time to answer", () => {
@@ -196,6 +216,71 @@ describe("with both sides read", () => {
 
     repair.wait(10, { cache: "alive", queue: "alive" });
     expect(nextStep()).toBe("Isolate");
+  });
+});
+
+describe("what the page says", () => {
+  const MERGED = { cache: "alive", queue: "alive" } as const;
+
+  function finished(answer: "done" | "kept", isEncrypted?: boolean): RunbookView {
+    const repair = new Repair(MERGED, isEncrypted);
+    repair.cleanBothSides();
+    repair.commands();
+    repair.answer(answer);
+    repair.wait(150);
+    return repair.view;
+  }
+
+  it("has the rules and the hosts' addresses at hand until the block has worked", () => {
+    const repair = new Repair(MERGED);
+    expect(repair.commands().join()).toContain("cache-1 (10.1.0.10)");
+    repair.block({ cache: "failed", queue: "failed", reached: 2 });
+    expect(repair.view.now?.rulesAgain.map(({ lines }) => lines.join("; "))).toEqual([
+      "# the rules that the user took",
+      "sh rules.sh check; sh rules.sh apply",
+      "sh rules.sh confirm; sh rules.sh verify",
+    ]);
+
+    repair.wait(5, { cache: "failed", queue: "failed" });
+    expect(repair.view.now?.rulesAgain).toEqual([]);
+  });
+
+  it("calls an early undo a new merge, and names the timer", () => {
+    const repair = new Repair(MERGED);
+    repair.block({ cache: "failed", queue: "failed" });
+    repair.wait(120);
+    repair.wait(5, MERGED);
+    expect(repair.view.now?.reopenedFor).toMatch(/^The pools have merged again: .*`confirm` wasn't run/);
+    expect(repair.view.record[0]?.text).toMatch(/^Back to “Isolate”/);
+  });
+
+  it("shows no finished wait beside rules that must stay", () => {
+    const repair = new Repair(MERGED);
+    repair.cleanBothSides();
+    repair.wait(10, { cache: "left", queue: "left", silent: 1 });
+    expect(repair.view.now).toMatchObject({ progress: "the rules must stay for now", untilMs: 0 });
+  });
+
+  it("ends with the rules that were kept, and only with those", () => {
+    const kept = finished("kept");
+    expect(kept.remaining?.notes[0]).toMatch(/still in place.*reboot/);
+    expect(kept.steps.map(({ title }) => title)).toContain("Keep the rules");
+    expect(finished("done").remaining?.notes.join()).not.toContain("rules");
+  });
+
+  it.each([
+    [true, ["serf keys"]],
+    [false, ["serf keygen"]],
+    [undefined, ["serf keys", "serf keygen"]],
+  ])("changes a keyring only if there may be one (encrypted: %s)", (isEncrypted, commands) => {
+    const notes = finished("done", isEncrypted).remaining?.notes.join();
+    expect(notes?.match(/serf key\w+/g)).toEqual(commands);
+  });
+
+  it("has no internal names in its record", () => {
+    const record = finished("kept").record.map(({ text }) => text);
+    expect(record).toContain("You marked “Remove what rejoins the pools” as done.");
+    expect(record.join()).not.toMatch(/\b(freeze|lift|isolate|cut gossip)\b/);
   });
 });
 

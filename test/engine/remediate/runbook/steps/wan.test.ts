@@ -199,7 +199,7 @@ describe("the step for the WAN pool", () => {
     const second = read(first.driver.journal, { b1 }, 2);
 
     expect([first.step, second.step]).toEqual(["leaveWan", "cause"]);
-    expect(second.lines.join()).toContain("remote.snapshot");
+    expect(second.lines.join()).toContain("sh check-wan-snapshot-a.sh");
     expect(doneText(second.driver.journal)).toContain("the two pools are separate");
   });
 
