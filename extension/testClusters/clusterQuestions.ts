@@ -43,7 +43,7 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
   const real: Preset = {
     label: t`Real Consul`,
     description: isConsulFound ? "" : t`needs the consul program`,
-    detail: t`Runs your own consul as two datacenters of 3 servers and 1 client, with Raft, API, and UI.`,
+    detail: t`Runs your own consul as two datacenters of 3 servers and 1 client, with Raft, API, and UI. No network faults.`,
     shape: { product: "consul", datacenters: REAL_DATACENTERS, runs: "real" },
   };
   const builtIn: Preset = {
@@ -203,8 +203,11 @@ async function askTarget({ status }: TestCluster): Promise<string | undefined> {
 }
 
 function askKind({ status }: TestCluster, who: string): Promise<Fault | undefined> {
-  const menu = status?.runs === "real" ? realFaultMenu : faultMenu;
-  return chooseOne(menu(status?.agents ?? [], who), t`What should happen to ${who}?`, (fault) => ({
+  const isReal = status?.runs === "real";
+  const question = isReal
+    ? t`What should happen to ${who}? Real agents have no network faults; built-in members do.`
+    : t`What should happen to ${who}?`;
+  return chooseOne((isReal ? realFaultMenu : faultMenu)(status?.agents ?? [], who), question, (fault) => ({
     label: textOf(faultText(fault)),
     detail: textOf(expectedOf(fault)),
   }));

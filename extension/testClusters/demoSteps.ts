@@ -168,7 +168,7 @@ const STEPS: readonly Step[] = [
   {
     number: 5,
     when: readyAt("isolate"),
-    sentence: t`The runbook has written firewall rules that block gossip between east and cache.`,
+    sentence: t`The runbook did steps 2 and 3 itself: it read every agent, and gave each a side. Its firewall rules block gossip between east and cache.`,
     button: [t`Apply the Rules`, "doRunbookStep"],
   },
   {
@@ -233,7 +233,7 @@ const STEPS: readonly Step[] = [
   {
     when: ({ ownFault }) => ownFault !== undefined,
     sentence: t`Watch what your own fault does, and undo it to continue the demo.`,
-    button: [t`Undo Fault`, "undoFault"],
+    button: [t`Undo the Fault`, "undoFault"],
     speed: 1,
   },
 ];

@@ -43,8 +43,14 @@ export function conflictCount({ lanes }: FleetSummary): number {
 
 function laneRow(lane: LaneSummary, fleet: FleetSummary, files: ConfigFiles): ConfigRow {
   const { id, name, product, site } = lane;
-  const hasNamesake = fleet.lanes.some((other) => other.name === name && other.product !== product);
-  const qualifiers = [hasNamesake ? product : "", site].filter((text) => text !== "");
+  const namesakes = fleet.lanes.filter((other) => other !== lane && other.name === name);
+  const qualifiers = [
+    namesakes.some((other) => other.product !== product) ? product : "",
+    site,
+    namesakes.some((other) => other.product === product && other.site === site)
+      ? ownFile(lane, namesakes)
+      : "",
+  ].filter((text) => text !== "");
   const label = qualifiers.length === 0 ? name : `${name} (${qualifiers.join(", ")})`;
 
   const standing = files.findingsCount(lane.files) ?? standingOf(lane, fleet, files);
@@ -57,6 +63,15 @@ function laneRow(lane: LaneSummary, fleet: FleetSummary, files: ConfigFiles): Co
   ];
   const tooltip = [...new Set(lines.flat())].join("\n");
   return { ...files.group(id, label, { ...standing, tooltip }, lane.files, lane), contextValue: "lane" };
+}
+
+/** A file that tells the pool from others of its name, with its folder: `blue/agent.hcl`. */
+function ownFile({ files }: LaneSummary, namesakes: readonly LaneSummary[]): string {
+  const path = files.find((file) => !namesakes.some((other) => other.files.includes(file))) ?? "";
+  const theirs = namesakes.flatMap((other) => other.files);
+  const parts = path.split("/");
+  const ends = parts.map((_, at) => parts.slice(-2 - at).join("/"));
+  return ends.find((end) => !theirs.some((file) => file.endsWith(`/${end}`))) ?? path;
 }
 
 /** For a pool without findings. It earns a tick only if nothing is hidden that could merge it. */

@@ -7,6 +7,8 @@ import {
   falseFailures,
   HOSTS,
   OUTAGE,
+  SIDE_A,
+  SIDE_B,
   TELLING_NAMES,
 } from "../netns/blockedByHand.ts";
 import { eventually } from "../support/agents/agents.ts";
@@ -17,8 +19,9 @@ import { isSkipped } from "./mergedSerf.ts";
 
 /** Longer than any wait before an outage is announced. */
 const QUIET_MS = 30_000;
+const BETWEEN_SIDES_MS = 5_000;
 
-/** Watches the pools merge, and takes the rules. Nothing is ever marked as done. */
+/** Watches the pools merge, and takes the rules. Nothing is marked as done. */
 async function withRules(name: string, names: readonly string[]) {
   const scene = new BlockedByHand(name, names);
   onTestFinished(() => scene.serf.lab.remove());
@@ -71,6 +74,51 @@ describe.skipIf(isSkipped)("two merged Serf pools in one subnet", { timeout: 600
     await page.getByRole("button", { name: "1 more problem" }).waitFor();
     await headline("failure", /Separating|cache-3/);
   });
+
+  it("have merged again after an early undo, and part for good with force-leaves that are seconds apart", async () => {
+    const { scene, workbench, headline, page, script, expectCalm } = await withRules(
+      "lkh-undo",
+      TELLING_NAMES,
+    );
+    const step = (title: string) => page.locator(".now h2", { hasText: title }).waitFor({ timeout: 240_000 });
+    const press = (name: string) => page.locator(".now").getByRole("button", { name }).click();
+
+    await scene.apply(script, HOSTS);
+    await page.getByText("no longer gossip").waitFor();
+    await scene.undo();
+    await headline("again", /have merged again/);
+    const merged = new Samples(workbench);
+    await pause(QUIET_MS / 2);
+    expect((await merged.stop()).filter((text) => /^[^:]*partly apart/.test(text))).toEqual([]);
+    await openTab(workbench, "Separate");
+    await page.locator(".now", { hasText: /merged again.*confirm wasn't run/s }).waitFor();
+
+    await scene.apply(script, HOSTS);
+    await press("Mark as Done");
+    await workbench.row(/Rules.*applied/).waitFor();
+    await step("Force-leave");
+    await page.locator(".instruction", { hasText: "Keep the rules until both sides are clean" }).waitFor();
+
+    await openTab(workbench, "Overview");
+    await scene.forceLeave(SIDE_A);
+    await pause(BETWEEN_SIDES_MS);
+    expect(await page.getByText("no longer gossip").count()).toBe(1);
+    await scene.forceLeave(SIDE_B);
+    await headline("clean", /Next: Remove what rejoins/);
+
+    await openTab(workbench, "Separate");
+    await press("Mark as Done");
+    await step("Fix the cause");
+    await press("Mark as Done");
+    await press("Show Commands: Remove the rules");
+    await page.locator(".now .commands").waitFor();
+    await press("Keep the Rules Permanently");
+    await workbench.row(/Rules.*kept/).waitFor();
+    await headline("green", /is healthy/);
+
+    const texts = await expectCalm();
+    expect(texts.filter((text) => /^Rules.*removed/.test(text))).toEqual([]);
+  }, 900_000);
 
   it("name the host without rules, whatever the members are called", async () => {
     const { scene, workbench, headline, page, title, script, expectCalm } = await withRules(

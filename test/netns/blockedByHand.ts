@@ -65,6 +65,11 @@ export class BlockedByHand {
     }
   }
 
+  async undo(): Promise<void> {
+    for (const host of HOSTS)
+      expect(await this.serf.lab.exec(host, "sh", ["rules.sh", "undo"])).toMatchObject({ code: 0 });
+  }
+
   async forceLeave(side: readonly string[]): Promise<void> {
     for (const host of HOSTS.filter((each) => !side.includes(each)))
       await this.serf.serf(side[0] ?? "", "force-leave", this.nameOf(host));

@@ -32,6 +32,15 @@
   function steer(action: Params<"steerCluster">["action"]): () => void {
     return () => dashboard.send("steerCluster", { action });
   }
+
+  /** The button goes only once the servers have stopped. A second click until then has nothing left to do. */
+  let stopping: Promise<unknown> | undefined;
+  function loseQuorum(): void {
+    stopping ??= dashboard
+      .ask("steerCluster", { action: "loseQuorum" })
+      .catch(dashboard.showError)
+      .finally(() => (stopping = undefined));
+  }
 </script>
 
 <div class="cluster-bar" role="group" aria-label={t`Test cluster`} {@attach passFocus}>
@@ -63,7 +72,7 @@
           type="button"
           class="tool"
           title={t`Stop a majority of the servers of ${home}`}
-          onclick={steer("loseQuorum")}
+          onclick={loseQuorum}
           {@attach passFocus}
         >
           {t`Lose the Quorum`}

@@ -257,14 +257,17 @@ function sentenceOf({ outcome, suspicion }: Episode, episodes: readonly Episode[
   const isOpen = outcome === "open";
   const accusers = [...new Set(episodes.map((each) => each.suspicion?.accuser))];
   const known = accusers.filter((accuser) => accuser !== undefined);
-  if (known.length < accusers.length)
+  // "42 members suspect 42 members" names neither.
+  if (known.length < accusers.length || (known.length > NAMES_MAX && length > NAMES_MAX))
     return isOpen ? t`${names} ${length}{is|are} suspected` : t`${names} ${length}{was|were} suspected`;
   return isOpen
     ? t`${namesText(known)} ${known.length}{suspects|suspect} ${names}`
     : t`${namesText(known)} suspected ${names}`;
 }
 
+const NAMES_MAX = 3;
+
 /** `web-1, web-2 and web-3`, or `12 members`. */
 function namesText(names: string[]): string {
-  return names.length > 3 ? t`${names.length} members` : textOf(listed(names.sort(compareNames)));
+  return names.length > NAMES_MAX ? t`${names.length} members` : textOf(listed(names.sort(compareNames)));
 }

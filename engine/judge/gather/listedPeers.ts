@@ -35,7 +35,7 @@ export function listedPeers(cluster: WholeCluster, gaps: readonly Gap[]): Reason
  */
 function notNamed(views: readonly PoolView[]): Reason[] {
   const ips = unnamedPeers(views).map(ipOf);
-  const namesSeveral = [...groupBy(views, ({ info }) => info.attach).values()].some(
+  const namesSeveral = [...Map.groupBy(views, ({ info }) => info.attach).values()].some(
     (alike) => new Set(alike.flatMap(namedPeers).map(({ address }) => address)).size > 1,
   );
   if (!namesSeveral || ips.length === 0) return [];

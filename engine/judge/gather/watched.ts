@@ -28,26 +28,25 @@ import { refusingPeers } from "./refusingPeers.ts";
 import { findingsOfPools } from "./poolFindings.ts";
 import { gapsOf } from "./poolGaps.ts";
 import type { Gathered, Reason } from "../reason.ts";
+import { blameSlowMachine } from "./slowMachine.ts";
 import { surveyCluster } from "./surveyPools.ts";
 
 /** `gaps` describes the addresses that we were given or have discovered, but that have never answered. */
 export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gathered {
-  return {
-    reasons: [
-      ...findingsOfPools(cluster),
-      ...cluster.pools.flatMap(splitOf),
-      ...cluster.pools.flatMap((pool) => gapsOf(pool, cluster)),
-      ...peersApart(cluster),
-      ...refusingPeers(cluster, gaps),
-      ...missingPeers(cluster, gaps),
-      ...listedPeers(cluster, gaps),
-      ...statesInCluster(cluster),
-      ...offWan(cluster),
-      ...expiredCertificates(cluster),
-      ...federatedProblems(cluster),
-    ],
-    survey: surveyCluster(cluster),
-  };
+  const reasons = [
+    ...findingsOfPools(cluster),
+    ...cluster.pools.flatMap(splitOf),
+    ...cluster.pools.flatMap((pool) => gapsOf(pool, cluster)),
+    ...peersApart(cluster),
+    ...refusingPeers(cluster, gaps),
+    ...missingPeers(cluster, gaps),
+    ...listedPeers(cluster, gaps),
+    ...statesInCluster(cluster),
+    ...offWan(cluster),
+    ...expiredCertificates(cluster),
+    ...federatedProblems(cluster),
+  ];
+  return { reasons: blameSlowMachine(reasons, cluster), survey: surveyCluster(cluster) };
 }
 
 /**

@@ -27,10 +27,11 @@ export function forTestCluster(report: Report, cluster: TestClusterInfo): Report
 
   const stepFor = (problem: Problem, usual: Step): Step => {
     // The usual step also works in a test cluster for two pools that have merged, for a server that isn't ready, and for
-    // what couldn't be read, unless nothing answers at all (`silent`).
+    // what couldn't be read, unless nothing answers at all (`silent`). A slow machine has a step of its own.
     const { check, status, kind } = problem;
     const isAboutAccess = status === "unchecked" && kind !== "silent";
-    if (check === "merges" || kind === "serverUnready" || isAboutAccess) return usual;
+    const isMachineSlow = kind === "thisMachine" && problem.finding === undefined;
+    if (isMachineSlow || check === "merges" || kind === "serverUnready" || isAboutAccess) return usual;
 
     return stepInTestCluster(cluster, problem).map((part) => withSource(part, {}));
   };

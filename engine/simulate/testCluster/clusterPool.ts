@@ -169,6 +169,15 @@ export class TestClusterPool extends FedPool implements PoolSource {
     }
   }
 
+  /** While this machine is too slow, missed pings say nothing about the members, and must not add up to a finding later. */
+  setMachineTooSlow(isMachineTooSlow: boolean): void {
+    const wasTooSlow = this.info.isMachineTooSlow === true;
+    if (wasTooSlow) this.observer.forgetSymptoms();
+    if (isMachineTooSlow === wasTooSlow) return;
+    this.observer.viewBuilder.set("info", { ...this.info, isMachineTooSlow });
+    this.notify();
+  }
+
   /** Adds a fault to the pool's timeline. */
   noteFault(note: FaultNote): void {
     const atMs = this.runtime.wallMs;

@@ -96,7 +96,17 @@ async function start(
   }
 
   const isComplete = await new Promise<boolean>((resolve) => cluster.gather(resolve));
+  reportSlowness(cluster, runtime);
   return ok({ cluster, addressing, isComplete, key, end });
+}
+
+const SLOWNESS_CHECK_MS = 1_000;
+
+/** Tells the pools while this machine is too slow. With a fault in effect, that is the likelier cause of any trouble. */
+function reportSlowness(cluster: Cluster, runtime: SocketRuntime): void {
+  const isToBlame = runtime.isTooSlow && cluster.faults.active.length === 0;
+  for (const pool of cluster.pools.values()) pool.setMachineTooSlow(isToBlame);
+  runtime.after(SLOWNESS_CHECK_MS, () => reportSlowness(cluster, runtime));
 }
 
 /** Whether the first agent's IP exists here. Linux has all of 127.0.0.0/8, macOS by default only 127.0.0.1. */

@@ -12,8 +12,10 @@ import type { NodeTraffic } from "../../protocol/wire/traffic.ts";
 import { TracedMachine, type WireListener } from "../../protocol/wire/tracedMachine.ts";
 import type { NodeOptions, RunningNode, Runtime } from "./runtime.ts";
 
-/** A stall counts as at most this long, ms. Well below the timeout of a probe. */
-const STALL_MS = 200;
+/** One turn of the event loop counts as at most this long, ms. A ping and its ack take two, and must not time out. */
+const TURN_MS_MAX = 200;
+/** After a turn that took longer than a probe's timeout, the machine counts as too slow for this long, ms. */
+const TOO_SLOW = { turnMs: 500, forMs: 60_000 };
 
 export class SocketRuntime implements Runtime {
   readonly random = systemRandom;
@@ -22,20 +24,29 @@ export class SocketRuntime implements Runtime {
   allListening = Promise.resolve<NodeJS.ErrnoException | undefined>(undefined);
   private readonly timers = new Set<NodeJS.Timeout>();
   private readonly ends = new Map<string, NetworkEnd>();
-  /** Keeps idle time from counting as a stall. */
-  private readonly heartbeat = setInterval(() => this.now, STALL_MS / 2).unref();
-  private lastReadAt = now();
+  private readonly heartbeat = setInterval(() => this.nextTurn(), TURN_MS_MAX / 2).unref();
+  private turnBeganAt = now();
   private stalledMs = 0;
+  private wasTooSlowAt = -Infinity;
 
   /**
-   * Stands still while the process is stalled. All members share one thread, so on a busy machine their probes
-   * would time out together, and healthy members would fail.
+   * Stands still while the process is stalled, or busy with one turn. All members share one thread, so on a busy machine
+   * their probes would time out together, and healthy members would fail.
    */
   get now(): number {
-    const readAt = now();
-    this.stalledMs += Math.max(0, readAt - this.lastReadAt - STALL_MS);
-    this.lastReadAt = readAt;
-    return readAt - this.stalledMs;
+    return Math.min(now(), this.turnBeganAt + TURN_MS_MAX) - this.stalledMs;
+  }
+
+  /** Whether this machine has lately been so slow that it may be why members miss each other. */
+  get isTooSlow(): boolean {
+    return now() - this.wasTooSlowAt < TOO_SLOW.forMs;
+  }
+
+  private nextTurn(): void {
+    const turnMs = now() - this.turnBeganAt;
+    this.turnBeganAt += turnMs;
+    this.stalledMs += Math.max(0, turnMs - TURN_MS_MAX);
+    if (turnMs > TOO_SLOW.turnMs) this.wasTooSlowAt = this.turnBeganAt;
   }
 
   get wallMs(): number {

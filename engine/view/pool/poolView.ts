@@ -74,6 +74,8 @@ export interface PoolInfo {
   readonly hasMeshGateways?: true;
   /** Set if no gossip pool was read: `../cluster/forwardedView.ts` made this view from another datacenter's API. */
   readonly isForwarded?: true;
+  /** Whether this machine is too slow for the built-in members of a test cluster that has no fault. Absent in recordings. */
+  readonly isMachineTooSlow?: boolean;
   /** Set if the pool belongs to a test cluster that runs on this machine. Absent in recordings. */
   readonly testCluster?: TestClusterInfo | undefined;
 }

@@ -76,9 +76,10 @@ export function stepInTestCluster(cluster: TestClusterInfo, trouble: Trouble): S
 }
 
 function builtInStep(cluster: TestClusterInfo, kind: string, revives: readonly string[]): Step {
+  // The editor has no words for this: its button stands beside the text, and is named for what there is to undo.
   const undo = withValues(CLI.undoFaults, cluster.name);
   return [
-    { text: msg`If a fault is still active, end it with ${undo}.`, revives },
+    { text: msg`If a fault is still active, end it${undo}.`, revives },
     ...(kindRow(kind)?.check === "servers" ? [{ text: NO_RAFT }] : []),
   ];
 }

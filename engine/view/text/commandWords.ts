@@ -58,7 +58,7 @@ export const CLI = {
   ringRunbook: term("`lanekeeper unmix plan --ring`"),
   noRing: term(": run the same command with --no-ring"),
   name: term(" with --name"),
-  undoFaults: term("`lanekeeper cluster undo --name {0}`"),
+  undoFaults: term(" with `lanekeeper cluster undo --name {0}`"),
   startReal: term("`lanekeeper cluster start --real`"),
 } as const;
 
@@ -124,7 +124,6 @@ export function editorWords(): Bundle {
     [CLI.memberRanges.pattern]: t`the members' IP ranges included`,
     [CLI.leaveOne.pattern]: t`“Force-Leave…”`,
     [CLI.ringRunbook.pattern]: t`the runbook of “Separate Pools”`,
-    [CLI.undoFaults.pattern]: t`“Undo Fault”`,
     [CLI.startReal.pattern]: t`“Start Test Cluster” with real Consul`,
     [CLI.runbook.pattern]: t`the runbook of “Separate Pools”`,
   };

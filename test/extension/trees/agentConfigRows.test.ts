@@ -121,3 +121,11 @@ it("tells pools of one name apart, and gives every row an id of its own", () => 
   const ids = [...rows, ...rows.flatMap(below)].map(({ id }) => id);
   expect(new Set(ids).size).toBe(ids.length);
 });
+
+it("gives two pools of one name different labels", () => {
+  const twins = ["blue", "green"].map((id) => lane("dc1", { id, files: [`/repo/${id}/consul.d/agent.hcl`] }));
+  expect(configRows(fleet(...twins), []).map(({ label }) => label)).toEqual([
+    "dc1 (blue/consul.d/agent.hcl)",
+    "dc1 (green/consul.d/agent.hcl)",
+  ]);
+});

@@ -51,6 +51,24 @@ it.each([
   expect(new Set(viewed.map(({ state }) => state))).toEqual(new Set(["alive"]));
 });
 
+it("says that the machine is too slow after a long turn, unless a fault is in effect", async () => {
+  const { cluster } = await started();
+  const isSaid = (): boolean => cluster.pools.get("lan/dc1")?.info.isMachineTooSlow === true;
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 700);
+  await expect.poll(isSaid, { timeout: 30_000 }).toBe(true);
+
+  cluster.inject({ fault: { kind: "kill", targets: ["dc1-client-2"] } });
+  await expect.poll(isSaid, { timeout: 30_000 }).toBe(false);
+});
+
+it("lets its clock advance by less than a probe's timeout in one turn, however often it is read", async () => {
+  const { runtime } = (await started()).cluster;
+  const [before, untilMs] = [runtime.now, Date.now() + 700];
+  let passed = 0;
+  while (Date.now() < untilMs) passed = runtime.now - before;
+  expect(passed).toBeLessThan(250);
+});
+
 it("suspects no member when a busy machine stalls them all", async () => {
   const { cluster } = await started();
   const accusations: string[] = [];

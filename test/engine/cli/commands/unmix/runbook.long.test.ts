@@ -316,9 +316,7 @@ describe("unmix next", () => {
     pass(1_000);
     const text = await next(lists("alive"));
     expect(text).toContain("Step 4 of 9: Isolate");
-    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain(
-      "The pools have merged again",
-    );
+    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain("The pools have merged again");
   });
 
   it("is quiet in status: nothing is offered by looking", async () => {
@@ -520,7 +518,7 @@ describe("unmix say", () => {
     expect(await unmixSay(folder, "down", { member: "nobody" })).toBe(2);
     expect(stderr).toContain('no member is called "nobody"');
     expect(await unmixSay(folder, "down", { member: "edge-1" })).toBe(0);
-    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain("down (edge-1)");
+    expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain("edge-1 stays stopped");
   });
 });
 
