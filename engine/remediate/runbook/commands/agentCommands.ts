@@ -201,6 +201,7 @@ function snapshotSearches(
     const name = `${prefix}-${side}.sh`;
     return {
       file: { name, languageId: "shellscript", text: `${script.join("\n")}\n` },
+      // Stays English: this is a shell command.
       lines: [...onEach(hostsOn(side)), `${variable}="$${variable}" sh ${name}`],
     };
   });

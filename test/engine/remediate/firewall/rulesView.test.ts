@@ -35,6 +35,7 @@ it("says what each side drops, and has the plain rules and how to apply them", (
   expect(steps.join().match(/(?<=sh rules\.sh )\w+/g)).toEqual([
     "check",
     "apply",
+    "undo",
     "confirm",
     "verify",
     "undo",
