@@ -77,7 +77,7 @@
   />
 {/snippet}
 
-<section bind:this={card} class={["card now", { "is-alarm": isAlarm }]} aria-labelledby="now-title">
+<section bind:this={card} class={["card", "now", { "is-alarm": isAlarm }]} aria-labelledby="now-title">
   <h2 id="now-title">
     {t`Step ${runbook.steps.indexOf(step) + 1} of ${runbook.steps.length}: ${step.title}`}
   </h2>

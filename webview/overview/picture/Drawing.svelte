@@ -42,7 +42,7 @@
 </script>
 
 <div
-  class={[`drawing boxes boxes-${cards.length}`, { "is-tight": isTight }]}
+  class={["drawing", "boxes", `boxes-${cards.length}`, { "is-tight": isTight }]}
   style:--gap={`${gapPx}px`}
   bind:this={element}
   bind:clientWidth={widthPx}
