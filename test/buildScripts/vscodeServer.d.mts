@@ -10,6 +10,7 @@ export interface BootOptions {
   readonly builtIns?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly wrapper?: readonly string[];
+  readonly runsTests?: boolean;
 }
 export interface BootedServer {
   readonly port: number;

@@ -181,7 +181,8 @@ export function cleanEnvironment(extra = {}) {
 /**
  * Boots the server and waits until it listens. `options`: folder (workspace), settings and keybindings (the user's), port,
  * host, vsix (a file) or extension (a folder that was built), trusted (default true), builtIns (the names of VS Code's
- * own extensions, default all), env, wrapper (a command that runs it). Resolves to { port, dataFolder, url(payload), stop() }.
+ * own extensions, default all), env, wrapper (a command that runs it), runsTests (in the extension host).
+ * Resolves to { port, dataFolder, url(payload), stop() }.
  */
 export async function bootServer(server, options) {
   const home = await mkdtemp(path.join(tmpdir(), "lk-"));
@@ -216,6 +217,8 @@ export async function bootServer(server, options) {
     "--force-disable-user-env",
     "--disable-update-check",
     "--disable-getting-started-override",
+    // Without it, VS Code ignores `extensionTestsPath` in the address.
+    ...(options.runsTests === true ? ["--enable-smoke-test-driver"] : []),
     ...(options.trusted === false ? [] : ["--disable-workspace-trust"]),
   ];
   const [program, ...before] = [...(options.wrapper ?? []), process.execPath];

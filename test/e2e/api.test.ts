@@ -18,6 +18,7 @@ it.skipIf(isSkipped)("lists pools and reads findings for other extensions", asyn
     folder,
     extension,
     builtIns: BUILT_INS,
+    runsTests: true,
   });
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
   const said: string[] = [];
