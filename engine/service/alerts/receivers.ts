@@ -1,7 +1,13 @@
 /** The receivers that `--webhook` and `--webhook-format` name. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitUrls } from "../../base/shell.ts";
-import { getJson, parseWebhook, postJson, type WebhookFailure } from "../../io/network/http/webhook.ts";
+import {
+  getJson,
+  parseWebhook,
+  postJson,
+  type Webhook,
+  type WebhookFailure,
+} from "../../io/network/http/webhook.ts";
 import { hashOf } from "../../io/files/stateFolder.ts";
 import { ALERT_FORMATS, ALERT_NAMES, type Alert, type AlertFormat, type ReceiverKind } from "./formats.ts";
 
@@ -89,7 +95,8 @@ export function parseReceivers({
       kind: format.kind,
       wantsTrouble: alarmOn !== "merge",
       wantsWarnings: format.kind !== "pagerduty" || pagerdutyWarnings,
-      send: (alert) => postJson(parsed.value, format.body(alert, key.value), [key.value]),
+      send: (alert) =>
+        postJson(parsed.value, format.body(datedFor(parsed.value, alert), key.value), [key.value]),
       list: () => getJson(parsed.value, { filter: `alertname=~"${Object.values(ALERT_NAMES).join("|")}"` }),
     });
   }
@@ -97,6 +104,11 @@ export function parseReceivers({
   if (pagerdutyWarnings && !receivers.some(({ kind }) => kind === "pagerduty"))
     return fail("--pagerduty-warnings needs a webhook with the format pagerduty");
   return ok(receivers);
+}
+
+/** Alertmanager goes by its own clock. If ours is ahead, an end that has our date would keep the alert firing. */
+function datedFor({ aheadMs }: Webhook, alert: Alert): Alert {
+  return { ...alert, startsAtMs: alert.startsAtMs + aheadMs, endsAtMs: alert.endsAtMs + aheadMs };
 }
 
 /** Source: PagerDuty's Events API v2, "Send an Alert Event". A key of its REST API has 20 characters. */

@@ -24,6 +24,11 @@ export function skipTime(ms: number): void {
   clock.jump(ms);
 }
 
+/** Sets the system's time forward or back. Timers and the monotonic clock don't notice. */
+export function shiftDate(ms: number): void {
+  clock.setSystemTime(Date.now() + ms);
+}
+
 /** Reading a file takes no virtual time, however busy the machine is. */
 async function untilIdle(): Promise<void> {
   do await new Promise((resolve) => setImmediate(resolve));

@@ -14,13 +14,15 @@ import { addCommand as addObserve } from "../../../engine/cli/commands/observe/i
 import { runObserve } from "../../../engine/cli/commands/observe/observe.ts";
 import { redirectedStreams, type StandardStreams } from "../../../engine/io/log.ts";
 import { assess, type Assessment } from "../../scenes/answer.ts";
+import { ROUTING_KEY } from "../../support/pagerDuty.ts";
 import { identify } from "../acts.ts";
 import { isDownAt, type History, type Source } from "../draw.ts";
 import { Api, TOKEN } from "../model/api.ts";
 import { Federation } from "../model/federation.ts";
+import type { Reply } from "../model/reply.ts";
 import { Truth, type Moment } from "../truth.ts";
 import { Receiver, type Page } from "./receiver.ts";
-import { connectTo } from "./transport.ts";
+import { connectTo, type Request } from "./transport.ts";
 
 export interface Check {
   readonly fromS: number;
@@ -47,12 +49,20 @@ const TEMPORARY = tmpdir();
 export const LONG_AGO_S = 300;
 const REACH = { url: [], federation: ["--federation"], cidr: ["--cidr=127.77.0.0/16"] };
 
+/** Stands in for further receivers, or for the usual one. It answers undefined to a request that isn't for them. */
+export type Receivers = (request: Request) => Reply | undefined;
+
 /** With `forgets`, the state folder is emptied at each restart. `options` are further ones for `observe`. */
-export function play(history: History, forgets = false, options: readonly string[] = []): Promise<Course> {
+export function play(
+  history: History,
+  forgets = false,
+  options: readonly string[] = [],
+  receivers?: Receivers,
+): Promise<Course> {
   // Virtual timers fire in this context, so it takes all that the watcher prints.
   const stderr = new PassThrough();
   return redirectedStreams.run({ ...streamsTo(new PassThrough().resume()), stderr }, () =>
-    inVirtualTime(() => run(history, forgets, options, stderr)),
+    inVirtualTime(() => run(history, forgets, options, stderr, receivers)),
   );
 }
 
@@ -61,6 +71,7 @@ async function run(
   forgets: boolean,
   options: readonly string[],
   stderr: PassThrough,
+  receivers: Receivers | undefined,
 ): Promise<Course> {
   const { source } = history;
   const model = new Federation(history.agents, history.seed, history.expected);
@@ -71,16 +82,19 @@ async function run(
   const [truth, truthAtUrl] = [new Truth(model, source), new Truth(model, source)];
   const moves = followMoves(stderr, model, truth);
   const receiver = new Receiver();
-  connectTo(({ url, headers, body }) =>
-    url.origin === WEBHOOK
-      ? receiver.answer(secondsSoFar(), body)
-      : api.answer(url, headers["x-consul-token"] === TOKEN),
+  connectTo(
+    ({ url, headers, body }) =>
+      receivers?.({ url, headers, body }) ??
+      (url.origin === WEBHOOK
+        ? receiver.answer(secondsSoFar(), body)
+        : api.answer(url, headers["x-consul-token"] === TOKEN)),
   );
   const state = mkdtempSync(path.join(TEMPORARY, "lanekeeper-history-"));
   process.env = {
     CONSUL_HTTP_ADDR: urlOf(source),
     CONSUL_HTTP_TOKEN: TOKEN,
     LANEKEEPER_NO_LOCAL_AGENT: "1",
+    LANEKEEPER_PAGERDUTY_KEY: ROUTING_KEY,
     XDG_STATE_HOME: state,
   };
 

@@ -42,6 +42,9 @@ class Exchange extends EventEmitter {
     super();
   }
 
+  /** A request that is held has reached the server. */
+  readonly writableFinished = true;
+
   end(body?: string): void {
     this.timer = setTimeout(() => this.poll(body, 0), 1);
   }

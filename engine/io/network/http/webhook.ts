@@ -23,12 +23,16 @@ const TIMEOUT_MS = 30_000;
 const RECEIVER_DOWN = [401, 404, 405, 407, 408, 410, 429, 502, 503, 504];
 /** Without `Retry-After`. Source: PagerDuty's "Events API Rate Limits". */
 const RATE_LIMIT_MS = 30_000;
+/** The header `Date` has whole seconds, and an answer takes its time. */
+const SKEW_MS_MIN = 60_000;
 const QUOTED_CHARS_MAX = 200;
 const ANSWER_BYTES_MAX = 8 * 1_048_576;
 
 export interface Webhook {
   readonly url: URL;
   readonly agent: Promise<Agent>;
+  /** How far the receiver's clock was ahead of ours in its latest answer, ms. 0 if they about agree. */
+  aheadMs: number;
 }
 
 export interface WebhookFailure {
@@ -57,7 +61,7 @@ export function parseWebhook(
   if (url?.protocol !== "https:" && url?.protocol !== "http:")
     return fail(`${option} needs an address that begins with https:// or http://`);
   const agent = agentFor(url, {}, environment);
-  return agent.ok ? ok({ url, agent: agent.value }) : agent;
+  return agent.ok ? ok({ url, agent: agent.value, aheadMs: 0 }) : agent;
 }
 
 /** `secrets` are those in the body, which a refusal may quote. */
@@ -87,11 +91,12 @@ export function getJson(
 
 /** Makes one attempt, and follows no redirect. A login in the URL is sent as basic authentication. */
 async function ask<Value>(
-  { url, agent }: Webhook,
+  webhook: Webhook,
   body: string | undefined,
   read: (answer: IncomingMessage) => Promise<Value>,
   secrets: readonly string[] = [],
 ): Promise<Result<Value, WebhookFailure>> {
+  const { url, agent } = webhook;
   // Build the header here: if the login stayed in the URL, Node would decode it, and throw at a lone `%`.
   const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString("base64");
   const hasLogin = url.username !== "" || url.password !== "";
@@ -116,6 +121,8 @@ async function ask<Value>(
     }, TIMEOUT_MS);
 
     const request = (tls ? tlsRequest : plainRequest)(target, options, (answer) => {
+      const aheadMs = Date.parse(answer.headers.date ?? "") - Date.now();
+      webhook.aheadMs = Math.abs(aheadMs) > SKEW_MS_MIN ? aheadMs : 0;
       const failure = (refusal = refusalOf(answer));
       if (failure !== undefined)
         return void explanationOf(answer, [...secrets, ...partsOf(url), login]).then((explained) =>
