@@ -84,12 +84,10 @@ export { expectedOf, faultText } from "./view/testCluster/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/cluster/sameCluster.ts";
 export { choicesIn, decisionKey, type Decision, type Choice } from "./observe/monitor/decision.ts";
 export { Memory } from "./observe/monitor/memory.ts";
-export {
-  Monitor,
-  type ClusterEvent,
-  type MonitoredCluster,
-  type MonitorHost,
-} from "./observe/monitor/monitor.ts";
+export type { ClusterEvent, MonitoredCluster } from "./observe/monitor/monitor.ts";
+export type { MovableSession } from "./service/watch/failover.ts";
+export { membersWithAddress, planHealthCheck, runHealthCheck } from "./service/watch/healthCheck.ts";
+export { Watch, type WatchHost } from "./service/watch/watch.ts";
 export type { Store, StoredParts } from "./observe/monitor/store.ts";
 export type { ObservedCluster } from "./observe/cluster/clusterWatch.ts";
 export {
@@ -98,7 +96,6 @@ export {
   givenIn,
   testClusterOf,
   type PoolAddress,
-  type Session,
   type SessionRole,
 } from "./observe/cluster/session.ts";
 export { WholeCluster, type MemberRef } from "./view/cluster/wholeCluster.ts";

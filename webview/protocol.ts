@@ -105,7 +105,6 @@ type BrowserPush =
   | {
       readonly kind: "commands";
       readonly hints: Hints;
-      readonly acceptCommand: string | undefined;
       readonly accepted: readonly AcceptedBy[];
     }
   /** `lanekeeper dashboard` doesn't answer. */

@@ -1,9 +1,11 @@
 /** The command line: reads argv and picks a command. Data goes to stdout, messages for people to stderr. */
+import { setBundle } from "../base/message.ts";
+import { editorWords } from "../view/text/commandWords.ts";
 import { Command } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { firstScreen, HELP } from "./help.ts";
 import { warn } from "../io/log.ts";
-import { exitWith, setCommandWords } from "./terminal.ts";
+import { exitWith } from "./terminal.ts";
 import { noteTypedCommand } from "../service/advice/typedCommand.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
 import { startProgress } from "./progress.ts";
@@ -94,7 +96,8 @@ function exitUnfinished(): never {
 
 /** Runs one command line and returns its exit code. It can be called again once it has returned. */
 export function runCommand(words: readonly string[]): Promise<number> {
-  setCommandWords();
+  // In the editor's terminal, advice names the editor's own commands.
+  if (process.env["LANEKEEPER_IN_EDITOR"] === "1") setBundle(editorWords());
   return guardSecrets(words, () => parseAndRun(withMeantCommand(words)));
 }
 

@@ -43,7 +43,7 @@ export function poolJson(view: PoolView, report: Report): unknown {
     ...verdictJson(shareOf(report, view)),
     problems: view.problems,
     raft: view.raft ?? [],
-    findings: view.findings.map((finding) => namedFinding(view, finding)),
+    findings: view.findings.map((finding) => namedFinding(view, finding, report)),
     census: view.census === undefined ? null : censusJson(view.census),
     edges: view.edges.map((edge) => ({ ...edge, members: namesOf(view, edge.members) })),
     members: shownMembers(view).map((member) => {
@@ -57,7 +57,7 @@ export function poolJson(view: PoolView, report: Report): unknown {
 
 export function clusterJson({ view }: WholeCluster, report: Report): unknown {
   const findings = [...report.problems, ...report.notes].flatMap(({ live }) =>
-    live ? namedFinding(view, live.shown) : [],
+    live ? namedFinding(view, live.shown, report) : [],
   );
   return { version: 1, cluster: { states: countStates(view), findings, ...verdictJson(report) } };
 }

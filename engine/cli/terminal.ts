@@ -1,14 +1,8 @@
 /** What commands share for the terminal: exit codes, colors, and stopping on Ctrl-C. */
 import type { Writable } from "node:stream";
-import { setBundle, type Bundle, type Message } from "../base/message.ts";
+import type { Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
 import { warn } from "../io/log.ts";
-import { editorWords } from "../view/text/commandWords.ts";
-
-/** Sets how advice names commands. In the editor's terminal, it names the editor's own. */
-export function setCommandWords(words: Bundle = {}): void {
-  setBundle(process.env["LANEKEEPER_IN_EDITOR"] === "1" ? editorWords() : words);
-}
 
 /** Prints the message and returns the exit code, for a command to return. */
 export function exitWith(code: number, message: Message): number {

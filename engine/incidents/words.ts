@@ -14,7 +14,7 @@ import { utcText } from "../base/time.ts";
 import { durationText } from "../view/text/formatting.ts";
 import type { Problem, Report } from "../view/report/report.ts";
 import { datacentersIn, whereIs } from "../view/kinds/subject.ts";
-import { CLI, withValues } from "../view/text/commandWords.ts";
+import { CLI, withAcceptCommand, withValues } from "../view/text/commandWords.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { failedStrangers, forgottenIn, unlistedDatacenters } from "./missing.ts";
 import { RETIRED_MS } from "./waits.ts";
@@ -91,7 +91,7 @@ export function whatEnds({ symptoms }: Incident, report: Report): Message | unde
     return msg`This ends once the other servers have been healthy for ${durationText(RETIRED_MS)}.`;
 
   const how = withValues(CLI.endAbsence, names.length > FLAGS_MAX ? "NAME" : quoteIfNeeded(names.join(",")));
-  return msg`This ends when ${listed(names)} ${names.length}{is|are} back. If no return is planned, ${how}.`;
+  return msg`This ends when ${listed(names)} ${names.length}{is|are} back. If no return is planned, ${withAcceptCommand(how, report.acceptCommand)}.`;
 }
 
 /** For an incident whose servers or datacenters are gone for good: says what is left, such as "fra now has 3 servers." */

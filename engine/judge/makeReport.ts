@@ -29,6 +29,7 @@ import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 import { conditionsFor } from "./accept/acceptable.ts";
 import { stillOpen, withoutAccepted } from "./accept/remainder.ts";
 import { setAside, type SetAside } from "./accept/setAside.ts";
+import { withAcceptAdvice } from "./word/acceptAdvice.ts";
 import { acceptedLine, leftoversLine, retiredLine } from "./word/backgroundLines.ts";
 import { withUntriedAddresses } from "./word/clientAddresses.ts";
 import { thisMachineLine, toOpenPorts, withClosedPaths } from "./word/closedPaths.ts";
@@ -82,7 +83,7 @@ export function makeReport(readings: Readings, hints: Hints = {}): Report {
       ? reportOn(readings, hints)
       : forTestCluster(reportOn(readings, { ...hints, ...hintsFor(testCluster) }), testCluster);
   return withProblemLines(
-    { ...report, headline: asHeading(report.headline) },
+    withAcceptAdvice({ ...report, headline: asHeading(report.headline) }, hints.acceptCommand),
     hints.sides ?? [],
     readings.examined?.pasted !== undefined,
   );

@@ -1,7 +1,6 @@
 /** The worker thread of one pool: it gets commands and sends snapshots and deltas, a limited number each second. */
 import { unreachable } from "../base/assert.ts";
 import { t } from "../base/message.ts";
-import { ok, type Result } from "../base/result.ts";
 import {
   attachMember,
   attachPool,
@@ -9,39 +8,30 @@ import {
   preflightReport,
   type MemberPlan,
 } from "../io/network/attach.ts";
-import { checkPool } from "../io/network/checkPool.ts";
-import { attachAtAnyServer, attachElsewhere, isAgentGone } from "../io/network/rememberedServers.ts";
-import { pingResult } from "../observe/check/reportText.ts";
-import { memoryOf, memoryOfApi } from "../observe/client/connection/poolMemory.ts";
+import { attachAtAnyServer } from "../io/network/rememberedServers.ts";
 import { isTransient } from "../observe/client/connection/problems.ts";
 import { contactable } from "../observe/client/connection/ranges.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
+import { pingPool } from "../service/watch/pingPool.ts";
+import { PoolConnection } from "../service/watch/poolConnection.ts";
 import { NO_KEYRING } from "../view/requests/keyring.ts";
 import {
   UPDATE_EVERY_MS,
   type AttachRequest,
   type PoolQuestions,
-  type ReachableAgent,
+  type WatchedFacts,
   type WorkerCommand,
   type WorkerReply,
 } from "../view/requests/poolProtocol.ts";
-import { applyDelta } from "../view/pool/delta.ts";
-import { isFromRpcPort } from "../view/pool/raft.ts";
-import type { PoolProblem, PoolView } from "../view/pool/poolView.ts";
 import { listen, openParentPort } from "./parentPort.ts";
 
 const port = openParentPort();
 const reply = (message: WorkerReply): void => port.postMessage(message);
 
-/** Between two attempts to reach a pool that is down, ms. */
-const RETRY_MS = 10_000;
-
-let retryTimer: NodeJS.Timeout | undefined;
+/** Undefined for a member, which neither moves nor tries again. */
+let connection: PoolConnection | undefined;
 let pool: PoolSource | undefined;
 let flushTimer: NodeJS.Timeout | undefined;
-/** For a named cluster, which may move on to a spare: how it is read now, and what was last sent of it. */
-let movable: { request: AttachRequest; view?: PoolView } | undefined;
-let moveTimer: NodeJS.Timeout | undefined;
 /** The plan for joining that was shown to the user; kept until the user agrees. */
 let planned: { readonly request: AttachRequest; readonly plan: MemberPlan } | undefined;
 
@@ -53,6 +43,8 @@ const questions: PoolQuestions = {
     const reason = pool === undefined ? t`the pool isn't observed` : t`an API pings no members`;
     return (await pool?.probe?.(probe)) ?? { kind: "notAsked", reason };
   },
+  failOver: async (memory) => connection?.failOver(memory),
+  moveTo: async (address) => connection?.moveTo(address),
   keyring: async () => (await pool?.keyring?.()) ?? NO_KEYRING,
   wireMessages(request) {
     const reason = t`No packets of this pool pass through here.`;
@@ -86,7 +78,7 @@ async function handleCommand(command: WorkerCommand): Promise<void> {
     case "preflight":
       return preflight(command.request);
     case "check":
-      return check(command);
+      return check(command.request, command.known);
     case "attach":
       return attach(command.request);
     case "planJoin":
@@ -118,68 +110,37 @@ async function preflight(request: AttachRequest): Promise<void> {
   await attached.value.detach();
 }
 
-async function check({
-  request,
-  lastSeen,
-  isOnePool,
-  watched,
-  background,
-}: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
-  const readRaft = () => watched?.raftAnswers?.filter((answer) => !isFromRpcPort(answer));
-
-  const run = await checkPool({
-    ...request,
-    seeds: [request.seed],
-    lastSeen,
-    isOnePool,
-    readRaft,
-    observers: request.memory?.observers,
-  });
-  if (!run.ok) return reply({ kind: "problem", problem: run.error });
-  reply({ kind: "checked", result: pingResult(run.value, Date.now(), background) });
+async function check(request: AttachRequest, known: WatchedFacts): Promise<void> {
+  const pinged = await pingPool(request, known);
+  reply(pinged.ok ? { kind: "checked", result: pinged.value } : { kind: "problem", problem: pinged.error });
 }
 
 async function attach(request: AttachRequest): Promise<void> {
-  await pool?.detach();
+  await connection?.close();
   const trace = request.isTraced === true ? (line: string) => reply({ kind: "traced", line }) : undefined;
-  movable = request.fallbacks && { request };
-  const attached = await (movable ? attachAtAnyServer(request, noteMove) : attachPool(request, trace));
-  if (attached.ok && movable) checkAgentLater();
+  let hasFailed = false;
 
-  // A pool that is down may come back. A wrong key won't fix itself, and each try leaves an error in a log.
-  if (attached.ok || !isTransient(attached.error)) return watch(attached);
-
-  const advice = t`${attached.error.advice} Lanekeeper keeps trying.`;
-  const isFirstFailure = retryTimer === undefined;
-  if (isFirstFailure) reply({ kind: "problem", problem: { ...attached.error, advice } });
-  retryTimer = setTimeout(() => onCommand({ kind: "attach", request }), RETRY_MS);
-}
-
-function noteMove(address: ReachableAgent): void {
-  movable &&= { request: { ...movable.request, ...address } };
-}
-
-function checkAgentLater(): void {
-  clearTimeout(moveTimer);
-  moveTimer = setTimeout(() => enqueue(moveIfGone), RETRY_MS).unref();
-}
-
-async function moveIfGone(): Promise<void> {
-  if (pool === undefined || movable?.view === undefined) return;
-  checkAgentLater();
-  const { request, view } = movable;
-  if (!isAgentGone(view, Date.now())) return;
-
-  const { api, seed, confirmedCidrs, memory: before } = request;
-  const now = api ? memoryOfApi(view, seed.host, before) : memoryOf(view, seed.host, confirmedCidrs);
-  const moved = await attachElsewhere({ ...request, memory: now ? { ...before, ...now } : before });
-  if (moved === undefined) return;
-
-  await pool.detach();
-  noteMove(moved.address);
-  // Its first list is no news.
-  moved.reader.takeEvents();
-  watch(ok(moved.reader));
+  connection = new PoolConnection(request, {
+    attach: (asked, onMove) => attachAtAnyServer(asked, onMove, trace),
+    // The user is here, and can mend a wrong key at once.
+    mayRetry: isTransient,
+    onReader(reader) {
+      // The first list of another server is no news.
+      if (pool !== undefined) reader.takeEvents();
+      watch(reader);
+    },
+    onProblem(problem) {
+      if (!isTransient(problem)) reply({ kind: "problem", problem });
+      else if (!hasFailed)
+        reply({
+          kind: "problem",
+          problem: { ...problem, advice: t`${problem.advice} Lanekeeper keeps trying.` },
+        });
+      hasFailed = true;
+    },
+    onMove: (address) => reply({ kind: "moved", address }),
+  });
+  await connection.open();
 }
 
 async function planJoin(request: AttachRequest, name: string): Promise<void> {
@@ -197,12 +158,13 @@ async function join(): Promise<void> {
   const onLeft = (isConfirmed: boolean): void => {
     if (isConfirmed) reply({ kind: "left" });
   };
-  watch(await attachMember(request, plan, onLeft));
+  const attached = await attachMember(request, plan, onLeft);
+  if (attached.ok) watch(attached.value);
+  else reply({ kind: "problem", problem: attached.error });
 }
 
-function watch(attached: Result<PoolSource, PoolProblem>): void {
-  if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
-  pool = attached.value;
+function watch(reader: PoolSource): void {
+  pool = reader;
   sendSnapshot(pool);
   sendChanges(pool);
   pool.onChange(() => {
@@ -214,23 +176,19 @@ function watch(attached: Result<PoolSource, PoolProblem>): void {
 }
 
 function sendSnapshot(source: PoolSource): void {
-  const view = source.snapshot();
-  if (movable) movable.view = view;
-  reply({ kind: "snapshot", view });
+  reply({ kind: "snapshot", view: source.snapshot() });
 }
 
 function sendChanges(source: PoolSource): void {
   const delta = source.takeDelta();
-  if (delta && movable?.view) movable.view = applyDelta(movable.view, delta);
   if (delta !== undefined) reply({ kind: "delta", delta });
   const events = source.takeEvents();
   if (events.length > 0) reply({ kind: "events", events });
 }
 
 async function detach(): Promise<void> {
-  clearTimeout(retryTimer);
   clearTimeout(flushTimer);
-  await pool?.detach();
+  await (connection?.close() ?? pool?.detach());
   pool = undefined;
   reply({ kind: "detached" });
   port.close();

@@ -9,7 +9,7 @@ import type { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import { answerRequest, checksumOf, encodePush, isReceipt } from "../../webview/channel.ts";
 import { FederationFeed } from "../../webview/feeds/federationFeed.ts";
 import { getBundle, t } from "../../webview/l10n.ts";
-import { PoolFeed } from "../../webview/feeds/poolFeed.ts";
+import { PageFeed } from "../../webview/feeds/pageFeed.ts";
 import {
   ALL_POOLS,
   type FromExtension,
@@ -19,7 +19,6 @@ import {
   type SheetSubject,
   type ShownResult,
 } from "../../webview/protocol.ts";
-import { StatusFeed } from "../../webview/feeds/statusFeed.ts";
 import { seedText } from "../pools/pool.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
@@ -52,13 +51,9 @@ export class DashboardPanel {
     const pushes = made.map(encodePush);
     void this.post({ kind: "update", number, pushes, checksum: checksumOf(pushes) });
   });
-  /** By kind, the last of those pushes that are sent only if they differ. */
-  private readonly sentTexts = new Map<Push["kind"], string>();
-  private sentSession: PoolSession | undefined;
-  /** Undefined while the page needs a snapshot; `noView` once it was told why there is none. */
-  private feed: PoolFeed | "noView" | undefined;
-  private federation = new FederationFeed();
-  private statuses = new StatusFeed();
+  private feed = new PageFeed();
+  /** Set until the page has got its pool, or was told why there is no view. */
+  private needsSnapshot = true;
   /** Why the pool's updates have stopped, until the page is told. */
   private lack: Push | undefined;
   /** The past moment of a live pool that the page shows; undefined while it shows the present. */
@@ -161,11 +156,10 @@ export class DashboardPanel {
     if (this.state === "closed") return;
     this.state = "ready";
     this.outbox.clear();
-    this.sentTexts.clear();
+    this.feed = new PageFeed();
 
     // The rest of the cluster comes first, or the page would judge this pool alone for a moment.
-    this.statuses = new StatusFeed();
-    this.sendRelatedAnew();
+    this.sendRelated();
     this.sendStatuses();
 
     const playback = this.recording?.playback;
@@ -234,16 +228,16 @@ export class DashboardPanel {
 
   private sendStatuses(): void {
     if (this.recording === undefined)
-      this.send("statuses", () => this.statuses.next(this.services.statuses.list()));
+      this.send("statuses", () => this.feed.statuses(this.services.statuses.list()));
   }
 
   private sendRelatedAnew(): void {
-    this.federation = new FederationFeed();
+    this.feed.resendRelated();
     this.sendRelated();
   }
 
   private sendRelated(): void {
-    const { statuses, sessions } = this.services;
+    const { statuses } = this.services;
     this.send("related", () => {
       const recorded = this.recording?.otherPools;
       if (recorded !== undefined) return recordedPools(recorded);
@@ -251,8 +245,9 @@ export class DashboardPanel {
       const cluster = statuses.clusterOf(this.poolId);
       const pools = cluster === undefined ? [] : [cluster.main, ...cluster.parts];
       const related = pools.filter(({ pool }) => pool.id !== this.poolId);
-      const views = related.flatMap((session) => this.viewOf(session) ?? []);
-      return this.federation.next(views, Date.now(), (id) => sessions.get(id)?.mirror);
+      return this.feed.related(
+        related.map((session) => ({ view: this.viewOf(session), mirror: session.mirror })),
+      );
     });
   }
 
@@ -265,7 +260,8 @@ export class DashboardPanel {
 
   /** Sends the whole view, or why there is none. */
   sendSnapshot(): void {
-    this.feed = undefined;
+    this.feed.resendPool();
+    this.needsSnapshot = true;
     this.lack = undefined;
     this.sendPool();
   }
@@ -280,33 +276,16 @@ export class DashboardPanel {
     this.send("pool", () => {
       const { lack } = this;
       this.lack = undefined;
-      return [...(this.changes() ?? [this.snapshot()]), ...(lack === undefined ? [] : [lack])];
+      return [...this.nextOfPool(), ...(lack === undefined ? [] : [lack])];
     });
   }
 
-  /** Undefined if the page needs a snapshot. A page that shows the past gets only the events. */
-  private changes(): Push[] | undefined {
-    const { feed, session } = this;
-    if (feed === undefined) return undefined;
-    if (feed === "noView" || session === undefined || session !== this.sentSession) return [];
-    return feed.next(session.mirror.events.log(), this.pastMs === undefined ? session.view : undefined);
-  }
-
-  private snapshot(): Push {
-    const { session } = this;
-    const view = this.viewOf(session);
-    if (session === undefined || view === undefined) {
-      this.feed = "noView";
-      return whyNoView(session);
-    }
-
-    const { events, roundTrips } = session.mirror;
-    const log = events.log();
-    const past = this.pastMs === undefined ? {} : { pastMs: Math.max(view.atMs, this.pastMs) };
-    const hasNewIds = session !== (this.sentSession ?? session);
-    this.sentSession = session;
-    this.feed = new PoolFeed(view, log);
-    return { kind: "snapshot", view, log, roundTrips, hasNewIds, ...past };
+  private nextOfPool(): Push[] {
+    const { session, needsSnapshot } = this;
+    this.needsSnapshot = false;
+    const latest = session?.view;
+    if (session === undefined || latest === undefined) return needsSnapshot ? [whyNoView(session)] : [];
+    return this.feed.pool(session, () => this.viewOf(session) ?? latest, this.pastMs);
   }
 
   /** The latest view, or the one at the past moment that the page shows. */
@@ -338,14 +317,8 @@ export class DashboardPanel {
     this.pushIfNew({ kind: "remediation", remediation: await this.services.remediations.of(this.poolId) });
   }
 
-  /** For what is renewed every few seconds, but seldom changes. */
   private pushIfNew(push: Push): void {
-    this.send(push.kind, () => {
-      const text = JSON.stringify(push);
-      if (text === this.sentTexts.get(push.kind)) return undefined;
-      this.sentTexts.set(push.kind, text);
-      return push;
-    });
+    this.send(push.kind, () => this.feed.ifChanged(push));
   }
 
   private push(push: Push, topic: string = push.kind): void {

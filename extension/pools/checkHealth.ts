@@ -1,9 +1,6 @@
 /** *Check Pool Health…*: `lanekeeper check-pool` for the pools of a cluster, after the user has agreed. */
-import { givenId, byTone, memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
-import { makeReport } from "../../engine/judge/makeReport.ts";
-import type { PageBlock, PingResult } from "../../engine/view/requests/checkResult.ts";
+import { membersWithAddress, planHealthCheck, runHealthCheck } from "../../engine/index.ts";
 import { listed } from "../../engine/view/text/formatting.ts";
-import { hasMerge, hasProblem, shareOf, toneOf } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { showResult } from "../workbench/documents.ts";
@@ -14,11 +11,6 @@ import { loadTools } from "../tools.ts";
 import { seedText, type KnownPool } from "./pool.ts";
 import { chooseCluster, type PoolArgument } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
-import type { JudgedCluster } from "./poolStatuses.ts";
-
-interface PoolResult extends PingResult {
-  readonly name: string;
-}
 
 export function registerCheckHealth(services: Services): void {
   const { sessions, statuses } = services;
@@ -32,76 +24,26 @@ export function registerCheckHealth(services: Services): void {
       cluster === undefined
         ? sessions.poolsOfCluster(chosen.id)
         : [cluster.main, ...cluster.parts].map(({ pool }) => pool);
-    const gossip = all.filter(({ api }) => api === undefined);
-    const isPart =
-      cluster !== undefined &&
-      chosen.id !== givenId(cluster.main.pool.id) &&
-      gossip.slice(1).includes(chosen);
-    const wanted = isPart
-      ? [chosen]
-      : gossip.filter((pool, at) => at === 0 || isInRange(sessions.get(pool.id)));
-    if (wanted.length === 0) throw needsGossip(chosen);
+    const plan = planHealthCheck(all, chosen, cluster);
+    if (plan.pools.length === 0) throw needsGossip(chosen);
 
-    const pools = wanted.map((pool) => gossipAccess(pool, sessions.get(pool.id)));
+    const pools = plan.pools.map((pool) => withTestClusterAccess(pool, sessions.get(pool.id)));
     if (!(await askToCheck(pools))) return;
 
-    const results = await sessions.logins.keptDuring(() => checkInTurn(services, pools));
-    const skipped = gossip.filter((pool) => !wanted.includes(pool)).map(({ name }) => name);
-    if (results === undefined) return;
+    const result = await sessions.logins.keptDuring(() =>
+      runHealthCheck(
+        { ...plan, pools },
+        () => statuses.clusterOf(chosen.id),
+        (pool, known) =>
+          cancellable(t`Checking ${pool.name}`, (cancel) => sessions.check(pool, known, cancel)),
+      ),
+    );
+    if (result === undefined) return;
 
     const poolId = cluster?.main.pool.id ?? chosen.id;
-    const atMs = Math.max(...results.map((result) => result.atMs));
-    statuses.keepPings(poolId, {
-      atMs,
-      pools: results.map(({ name, examined }) => ({ ...examined, name })),
-      skipped,
-    });
-    await showResult(poolId, { of: "health", atMs, blocks: blocksOf(results, skipped) });
+    statuses.keepPings(poolId, result.pings);
+    await showResult(poolId, { of: "health", atMs: result.pings.atMs, blocks: result.blocks });
   });
-}
-
-function blocksOf(results: readonly PoolResult[], skipped: readonly string[]): PageBlock[] {
-  const worstFirst = results
-    .map((result) => ({ ...result, tone: toneOf(makeReport({ examined: result.examined }).problems) }))
-    .sort(byTone);
-  const all = worstFirst.flatMap(({ name, blocks }): PageBlock[] => [
-    { kind: "title", texts: [name] },
-    ...blocks,
-  ]);
-  return skipped.length === 0
-    ? all
-    : [{ kind: "paragraph", texts: [t`Not checked: ${listed(skipped)}.`] }, ...all];
-}
-
-/** One pool after the other, so that the limit on requests holds for the cluster. Undefined if the user canceled. */
-async function checkInTurn(
-  { sessions, statuses }: Services,
-  pools: readonly KnownPool[],
-): Promise<PoolResult[] | undefined> {
-  const results: PoolResult[] = [];
-  for (const pool of pools) {
-    const session = sessions.get(pool.id);
-    const known = {
-      lastSeen: new Map(membersOf(session).map(({ name, ip, port }) => [name, { ip, port }])),
-      isOnePool: isMeantAsOnePool(pool, statuses.clusterOf(pool.id)),
-      background: statuses.clusterOf(pool.id)?.readings.background,
-      watched: session?.view,
-    };
-
-    const result = await cancellable(t`Checking ${pool.name}`, (cancel) =>
-      sessions.check(pool, known, cancel),
-    );
-    if (result === undefined) return undefined;
-    results.push({ ...result, name: pool.name });
-  }
-  return results;
-}
-
-/** Whether the pool answers, and all its members may be pinged. */
-function isInRange(session: PoolSession | undefined): boolean {
-  if (session?.view === undefined || session.isStuck) return false;
-  const ips = membersOf(session).map(({ ip }) => ip);
-  return session.role === "followed" || missingRanges(ips, session.pool.confirmedCidrs).length === 0;
 }
 
 function needsGossip({ id, name }: KnownPool): NeedsFirst {
@@ -111,34 +53,11 @@ function needsGossip({ id, name }: KnownPool): NeedsFirst {
   ]);
 }
 
-/** Whether the user has said that the pool's groups belong together, and no merge or question remains. */
-function isMeantAsOnePool({ id }: KnownPool, cluster: JudgedCluster | undefined): boolean {
-  const pool = cluster?.whole?.pools.find(({ view }) => view.info.id === id);
-  if (cluster === undefined || pool === undefined) return false;
-  const share = shareOf(cluster.report, pool.view);
-  return pool.meant.length > 0 && !hasMerge(share) && !hasProblem(share, "question");
-}
+/** Built-in members are followed from inside, so their gossip ports must be looked up. Throws if this window can't reach them. */
+function withTestClusterAccess(pool: KnownPool, session: PoolSession | undefined): KnownPool {
+  if (session?.role !== "followed") return pool;
 
-/** The members whose addresses are known, including failed ones that gossip has forgotten. */
-function membersOf(session: PoolSession | undefined): MemberRow[] {
-  const view = session?.view;
-  if (view === undefined) return [];
-  return Array.from({ length: view.count }, (_, id) => memberRow(view, id)).filter(({ ip }) => ip !== "");
-}
-
-/** How to reach the pool's gossip ports. Throws if this window can't. */
-function gossipAccess(pool: KnownPool, session: PoolSession | undefined): KnownPool {
-  const members = membersOf(session);
-
-  if (session?.role !== "followed") {
-    // The address that was typed may be down, while other members answer.
-    const answering = session?.view?.reporters.find(({ problem }) => problem === undefined)?.address;
-    const member = members.find(({ address }) => address === answering);
-    return member === undefined || session?.role === "member"
-      ? pool
-      : { ...pool, host: member.ip, port: member.port };
-  }
-
+  const members = membersWithAddress(session);
   const info = session.view?.info;
   if (info?.attach !== "cluster" || info.encrypted === true)
     throw new Error(t`Only a test cluster on loopback and without encryption can be checked from here.`);

@@ -17,7 +17,7 @@ import {
   type PoolQuestions,
   type PoolView,
   type ProbeAnswer,
-  type Session,
+  type MovableSession,
   type SessionRole,
   type SharedRaft,
   type WireAnswer,
@@ -25,6 +25,7 @@ import {
   type WorkerCommand,
   type WorkerReply,
 } from "../../engine/index.ts";
+import type { PoolMemory, ReachableAgent } from "../../engine/view/requests/poolProtocol.ts";
 import { t } from "../../webview/l10n.ts";
 import { Thread } from "../thread.ts";
 import type { KnownPool } from "./pool.ts";
@@ -75,7 +76,7 @@ const NOT_ASKED: ProbeAnswer = { kind: "notAsked", reason: t`the pool isn't bein
 export const NOT_OBSERVED = { kind: "unknown", reason: t`This pool isn't being observed.` } as const;
 const NO_API = { kind: "unknown", reason: t`No agent's API is read for this pool.` } as const;
 
-export class PoolSession implements Session {
+export class PoolSession implements MovableSession {
   readonly mirror = new MeteredPool(() => this.worker.send({ kind: "snapshot" }));
   /**
    * How far the pool's clock is ahead of the system's, ms. The system clock may be set back; the pool's never
@@ -90,6 +91,7 @@ export class PoolSession implements Session {
   view: PoolView | undefined;
   /** What to tell the user if this session ends now. Set while our member may be in the pool. */
   unconfirmedLeave: JoinPlan["ifLeaveFails"] | undefined;
+  movedTo: ReachableAgent | undefined;
   private selected: readonly (readonly [id: MemberId, name: string])[] = [];
   private state: SessionState = { kind: "watching" };
   private readonly listeners = new Set<(update: SessionUpdate) => void>();
@@ -102,7 +104,7 @@ export class PoolSession implements Session {
     readonly pool: KnownPool,
     readonly role: SessionRole,
     readonly worker: WorkerPort,
-    readonly observation: { sinceMs?: number; mirrors?: Map<string, MeteredPool> } = {},
+    public observation: { sinceMs?: number; mirrors?: Map<string, MeteredPool> } = {},
   ) {}
 
   /**
@@ -156,6 +158,14 @@ export class PoolSession implements Session {
     this.worker.send({ kind: "raft", raft });
   }
 
+  async failOver(memory: PoolMemory | undefined): Promise<ReachableAgent | undefined> {
+    return this.questions?.failOver?.(memory);
+  }
+
+  async moveTo(address: ReachableAgent): Promise<void> {
+    await this.questions?.moveTo?.(address);
+  }
+
   end(): Promise<void> {
     return this.worker.end();
   }
@@ -176,6 +186,9 @@ export class PoolSession implements Session {
         return;
       case "left":
         this.unconfirmedLeave = undefined;
+        return;
+      case "moved":
+        this.movedTo = reply.address;
         return;
       case "traced":
         return this.onTrace(reply.line);

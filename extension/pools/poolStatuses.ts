@@ -4,47 +4,31 @@
  */
 import * as vscode from "vscode";
 import { parseCondition } from "../../engine/view/report/background.ts";
-import { msg, t } from "../../webview/l10n.ts";
+import { t } from "../../webview/l10n.ts";
 import {
   byToneAndName,
-  Monitor,
   choicesIn,
   decisionKey,
   type ClusterEvent,
   type MonitoredCluster,
-  type MonitorHost,
   type Choice,
   isApiOf,
   isGiven,
   givenId,
-  poolStatus,
   givenIn,
   testClusterOf,
-  type ObservedCluster as ClusterOf,
   type PoolStatus,
 } from "../../engine/index.ts";
-import { makeReport } from "../../engine/judge/makeReport.ts";
 import { federationName } from "../../engine/view/cluster/clusterDatacenters.ts";
-import { CLI } from "../../engine/view/text/commandWords.ts";
 import type { EarlierPings } from "../../engine/view/report/inputs.ts";
 import type { Report } from "../../engine/view/report/report.ts";
 import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
-import type { Sessions } from "./sessions.ts";
+import type { RunbookSource, Sessions } from "./sessions.ts";
 import { meantFor } from "../../engine/view/separation/declaredPools.ts";
-import type { RunbookMerge } from "../../engine/incidents/merges.ts";
 
 export type JudgedCluster = MonitoredCluster<PoolSession>;
-
-/** What the reports need of the runbooks. */
-interface RunbookSource {
-  readonly onChange: vscode.Event<void>;
-  /** The APIs that runbooks read. */
-  raftSessions(): readonly PoolSession[];
-  /** The newest first. */
-  list(): readonly { readonly poolId: string; readonly merge: RunbookMerge | undefined }[];
-}
 
 /** How often ages are renewed, ms. */
 const LOOK_MS = 5_000;
@@ -52,9 +36,7 @@ const LOOK_MS = 5_000;
 export class PoolStatuses implements vscode.Disposable {
   private statuses: readonly PoolStatus[] = [];
   clusters: readonly JudgedCluster[] = [];
-  /** By the id of the cluster's main pool. */
-  private readonly pings = new Map<string, EarlierPings>();
-  private readonly monitor: Monitor<PoolSession>;
+  private readonly monitor: Sessions["watch"]["monitor"];
   private readonly changes = new vscode.EventEmitter<void>();
   /** At most four times a second. */
   readonly onChange = this.changes.event;
@@ -65,9 +47,10 @@ export class PoolStatuses implements vscode.Disposable {
 
   constructor(
     private readonly sessions: Sessions,
-    runbooks: RunbookSource,
+    runbooks: RunbookSource & { readonly onChange: vscode.Event<void> },
   ) {
-    this.monitor = new Monitor(hostOf(sessions, runbooks), sessions.memory, Date.now);
+    sessions.runbooks = runbooks;
+    this.monitor = sessions.watch.monitor;
     const refresh = new Refresh(() => this.renew());
     this.subscriptions = vscode.Disposable.from(
       refresh,
@@ -100,12 +83,12 @@ export class PoolStatuses implements vscode.Disposable {
 
   /** Makes a health check part of the report of the cluster that has this main pool. */
   keepPings(poolId: string, pings: EarlierPings): void {
-    this.pings.set(poolId, pings);
+    this.monitor.pings.set(poolId, pings);
     this.renew();
   }
 
   forgetPings(poolId: string): void {
-    if (this.pings.delete(poolId)) this.renew();
+    if (this.monitor.pings.delete(poolId)) this.renew();
   }
 
   /** Accepts conditions for the cluster that has this pool, or takes that back. */
@@ -163,36 +146,27 @@ export class PoolStatuses implements vscode.Disposable {
 
   dispose(): void {
     clearInterval(this.timer);
-    this.pings.clear();
     this.subscriptions.dispose();
   }
 
   renew(): void {
-    if (!this.sessions.isClosing) void this.monitor.read();
+    if (!this.sessions.isClosing) void this.sessions.watch.read();
     const sessions = this.sessions.list();
-    for (const id of this.pings.keys()) if (this.sessions.get(id) === undefined) this.pings.delete(id);
-    this.clusters = this.monitor.judge((cluster) => this.reportOn(cluster));
+    this.clusters = this.monitor.judge();
     for (const cluster of this.clusters.filter(({ main }) => testClusterOf(main) === undefined)) {
       this.storeAliases(cluster);
       this.storeName(cluster);
     }
-    const events = this.monitor.follow(this.clusters);
+    const events = this.sessions.watch.follow(this.clusters);
     if (this.sessions.isClosing) this.monitor.memory.journals.flush();
     else this.monitor.save();
-    this.statuses = this.clusters
-      .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
-      .sort(byToneAndName);
+    this.statuses = this.clusters.flatMap((cluster) => this.statusesOf(cluster)).sort(byToneAndName);
     if (sessions.length === 0) {
       clearInterval(this.timer);
       this.timer = undefined;
     } else this.timer ??= setInterval(() => this.renew(), LOOK_MS);
     for (const event of events) this.incidents.fire(event);
     this.changes.fire();
-  }
-
-  private reportOn({ main, readings }: ClusterOf<PoolSession>): Report {
-    const hints = main.pool.api === undefined ? { network: msg`run ${CLI.checkPool}` } : {};
-    return makeReport({ ...readings, pings: this.pings.get(main.pool.id) }, hints);
   }
 
   private say(session: PoolSession, statements: readonly Choice[]): void {
@@ -206,7 +180,7 @@ export class PoolStatuses implements vscode.Disposable {
     return cluster;
   }
 
-  /** Stores the APIs that were observed by themselves, and have proved to be ways into this cluster. */
+  /** Stores the APIs that were observed by themselves, and have proved to be of this cluster. */
   private storeAliases({ main, parts }: JudgedCluster): void {
     for (const { pool, view } of parts)
       if (isGiven(pool) && view && main.view && isApiOf(main.view, view))
@@ -225,43 +199,10 @@ export class PoolStatuses implements vscode.Disposable {
     );
   }
 
-  private statusOf(session: PoolSession, cluster: JudgedCluster): PoolStatus {
-    const { main, whole } = cluster;
-    const name = this.nameOf(cluster);
-    const isNamesake = this.clusters.some((other) => other !== cluster && this.nameOf(other) === name);
-
-    const title = {
-      ...this.monitor.watch.titleOf(session, cluster),
-      name: isNamesake ? `${name} (${seedText(main.pool)})` : name,
-      address: seedText(session.pool),
-      pings: this.pings.get(main.pool.id),
-      story: session === main ? this.monitor.memory.journals.entriesOf(givenIn(cluster).pool.id) : [],
-      incidents: this.monitor.incidentsOf(cluster),
-    };
-    return poolStatus(title, whole, this.shownReportOf(cluster));
+  private statusesOf(cluster: JudgedCluster): PoolStatus[] {
+    const own = this.nameOf(cluster);
+    const hasNamesake = this.clusters.some((other) => other !== cluster && this.nameOf(other) === own);
+    const name = hasNamesake ? `${own} (${seedText(cluster.main.pool)})` : own;
+    return this.sessions.watch.statusesOf(cluster, ({ pool }) => ({ name, address: seedText(pool) }));
   }
-}
-
-function hostOf(sessions: Sessions, runbooks: RunbookSource): MonitorHost<PoolSession> {
-  return {
-    list: () => sessions.list(),
-    raftReaders: () => runbooks.raftSessions(),
-    areStoredAsOne: sessions.stored.areOne,
-    aliasesOf: (poolId) => sessions.stored.aliasesOf(poolId),
-    isStored: (poolId) => sessions.ownPools().some(({ id }) => id === poolId),
-    runbooksOf: (ways) =>
-      runbooks
-        .list()
-        .filter(({ poolId }) => ways.includes(poolId) || ways.includes(givenId(poolId)))
-        .flatMap(({ merge }) => merge ?? []),
-    wantsFederation: () => true,
-    readsOtherDatacenters: true,
-    observeUnlisted: (pool, namedId) => sessions.observeUnlisted(pool, namedId),
-    memoryOf: (poolId) => sessions.memory.pools.get(poolId),
-    adopt(session) {
-      sessions.adopt(session);
-      // The listeners that were just added have missed the first snapshot.
-      session.worker.send({ kind: "snapshot" });
-    },
-  };
 }

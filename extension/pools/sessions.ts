@@ -4,17 +4,20 @@ import {
   escapeControlChars,
   isGiven,
   Memory,
+  Watch,
+  type WatchHost,
   givenId,
   type AttachRequest,
   type PoolEvent,
   type PoolProblem,
   type PoolView,
   type PreflightReport,
-  type WorkerCommand,
 } from "../../engine/index.ts";
 import type { PingResult } from "../../engine/view/requests/checkResult.ts";
-import type { SecretOwner } from "../../engine/view/requests/poolProtocol.ts";
-import { t, textOf } from "../../webview/l10n.ts";
+import type { SecretOwner, WatchedFacts } from "../../engine/view/requests/poolProtocol.ts";
+import type { RunbookMerge } from "../../engine/incidents/merges.ts";
+import { CLI } from "../../engine/view/text/commandWords.ts";
+import { msg, t, textOf } from "../../webview/l10n.ts";
 import type { Log } from "../workbench/log.ts";
 import { cancellable } from "../workbench/quickInput.ts";
 import { readSettings } from "../workbench/settings.ts";
@@ -58,8 +61,18 @@ export interface SessionsUpdate {
   readonly update: SessionUpdate;
 }
 
+/** What the watch needs of the runbooks. */
+export interface RunbookSource {
+  /** The APIs that runbooks read. */
+  raftSessions(): readonly PoolSession[];
+  /** The newest first. */
+  list(): readonly { readonly poolId: string; readonly merge: RunbookMerge | undefined }[];
+}
+
 export class Sessions implements vscode.Disposable {
-  private readonly attached = new Map<string, PoolSession>();
+  readonly watch: Watch<PoolSession>;
+  /** Set once they are loaded, since they need the sessions. */
+  runbooks: RunbookSource | undefined;
   private readonly updateEmitter = new vscode.EventEmitter<SessionsUpdate>();
   private readonly listEmitter = new vscode.EventEmitter<void>();
   /** The updates of all sessions. */
@@ -96,8 +109,9 @@ export class Sessions implements vscode.Disposable {
   ) {
     this.memory = new Memory(new WorkspaceStore(memento));
     this.stored = new StoredClusters(memento, () =>
-      this.namedPools.clusters.map((ways) => ways.map(({ id }) => id)),
+      this.namedPools.clusters.map((pools) => pools.map(({ id }) => id)),
     );
+    this.watch = new Watch(this.host(), this.memory, Date.now);
     this.endNamesWatch = this.namedPools.watch(() => this.listEmitter.fire());
     this.declared = this.readDeclared();
     this.listening = vscode.workspace.onDidChangeConfiguration((event) => {
@@ -107,7 +121,7 @@ export class Sessions implements vscode.Disposable {
 
   /** Attached pools, oldest first, with the WAN pools that came with them. */
   list(): readonly PoolSession[] {
-    return [...this.attached.values()];
+    return this.watch.list();
   }
 
   /** The attached pools that the user named, and those of test clusters. */
@@ -117,7 +131,7 @@ export class Sessions implements vscode.Disposable {
 
   /** Pools of the settings and remembered ones that are not attached now. */
   detachedPools(): readonly KnownPool[] {
-    return this.knownPools().filter((pool) => !this.attached.has(pool.id));
+    return this.knownPools().filter((pool) => this.get(pool.id) === undefined);
   }
 
   /**
@@ -135,7 +149,7 @@ export class Sessions implements vscode.Disposable {
     return pools.filter((pool) => pools.find(({ id }) => this.stored.areOne(id, pool.id)) === pool);
   }
 
-  /** All ways into this pool's cluster, attached or not. */
+  /** All pools of this pool's cluster, attached or not. */
   poolsOfCluster(poolId: string): readonly KnownPool[] {
     return this.ownPools().filter(({ id }) => this.stored.areOne(givenId(poolId), id));
   }
@@ -164,7 +178,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   get(id: string): PoolSession | undefined {
-    return this.attached.get(id);
+    return this.watch.get(id);
   }
 
   /** Asks the pool once, with the typed secrets or else the stored ones; does not start watching. */
@@ -197,11 +211,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   /** Runs an active check of the pool's health in a separate thread. */
-  async check(
-    pool: KnownPool,
-    known: Omit<Extract<WorkerCommand, { kind: "check" }>, "kind" | "request">,
-    cancel: vscode.CancellationToken,
-  ): Promise<PingResult> {
+  async check(pool: KnownPool, known: WatchedFacts, cancel: vscode.CancellationToken): Promise<PingResult> {
     requireNetwork();
     const request = this.requestFor(pool, await this.secretsOf(pool));
 
@@ -219,7 +229,7 @@ export class Sessions implements vscode.Disposable {
       );
 
       cancel.onCancellationRequested(() => void worker.kill());
-      worker.send({ kind: "check", request, ...known });
+      worker.send({ kind: "check", request, known });
     });
   }
 
@@ -231,9 +241,9 @@ export class Sessions implements vscode.Disposable {
   private async attachNow(pool: KnownPool): Promise<PoolSession> {
     requireNetwork();
     const secrets = await this.secretsOf(pool);
-    if (this.attached.get(pool.id)?.isStuck === true) await this.detach(pool.id);
+    if (this.get(pool.id)?.isStuck === true) await this.detach(pool.id);
     // Checked after the `await`, so that two calls at the same time get the same session.
-    const existing = this.attached.get(pool.id);
+    const existing = this.get(pool.id);
     if (existing !== undefined && !existing.hasEnded) return existing;
     const session = this.startGuest(pool, secrets);
     this.adopt(session);
@@ -246,7 +256,7 @@ export class Sessions implements vscode.Disposable {
   async observeUnlisted(pool: KnownPool, secretsId: string): Promise<PoolSession> {
     requireNetwork();
     const request = this.requestFor(pool, await this.secretsOf({ ...pool, id: secretsId }));
-    return this.startSession(pool, { ...request, watch: "listOnly" });
+    return this.watch.start(pool, { ...request, watch: "listOnly" });
   }
 
   /** The same for an API that we picked ourselves. It gets the token stored under `secretsId` of the owner that it proves to be. */
@@ -263,50 +273,75 @@ export class Sessions implements vscode.Disposable {
 
     const request = this.requestFor(pool, await this.secretsOf(pool));
     if (request.api?.kind !== "consulHttp" || all.every(({ login }) => login.token === undefined))
-      return this.startSession(pool, request);
+      return this.watch.start(pool, request);
     const askFirst = { owners: { all, ifUnknown: t`Paste its Raft peers instead.` } };
-    return this.startSession(pool, { ...request, api: { ...request.api, askFirst } });
+    return this.watch.start(pool, { ...request, api: { ...request.api, askFirst } });
   }
 
   private startGuest(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {
     const hasGossip =
       pool.testCluster !== undefined || this.poolsOfCluster(pool.id).some(({ api }) => api === undefined);
     const watch = hasGossip ? "besideGossip" : "alone";
-    return this.startSession(
-      pool,
-      { ...this.requestFor(pool, secrets), watch, otherClients: "counted" },
-      continued,
-    );
+    const session = this.watch.start(pool, {
+      ...this.requestFor(pool, secrets),
+      watch,
+      otherClients: "counted",
+    });
+    if (continued !== undefined) session.observation = continued.observation;
+    return session;
   }
 
-  private startSession(pool: KnownPool, request: AttachRequest, continued?: PoolSession): PoolSession {
+  private host(): WatchHost<PoolSession> {
+    return {
+      attach: (pool, request) => this.startWorker(pool, request),
+      observeUnlisted: (pool, secretsId) => this.observeUnlisted(pool, secretsId),
+      adopt: (session) => {
+        this.adopt(session);
+        // The listeners that were just added have missed the first snapshot.
+        session.worker.send({ kind: "snapshot" });
+      },
+      wantsFederation: () => true,
+      readsOtherDatacenters: true,
+      hintsFor: ({ main }) => (main.pool.api === undefined ? { network: msg`run ${CLI.checkPool}` } : {}),
+      areStoredAsOne: this.stored.areOne,
+      aliasesOf: (poolId) => this.stored.aliasesOf(poolId),
+      isStored: (poolId) => this.ownPools().some(({ id }) => id === poolId),
+      raftReaders: () => this.runbooks?.raftSessions() ?? [],
+      runbooksOf: (aliases) =>
+        (this.runbooks?.list() ?? [])
+          .filter(({ poolId }) => aliases.includes(poolId) || aliases.includes(givenId(poolId)))
+          .flatMap(({ merge }) => merge ?? []),
+    };
+  }
+
+  private startWorker(pool: KnownPool, request: AttachRequest): PoolSession {
     const worker = startPoolWorker(
       this.workerPath,
       (reply) => session.handle(reply),
       (reason) => session.ended(reason),
     );
-    const session = new PoolSession(pool, "guest", worker, continued?.observation);
+    const session = new PoolSession(pool, "guest", worker);
     session.onTrace = (line) => this.log.info(`${pool.name}: ${escapeControlChars(line)}`);
     worker.send({ kind: "attach", request });
     return session;
   }
 
   private requestFor(pool: KnownPool, secrets: AttachSecrets): AttachRequest {
-    return { ...createAttachRequest(pool, secrets, readSettings()), memory: this.memory.pools.get(pool.id) };
+    return this.watch.prepare(pool, createAttachRequest(pool, secrets, readSettings()));
   }
 
   /** Adds a session without remembering its pool. */
   adopt(session: PoolSession): void {
     session.meant = this.memory.decisions.meantFor(session.pool.id, Date.now());
     session.onUpdate((update) => this.handle(session, update));
-    this.attached.set(session.pool.id, session);
+    this.watch.add(session);
     this.continueEvents(session);
     this.listEmitter.fire();
   }
 
   /** When a pool gets a new session, so do those that are read along with it. All keep their timelines. */
   private continueEvents({ pool, mirror }: PoolSession): void {
-    const observation = this.attached.get(givenId(pool.id))?.observation;
+    const observation = this.get(givenId(pool.id))?.observation;
     if (observation === undefined) return;
 
     const mirrors = (observation.mirrors ??= new Map<string, PoolSession["mirror"]>());
@@ -319,7 +354,7 @@ export class Sessions implements vscode.Disposable {
   private async replaceWith(session: PoolSession): Promise<void> {
     session.meant = this.memory.decisions.meantFor(session.pool.id, Date.now());
     await session.settled();
-    const before = this.attached.get(session.pool.id);
+    const before = this.get(session.pool.id);
     if (before === undefined) return session.end();
 
     this.adopt(session);
@@ -340,7 +375,7 @@ export class Sessions implements vscode.Disposable {
    */
   async join(pool: KnownPool, planned: PendingJoin): Promise<void> {
     this.log.info(`Joining ${pool.name} as ${planned.plan.name} at ${planned.plan.address}`);
-    const member = planned.join(pool, this.attached.get(pool.id)?.observation);
+    const member = planned.join(pool, this.get(pool.id)?.observation);
     await member.settled();
     const { view, problem } = member;
     if (view !== undefined || problem === undefined) return this.replaceWith(member);
@@ -378,48 +413,49 @@ export class Sessions implements vscode.Disposable {
    */
   async update(pool: KnownPool): Promise<void> {
     await this.remember(pool);
-    const before = this.attached.get(pool.id);
+    const before = this.get(pool.id);
     if (before === undefined || before.role === "member") return;
     await this.replaceWith(this.startGuest(pool, await this.secretsOf(pool), before));
   }
 
-  /** Allows more IP ranges on all observed ways into the cluster; resolves when they have answered, or failed to. */
+  /** Allows more IP ranges on all observed pools of the cluster; resolves when they have answered, or failed to. */
   async allow(poolId: string, ranges: readonly string[]): Promise<void> {
-    const ways = this.poolsOfCluster(poolId).filter(({ id }) => this.attached.has(id));
-    for (const way of ways) {
-      const added = [...new Set(ranges)].filter((range) => !way.confirmedCidrs.includes(range));
-      if (added.length > 0) await this.update({ ...way, confirmedCidrs: [...way.confirmedCidrs, ...added] });
+    const pools = this.poolsOfCluster(poolId).filter(({ id }) => this.get(id) !== undefined);
+    for (const pool of pools) {
+      const added = [...new Set(ranges)].filter((range) => !pool.confirmedCidrs.includes(range));
+      if (added.length > 0)
+        await this.update({ ...pool, confirmedCidrs: [...pool.confirmedCidrs, ...added] });
     }
 
-    for (const { id } of ways) await this.attached.get(id)?.settled();
+    for (const { id } of pools) await this.get(id)?.settled();
   }
 
   async detach(id: string): Promise<void> {
-    const session = this.attached.get(id);
+    const session = this.get(id);
     if (session === undefined) return;
     await session.worker.end();
-    this.drop(session);
+    this.watch.remove(session);
     this.logins.endUnused();
     this.listEmitter.fire();
     // When the window closes, the log is gone by now.
     if (!this.isClosing) this.log.info(`Detached from ${session.pool.name}`);
   }
 
-  /** Detaches one way, and takes it out of its cluster. It stays remembered by itself. */
+  /** Detaches one pool, and takes it out of its cluster. It stays remembered by itself. */
   async setAside(id: string): Promise<void> {
     await this.detach(id);
     await this.storeCluster([id]);
   }
 
-  async storeCluster(ways: readonly string[]): Promise<void> {
-    await this.stored.set(ways);
+  async storeCluster(pools: readonly string[]): Promise<void> {
+    await this.stored.set(pools);
     this.listEmitter.fire();
   }
 
   /** Detaches all pools when the window closes, so that members can still leave. */
   async detachAll(): Promise<void> {
     this.isClosing = true;
-    await Promise.all([...this.attached.keys()].map((id) => this.detach(id)));
+    await Promise.all(this.list().map(({ pool }) => this.detach(pool.id)));
     this.logins.endUnused(true);
   }
 
@@ -432,7 +468,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   private handle(session: PoolSession, update: SessionUpdate): void {
-    const isReplaced = (this.attached.get(session.pool.id) ?? session) !== session;
+    const isReplaced = (this.get(session.pool.id) ?? session) !== session;
     if (isReplaced) return;
 
     if (update.kind === "events" && session.role === "member")
@@ -441,15 +477,10 @@ export class Sessions implements vscode.Disposable {
     if (update.kind === "ended") {
       if (update.reason !== undefined) this.log.error(`${session.pool.name}: ${update.reason}`);
       // A session that failed stays in the list with its problem; a detached one is removed.
-      else this.drop(session);
+      else this.watch.remove(session);
     }
     this.updateEmitter.fire({ session, update });
     if (update.kind === "ended") this.listEmitter.fire();
-  }
-
-  /** Removes this session, but not a newer one of the same pool. */
-  private drop(session: PoolSession): void {
-    if (this.attached.get(session.pool.id) === session) this.attached.delete(session.pool.id);
   }
 
   /** The gossip keys of a pool, wherever they are kept. */

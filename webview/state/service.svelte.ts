@@ -1,8 +1,6 @@
 /** What only `lanekeeper dashboard` tells a page. In VS Code it stays empty. */
 import type { ClusterRow } from "../../engine/incidents/clusterRows.ts";
 import type { Hints } from "../../engine/view/report/inputs.ts";
-import { acceptWords } from "../../engine/view/text/commandWords.ts";
-import { setBundle } from "../l10n.ts";
 import type { AcceptedBy, PostedPush } from "../protocol.ts";
 
 export class ServiceState {
@@ -27,7 +25,6 @@ export class ServiceState {
       this.aheadMs = this.heardAtMs - push.atMs;
       this.isOffline = false;
     } else if (push.kind === "commands") {
-      setBundle(acceptWords(push.acceptCommand));
       this.hints = push.hints;
       this.accepted = push.accepted;
     }

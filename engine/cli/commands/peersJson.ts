@@ -75,7 +75,7 @@ async function printRecovery(options: RosterOptions): Promise<number> {
 async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], string>> {
   const cluster = await WatchedCluster.open(await withTestServers(access));
   const parts = cluster.given.flatMap((named) => cluster.partsOf(named));
-  const apis = [...parts, ...cluster.raftReaders()].flatMap(({ view }) => view ?? []);
+  const apis = [...parts, ...cluster.raftApis].flatMap(({ view }) => view ?? []);
   await cluster.end();
   for (const note of cluster.notes) warn(note);
 

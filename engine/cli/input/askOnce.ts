@@ -2,7 +2,7 @@
 import { ok, type Result } from "../../base/result.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { attachOrFallBack } from "../../service/watch/failover.ts";
+import { attachOnce } from "../../service/watch/localSession.ts";
 
 /** What one address has answered, or why it hasn't. */
 export interface AddressAnswer {
@@ -12,7 +12,7 @@ export interface AddressAnswer {
 }
 
 export async function askOnce(request: AttachRequest): Promise<Result<PoolView, PoolProblem>> {
-  const attached = await attachOrFallBack(request);
+  const attached = await attachOnce(request);
   if (!attached.ok) return attached;
 
   const view = attached.value.snapshot();

@@ -29,9 +29,8 @@ import { warn } from "../../io/log.ts";
 import { problemText } from "../../service/advice/problemText.ts";
 import { checkLinks } from "./checkLinks.ts";
 import { ClusterFolder, type StateOptions } from "../../service/state/clusterFolder.ts";
-import type { LocalSession } from "../../service/watch/localSession.ts";
+import { attachOrFallBack, type LocalSession } from "../../service/watch/localSession.ts";
 import { otherDatacenters } from "../../service/watch/otherDatacenters.ts";
-import { attachOrFallBack } from "../../service/watch/failover.ts";
 import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 
@@ -53,6 +52,7 @@ export interface CheckedCluster {
   readonly answering?: readonly string[];
   /** Those of the given addresses that read this cluster. They have ended. */
   readonly sessions?: readonly LocalSession[];
+  readonly acceptCommand?: string | undefined;
 }
 
 /** A check by API starts sooner without this code. */
@@ -90,6 +90,7 @@ export async function checkCluster(
     const background = reading?.readings.background ?? { ...NO_BACKGROUND, accepted: options.accept ?? [] };
     for (const note of notesOn(cluster, reading?.whole)) warn(note);
 
+    const acceptCommand = cluster.state?.acceptCommand;
     const current = addresses.map((address, at) => cluster.given[at]?.movedAddress ?? address);
 
     // There is no gossip address, or none answers.
@@ -97,7 +98,12 @@ export async function checkCluster(
       const { whole, readings } = reading;
       const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
       const answering = current.filter((_, at) => isReadIn(whole, cluster.given[at]));
-      return ok({ ...checked, answering, sessions: cluster.given.filter((each) => isReadIn(whole, each)) });
+      return ok({
+        ...checked,
+        acceptCommand,
+        answering,
+        sessions: cluster.given.filter((each) => isReadIn(whole, each)),
+      });
     }
     if (pings === undefined || (reading === undefined && options.named))
       return fail(await failureWithHint(cluster));
@@ -116,7 +122,7 @@ export async function checkCluster(
       readings: { ...readSessions(cluster)?.readings, background, examined: run.value.examined },
     };
     const all = pings.plane === "wan" ? checked : await withLinks(checked, run.value.wanAddresses);
-    return ok({ ...all, answering: current, sessions: cluster.given });
+    return ok({ ...all, acceptCommand, answering: current, sessions: cluster.given });
   } finally {
     await cluster.end();
   }

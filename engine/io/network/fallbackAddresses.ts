@@ -3,7 +3,6 @@ import { withPort } from "../../base/hostPort.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { judgeList, knownIdentity, type ListedAgent } from "../../observe/client/connection/identity.ts";
 import { strangerAt } from "../../observe/client/connection/identityProblems.ts";
-import { isAboutKey } from "../../observe/client/connection/problems.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 
@@ -58,10 +57,4 @@ export function usableAddresses(request: AttachRequest): ReachableAgent[] {
   const { seed, seedMember, api, fallbacks } = request;
   const all = fallbacks?.addresses ?? [{ seed, seedMember, ...(api && { api }) }];
   return all.filter((each, at) => at === 0 || each.api?.kind !== "serfRpc" || each.api.authKey === undefined);
-}
-
-/** Whether the address may have gone to another cluster or program, whose keys and certificates are others too. */
-export function isMisfit(problem: PoolProblem): boolean {
-  const kinds = ["stranger", "quarantined", "tls", "labelMismatch", "notGossip", "notAgent"];
-  return kinds.includes(problem.kind) || isAboutKey(problem);
 }

@@ -11,41 +11,29 @@ import { askableServers } from "../../observe/client/connection/listedServers.ts
 import { isSameApi } from "../../observe/client/connection/secretOwners.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isSameId } from "../../view/pool/clusterIds.ts";
-import { isAnswering, isTokenRefused, lastAnswerMs } from "../../view/members/poolFacts.ts";
-import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
+import { isTokenRefused } from "../../view/members/poolFacts.ts";
+import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { AddressProof } from "./api/consulNomad/addressProof.ts";
 import { attachPool, type LivePool } from "./attach.ts";
 import { readTlsAgain } from "./rotatedSecrets.ts";
-import { addressText, doubtAbout, isMisfit, usableAddresses } from "./fallbackAddresses.ts";
+import { isMisfit } from "../../observe/client/connection/problems.ts";
+import { addressText, doubtAbout, usableAddresses } from "./fallbackAddresses.ts";
 import { askOnce, strangersAmong, watchStrangers } from "./strangers.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
-
-/** Longer than a quick restart, and shorter than the silence that pages. */
-const MOVE_AFTER_MS = 15_000;
 
 interface Moved {
   readonly address: ReachableAgent;
   readonly reader: LivePool;
 }
 
-/** Whether a watch should move on. An agent that refuses us isn't gone, and is reported instead. */
-export function isAgentGone(view: PoolView, nowMs: number): boolean {
-  const problem = view.reporters[0]?.problem;
-  if (view.problems.some(({ kind }) => kind === "unproved")) return true;
-  if (problem === undefined || isAnswering(view)) return false;
-
-  const hasStranger = [problem, ...view.problems].some(({ kind }) => kind === "stranger");
-  if (hasStranger && isMisfit(problem)) return true;
-  return isTransient(problem) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
-}
-
 export async function attachAtAnyServer(
   request: AttachRequest,
   onMove?: (address: ReachableAgent) => void,
+  trace?: (line: string) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
-  const attached = await attachPool(request);
+  const attached = await attachPool(request, trace);
   const view = attached.ok ? attached.value.snapshot() : undefined;
   const problem = attached.ok ? view && doubtAbout(request, view) : attached.error;
   const search = new Search(request, problem);

@@ -8,7 +8,8 @@ import { misfitAt } from "../../observe/client/connection/identityProblems.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import { attachPool, type LivePool } from "./attach.ts";
-import { addressText, doubtAbout, isMisfit, usableAddresses } from "./fallbackAddresses.ts";
+import { isMisfit } from "../../observe/client/connection/problems.ts";
+import { addressText, doubtAbout, usableAddresses } from "./fallbackAddresses.ts";
 
 /** `problemAt` says why an address isn't read. `isRead` is set if the cluster is read, though perhaps at none of them. */
 export async function strangersAmong(

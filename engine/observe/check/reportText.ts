@@ -8,7 +8,7 @@ import { makeReport } from "../../judge/makeReport.ts";
 import type { Background } from "../../view/report/background.ts";
 import { toPage, type PageBlock, type PingResult } from "../../view/requests/checkResult.ts";
 import type { Hints } from "../../view/report/inputs.ts";
-import { findingsIn, type Report } from "../../view/report/report.ts";
+import { findingsIn, toneOf, type Report } from "../../view/report/report.ts";
 import { reportDocument, verboseParts } from "../../view/report/reportDocument.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import { rangesToType } from "../client/connection/ranges.ts";
@@ -65,6 +65,7 @@ export function pingResult(run: PingRun, atMs: number, background?: Background):
   return {
     atMs,
     examined,
+    tone: toneOf(report.problems),
     blocks: checkBlocks(run, { ...shown, backgroundLines }),
   };
 }

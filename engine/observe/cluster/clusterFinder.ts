@@ -2,6 +2,7 @@
 import { PRODUCTS } from "../../base/products.ts";
 import { ownDatacenter } from "../../view/members/datacenters.ts";
 import { areLinked, serversOf } from "../../view/cluster/linkedPools.ts";
+import { looksMerged } from "../../view/members/poolFacts.ts";
 import { isObserver } from "../../view/members/role.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/cluster/sameCluster.ts";
 import { isReadFromMemory, type PoolView } from "../../view/pool/poolView.ts";
@@ -25,12 +26,20 @@ export class ClusterFinder {
    * have merged, and showing them in one row would hide that.
    */
   private readonly strangers = new WeakMap<Session["observation"], Set<string>>();
-  private readonly comparison = new PoolComparison();
+  /** For each API that was typed in a command, the pools that it has been seen to belong to. */
+  private readonly homes = new WeakMap<Session["observation"], Set<string>>();
+  /** For each URL, whether another one's pool looked merged when both had first answered. */
+  private readonly sides = new WeakMap<Session["observation"], Map<string, boolean>>();
+  private readonly comparison: PoolComparison;
   private readonly peers: PeerGroups;
 
   constructor(
-    private readonly host: Pick<SessionHost<Session>, "areStoredAsOne" | "givenAs" | "wereApart"> = {},
+    private readonly host: Pick<
+      SessionHost<Session>,
+      "areStoredAsOne" | "givenAs" | "wereApart" | "describe" | "compareFurther"
+    > = {},
   ) {
+    this.comparison = new PoolComparison(host.compareFurther);
     this.peers = new PeerGroups(host);
   }
 
@@ -44,17 +53,27 @@ export class ClusterFinder {
 
     const clusters: Own[][] = [];
     for (const session of sorted) {
-      const cluster = clusters.find((pools) => this.belongsTo(session, pools, all));
+      const cluster =
+        clusters.find((pools) => pools.some(({ pool }) => givenId(pool.id) === givenId(session.pool.id))) ??
+        clusters.find((pools) => this.belongsTo(session, pools, all));
       if (cluster === undefined) clusters.push([session]);
       else cluster.push(session);
     }
     const mains = clusters.flatMap((pools) => pools.slice(0, 1));
 
     // The pools of a test cluster are known.
-    const real = mains.flatMap(({ pool, view }) =>
-      view === undefined || isReadFromMemory(view) ? [] : { name: pool.name, view },
+    const real = mains.flatMap((main) => {
+      const { pool, view } = main;
+      if (view === undefined || isReadFromMemory(view)) return [];
+      return { name: pool.name, ...this.host.describe?.(main, view), view };
+    });
+    // In Kubernetes, the pods show whether two pools are one.
+    const inKubernetes = mains.filter(isInKubernetes).map(({ view }) => view);
+    const found = this.comparison.update(
+      real,
+      nowMs,
+      (...pair) => !pair.every(({ view }) => inKubernetes.includes(view)),
     );
-    const found = this.comparison.update(real, nowMs);
 
     return mains.map((main, at) => {
       const parts = clusters[at]?.slice(1) ?? [];
@@ -67,9 +86,10 @@ export class ClusterFinder {
     const [main] = pools;
     if (main === undefined || testClusterOf(main) !== testClusterOf(session)) return false;
     if (testClusterOf(session) !== undefined) return true;
+    if (isInKubernetes(main) && isInKubernetes(session)) return false;
+    if (this.mayBeOtherSide(session, main)) return false;
     if (pools.some((other) => this.isStoredWith(session, other) || this.peers.areOne(session, other)))
       return true;
-    if (pools.some(({ pool }) => givenId(pool.id) === givenId(session.pool.id))) return true;
     if (session.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
     if (pools.some((other) => this.addsTo(session, other) || isWanOf(session, other))) return true;
     // A second pool of one datacenter may be another cluster that has merged with it.
@@ -77,20 +97,53 @@ export class ClusterFinder {
     return !isSecond && all.some((wan) => isWanOf(wan, session) && (wan === main || isWanOf(wan, main)));
   }
 
-  /** Stored ways stay together while one has no answer, and part if their answers are of different pools. */
+  /**
+   * Two URLs whose pool looks merged from the start may be those of the two sides, which only comparing them makes certain.
+   * URLs that the editor has stored as one cluster are known to be of one side.
+   */
+  private mayBeOtherSide(api: Session, main: Session): boolean {
+    if (![api, main].every(({ pool }) => pool.api && isGiven(pool)) || !api.view || !main.view) return false;
+    if (this.host.givenAs === undefined && this.host.areStoredAsOne?.(api.pool.id, main.pool.id))
+      return false;
+
+    const sides = this.sides.get(api.observation) ?? new Map<string, boolean>();
+    this.sides.set(api.observation, sides);
+    if (!sides.has(main.pool.id))
+      sides.set(main.pool.id, main.view.named === undefined && looksMerged(main.view));
+    return sides.get(main.pool.id) === true;
+  }
+
+  /** Stored addresses stay together while one has no answer, and part if their answers are of different pools. */
   private isStoredWith(a: Session, b: Session): boolean {
     if (this.host.areStoredAsOne?.(a.pool.id, b.pool.id) !== true) return false;
     return a.view === undefined || b.view === undefined || showSamePool(a.view, b.view);
   }
 
-  /** Whether `api` reads an agent of the pool. Also notes in `strangers` a pool that doesn't list that agent. */
-  private addsTo(api: Session, { pool, view }: Session): boolean {
+  /** Whether `api` reads an agent of the other's pool. Also notes that in `homes`, or the opposite in `strangers`. */
+  private addsTo(api: Session, other: Session): boolean {
+    const { pool, view } = other;
     if (!isApi(api) || api.view === undefined || view === undefined) return false;
-    const strangers = this.strangers.get(api.observation) ?? new Set();
-    this.strangers.set(api.observation, strangers);
+    const homes = idsFor(api, this.homes);
+    if (homes.has(pool.id)) return true;
+
+    const strangers = idsFor(api, this.strangers);
     if (isStrangerTo(view, api.view)) strangers.add(pool.id);
-    return !strangers.has(pool.id) && (isApiOf(view, api.view) || isOfLostRegion(view, api.view));
+    if (strangers.has(pool.id) || !(isApiOf(view, api.view) || isOfLostRegion(view, api.view))) return false;
+
+    // The addresses of one command stay together while an agent restarts, or is cut off.
+    if (this.host.givenAs !== undefined) homes.add(pool.id);
+    return true;
   }
+}
+
+function idsFor({ observation }: Session, all: WeakMap<object, Set<string>>): Set<string> {
+  const ids = all.get(observation) ?? new Set();
+  all.set(observation, ids);
+  return ids;
+}
+
+function isInKubernetes({ pool }: Session): boolean {
+  return pool.api?.kind === "kubernetes";
 }
 
 /** Whether the API is in another region of Nomad, whose servers the view lists as failed. A cut ends no federation. */
@@ -102,7 +155,7 @@ function isOfLostRegion(view: PoolView, api: PoolView): boolean {
 
 /**
  * Sort key for choosing a cluster's main pool: user-named pools first, then LAN before WAN, then guests before APIs.
- * A way without an answer comes last, so that it hides nothing that another has read.
+ * An address without an answer comes last, so that it hides nothing that another has read.
  */
 function precedence({ pool, view, role }: Session): number {
   if (view === undefined && role !== "followed") return pool.api === undefined ? 6 : 7;

@@ -90,7 +90,12 @@ export class ClusterWatch<Own extends Session> {
   }
 
   clusters(): ObservedCluster<Own>[] {
-    return this.finder.find(this.host.list(), this.clock()).map((group) => this.read(group));
+    const elsewhere = this.host.comparedElsewhere?.() ?? [];
+    return this.finder
+      .find(this.host.list(), this.clock())
+      .map(({ compared = [], ...group }, at) =>
+        this.read({ ...group, compared: at === 0 ? [...compared, ...elsewhere] : compared }),
+      );
   }
 
   /** What the sessions of one cluster show now. Every report on a live cluster gets its input here. */

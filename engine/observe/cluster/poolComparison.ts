@@ -16,13 +16,15 @@ interface Compared {
   readonly finding: FindingRow | undefined;
 }
 
+export type PoolComparer = (a: NamedPool, b: NamedPool) => Finding | undefined;
+
 const aliveIn = memoize((view: PoolView) => countStates(view).alive);
 
 export class PoolComparison {
   private pairs = new Map<string, Compared>();
 
-  /** `findMore` examines a pair that hasn't merged. It is passed in, so that VS Code starts without loading all detectors. */
-  constructor(private readonly findMore?: (a: NamedPool, b: NamedPool) => Finding | undefined) {}
+  /** `findMore` examines a pair that hasn't merged. */
+  constructor(private readonly findMore?: PoolComparer) {}
 
   /** The findings about each pool, in the same order. Both pools of a pair get the same one. */
   update(

@@ -1,6 +1,7 @@
 /** What a watch needs to know of one pool and its reader, whether that runs in this thread or in another. */
 import { t } from "../../base/message.ts";
 import { formatVia, type Via } from "../../base/via.ts";
+import type { NamedPool } from "../../diagnose/evidence/evidence.ts";
 import type { ApiAccess, PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { MeantPool } from "../../view/separation/declaredPools.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
@@ -13,6 +14,7 @@ import type {
   Plane,
   PoolView,
 } from "../../view/pool/poolView.ts";
+import type { PoolComparer } from "./poolComparison.ts";
 
 /** Where a pool is asked. */
 export interface PoolAddress {
@@ -91,6 +93,12 @@ export interface SessionHost<Own extends Session> {
   observeUnlisted(pool: Own["pool"], namedId: string): Promise<Own>;
   adopt(session: Own): void;
   memoryOf(poolId: string): PoolMemory | undefined;
+  /** What a comparison of two clusters calls this pool, and the arguments that reach it. By default, its name. */
+  readonly describe?: (session: Session, view: PoolView) => Omit<NamedPool, "view">;
+  /** Examines two clusters that haven't merged. It is passed in, so that VS Code starts without loading all detectors. */
+  readonly compareFurther?: PoolComparer;
+  /** What comparing this cluster with those of other watches has shown. */
+  readonly comparedElsewhere?: () => readonly FindingRow[];
   /** Whether an earlier watcher knew these as two clusters. */
   readonly wereApart?: (a: string, b: string) => boolean;
   /** Whether both are stored as ways into one cluster. */

@@ -15,6 +15,7 @@ import { backgroundOf, takeOverIncidents, type Tracking } from "../../incidents/
 import { makeReport } from "../../judge/makeReport.ts";
 import { changeOf, isSameId, type Surprise } from "../../view/pool/clusterIds.ts";
 import type { Background, Condition } from "../../view/report/background.ts";
+import type { EarlierPings, Hints } from "../../view/report/inputs.ts";
 import { knownMergesIn, type Report } from "../../view/report/report.ts";
 import type { KnownMerge } from "../../view/separation/knownMerge.ts";
 import { isOutgrown, type MeantPool } from "../../view/separation/declaredPools.ts";
@@ -38,6 +39,8 @@ export interface MonitorHost<Own extends Session> extends SessionHost<Own> {
   aliasesOf(poolId: string): readonly string[];
   /** Whether what is known of this pool outlasts the process. */
   isStored(poolId: string): boolean;
+  /** The commands for the advice about this cluster. */
+  hintsFor?(cluster: ObservedCluster<Own>): Hints;
   /** The merges that runbooks separate in the cluster with these aliases, the newest first. */
   runbooksOf?(aliases: readonly string[]): readonly RunbookMerge[];
 }
@@ -53,6 +56,8 @@ export interface ClusterEvent<Own extends Session> {
 
 export class Monitor<Own extends MonitoredSession> {
   readonly watch: ClusterWatch<Own>;
+  /** The results of health checks, by the id of the cluster's main pool. They count in its reports. */
+  readonly pings = new Map<string, EarlierPings>();
   /** The decisions that hold in this round. */
   private decisions: readonly Decision[] = [];
   private choices: readonly Choice[] = [];
@@ -75,8 +80,16 @@ export class Monitor<Own extends MonitoredSession> {
     return this.watch.renew();
   }
 
-  judge(reportOn = ({ readings }: ObservedCluster<Own>) => makeReport(readings)): MonitoredCluster<Own>[] {
-    return this.watch.clusters().map((cluster) => ({ ...cluster, report: reportOn(cluster) }));
+  judge(): MonitoredCluster<Own>[] {
+    return this.watch.clusters().map((cluster) => ({ ...cluster, report: this.reportOn(cluster) }));
+  }
+
+  /** Every report of a watch is made here. An output's own `hints` go before the host's. */
+  reportOn(cluster: ObservedCluster<Own>, hints: Hints = {}): Report {
+    return makeReport(
+      { ...cluster.readings, pings: this.pings.get(cluster.main.pool.id) },
+      { ...this.host.hintsFor?.(cluster), ...hints },
+    );
   }
 
   /** Continues each cluster's journal. `earlier` gives incidents that another process has left for it. */
@@ -105,6 +118,7 @@ export class Monitor<Own extends MonitoredSession> {
   save(): void {
     const { host, memory } = this;
     const observed = host.list().map(({ pool }) => pool.id);
+    for (const id of this.pings.keys()) if (!observed.includes(id)) this.pings.delete(id);
     memory.decisions.prune(observed);
     memory.journals.save(observed, (id) => host.isStored(id), this.clock());
     if (JSON.stringify(this.choices) !== JSON.stringify(memory.store.read("questions") ?? []))

@@ -293,7 +293,7 @@ function alertKind({ kind, status, finding }: Problem): string {
 /** Receivers and scripts expect a finding with every alert. */
 export function alertFinding(problem: Problem, report: Report, sinceMs: number): NamedFinding {
   const { live, subject, names } = problem;
-  if (live !== undefined) return namedFinding(live.view, live.finding);
+  if (live !== undefined) return namedFinding(live.view, live.finding, report);
 
   const kind = alertKind(problem);
   return {

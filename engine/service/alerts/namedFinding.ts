@@ -3,6 +3,8 @@ import { sidesByOrigin } from "../../diagnose/evidence/member.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
 import { toPublicKind } from "../../view/kinds/publicNames.ts";
 import { memberRow, type FindingRow, type MemberId, type PoolView } from "../../view/pool/poolView.ts";
+import type { Report } from "../../view/report/report.ts";
+import { withAcceptCommand } from "../../view/text/commandWords.ts";
 
 /** A finding with the names of its members. */
 export type NamedFinding = Omit<FindingRow, "members" | "needsLanes" | "sides"> & {
@@ -15,7 +17,11 @@ export type NamedFinding = Omit<FindingRow, "members" | "needsLanes" | "sides"> 
   };
 };
 
-export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding {
+export function namedFinding(
+  view: PoolView,
+  finding: FindingRow,
+  { acceptCommand }: Pick<Report, "acceptCommand"> = {},
+): NamedFinding {
   const { id, certainty, sentence, evidence, toBeCertain, firstStep, sinceMs } = finding;
   const members = namesOf(view, finding.members);
   const named = {
@@ -25,7 +31,7 @@ export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding 
     sentence,
     evidence,
     toBeCertain,
-    firstStep,
+    firstStep: withAcceptCommand(firstStep, acceptCommand),
     members,
     sinceMs,
   };

@@ -17,9 +17,10 @@ import type { ClusterOnPage } from "./clusterOnPage.ts";
 
 /** Throws what the page is to show. */
 export async function acceptInBrowser(
-  { watch: { cluster, run }, judged: { main, report } }: ClusterOnPage,
+  { run: { cluster, alerts }, judged }: ClusterOnPage,
   { conditions, isAccepted, why: typed = "", forMs = 0 }: Params<"accept">,
 ): Promise<void> {
+  const { main, report } = judged;
   const isNamed = (answer: Decision): boolean =>
     answer.kind === "condition" && conditions.includes(acceptArgument(answer));
   if (!isAccepted) {
@@ -28,7 +29,7 @@ export async function acceptInBrowser(
     await changeDecisions(cluster, (answers) => answers.remove(isNamed));
     // Those of `--accept` are in no file.
     cluster.monitor.memory.decisions.remove(isNamed);
-    return run.incidents?.announce(main, { conditions: held.map(acceptArgument) });
+    return alerts.announce(judged, { conditions: held.map(acceptArgument) });
   }
 
   const why = escapeControlChars(hideSecrets(typed.trim()));
@@ -46,7 +47,7 @@ export async function acceptInBrowser(
   const untilMs = atMs + forMs;
   const clusterId = cluster.monitor.memory.clusters.knownAt([
     main.pool.id,
-    ...cluster.aliasesOf(main.pool.id),
+    ...(cluster.state?.aliasesOf(main.pool.id) ?? []),
   ])?.id;
   const about = {
     kind: "condition",
@@ -59,7 +60,7 @@ export async function acceptInBrowser(
   await changeDecisions(cluster, (answers, isKept) => {
     for (const condition of chosen) answers.add({ ...about, condition }, isKept);
   });
-  run.incidents?.announce(main, { conditions, why, untilMs });
+  alerts.announce(judged, { conditions, why, untilMs });
 }
 
 /** Writes as `lanekeeper accept` does. Where nothing can be kept, the change lasts for this run. */
@@ -67,7 +68,7 @@ async function changeDecisions(
   { state, monitor }: WatchedCluster,
   change: (answers: Decisions, isKept: boolean) => void,
 ): Promise<void> {
-  if (state?.acceptCommand !== undefined) {
+  if (state?.acceptCommand) {
     const { folder } = state.store;
     // In its first second, a watcher has written nothing yet. If this fails, so does the lock.
     await mkdir(folder, { recursive: true, mode: 0o700 }).catch(() => undefined);

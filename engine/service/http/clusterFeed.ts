@@ -2,11 +2,8 @@
 import type { PoolInfo } from "../../view/pool/poolView.ts";
 import type { EarlierPings } from "../../view/report/inputs.ts";
 import type { AllowFormat } from "../../view/separation/commandSheet.ts";
-import { FederationFeed } from "../../../webview/feeds/federationFeed.ts";
-import { PoolFeed } from "../../../webview/feeds/poolFeed.ts";
-import { StatusFeed } from "../../../webview/feeds/statusFeed.ts";
+import { PageFeed } from "../../../webview/feeds/pageFeed.ts";
 import type { Push, ShownResult } from "../../../webview/protocol.ts";
-import type { LocalSession } from "../watch/localSession.ts";
 import { shownInfo, type ClusterOnPage } from "./clusterOnPage.ts";
 
 /** The formats of firewall rules that a page has chosen last. */
@@ -17,12 +14,9 @@ export interface LastFormats {
 
 export class ClusterFeed {
   readonly lastFormats: LastFormats = {};
-  private pool:
-    | { readonly reader: LocalSession["reader"]; readonly info: PoolInfo; readonly feed: PoolFeed }
-    | undefined;
-  private readonly federation = new FederationFeed();
-  private readonly statuses = new StatusFeed();
-  private sentCommands = "";
+  private readonly feed = new PageFeed();
+  /** The pool keeps the name of its first view. */
+  private info: PoolInfo | undefined;
   private unsentResult: ShownResult | undefined;
   /** Those of this page's health check count in its report, until it closes the result. */
   private pings: EarlierPings | undefined;
@@ -41,41 +35,23 @@ export class ClusterFeed {
     const { pings, unsentResult: result } = this;
     this.unsentResult = undefined;
 
-    const { parts } = shown.judged;
-    const views = parts.flatMap(({ view }) => view ?? []);
-    const pastOf = (id: string) => parts.find(({ view }) => view?.info.id === id)?.mirror;
     return [
-      this.nextCommands(shown),
-      this.federation.next(views, Date.now(), pastOf),
-      this.statuses.next(shown.statuses.map((status) => ({ ...status, pings }))),
+      this.feed.ifChanged(shown.commands),
+      this.feed.related(shown.judged.parts),
+      this.feed.statuses(shown.statuses.map((status) => ({ ...status, pings }))),
       ...this.nextOfPool(shown),
       result && ({ kind: "result", result } as const),
     ].filter((push) => push !== undefined);
   }
 
-  private nextCommands({ commands }: ClusterOnPage): Push | undefined {
-    const text = JSON.stringify(commands);
-    if (text === this.sentCommands) return undefined;
-    this.sentCommands = text;
-    return commands;
-  }
-
-  private nextOfPool({ judged: { main: session }, failure }: ClusterOnPage): Push[] {
-    const { pool } = this;
-    if (session.view === undefined) {
-      this.pool = undefined;
+  private nextOfPool({ judged: { main }, failure }: ClusterOnPage): Push[] {
+    const { view } = main;
+    if (view === undefined) {
+      this.feed.resendPool();
       return [{ kind: "detached", reason: failure }];
     }
 
-    const { events, roundTrips } = session.mirror;
-    const log = events.log();
-    const isSameReader = pool !== undefined && pool.reader === session.reader;
-    const info = isSameReader ? pool.info : shownInfo(session.view);
-    const view = { ...session.view, info };
-    const changes = isSameReader ? pool.feed.next(log, view) : undefined;
-    if (changes !== undefined) return changes;
-
-    this.pool = { reader: session.reader, info, feed: new PoolFeed(view, log) };
-    return [{ kind: "snapshot", view, log, roundTrips, hasNewIds: pool !== undefined && !isSameReader }];
+    const info = (this.info = this.info?.id === view.info.id ? this.info : shownInfo(view));
+    return this.feed.pool(main, () => ({ ...view, info }));
   }
 }

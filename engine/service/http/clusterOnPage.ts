@@ -1,67 +1,55 @@
-/** What the pages show of one cluster at one moment. It is the report that the pager has, so the two can't disagree. */
+/** What the pages show of one cluster at one moment. It is the report that the alerts have. */
 import { assert } from "../../base/assert.ts";
 import { t } from "../../base/message.ts";
 import { poolTitle, PRODUCTS } from "../../base/products.ts";
 import { clusterRow, unreadRow, type ClusterRow } from "../../incidents/clusterRows.ts";
-import type { Incident } from "../../incidents/incident.ts";
 import { leadOf } from "../../incidents/lead.ts";
-import { byTone, poolStatus, type PoolStatus } from "../../incidents/poolStatus.ts";
-import { shownReport } from "../../incidents/shownReport.ts";
-import { startOf, type JournalEntry } from "../../incidents/journal.ts";
+import { byTone, type PoolStatus } from "../../incidents/poolStatus.ts";
+import { startOf } from "../../incidents/journal.ts";
 import { preflightReport } from "../../io/network/attach.ts";
 import { givenIn } from "../../observe/cluster/session.ts";
 import { acceptArgument } from "../../observe/monitor/decision.ts";
-import type { MonitoredCluster } from "../../observe/monitor/monitor.ts";
 import { federationName } from "../../view/cluster/clusterDatacenters.ts";
 import type { PoolInfo, PoolView } from "../../view/pool/poolView.ts";
 import { overallTone } from "../../view/report/report.ts";
 import type { AcceptedBy, Push } from "../../../webview/protocol.ts";
-import type { LocalSession } from "../watch/localSession.ts";
 import { problemText } from "../advice/problemText.ts";
-import { nameInAdvice } from "../../cli/commands/observe/incidentOutputs.ts";
-import type { Watch } from "../../cli/commands/dashboard/servedCluster.ts";
+import type { ClusterRun, JudgedCluster } from "../clusterRun.ts";
 
 export class ClusterOnPage {
   readonly atMs = Date.now();
-  readonly judged: MonitoredCluster<LocalSession>;
-  private readonly incidents: readonly Incident[];
-  private readonly story: readonly JournalEntry[];
+  readonly judged: JudgedCluster;
   private madeStatuses: PoolStatus[] | undefined;
   private madeCommands: Push | undefined;
 
-  constructor(readonly watch: Watch) {
-    const { monitor } = watch.cluster;
-    nameInAdvice(watch.cluster);
-    const paged = watch.run.incidents?.latest ?? watch.run.reports.judged();
-    // The pager keeps some addresses apart that a page draws together, such as those of two datacenters.
-    const [first, ...others] = paged.length === 1 ? paged : monitor.judge();
-    assert(first !== undefined, "a cluster has no address");
-
-    const toneOf = ({ report }: typeof first) => ({ tone: overallTone(report) });
-    this.judged = others.reduce(
-      (worst, each) => (byTone(toneOf(each), toneOf(worst)) < 0 ? each : worst),
-      first,
-    );
-    this.incidents = paged.flatMap((each) => monitor.incidentsOf(each));
-    this.story = paged.flatMap((each) => monitor.memory.journals.entriesOf(givenIn(each).pool.id));
+  constructor(readonly run: ClusterRun) {
+    // Addresses that have parted, or are the sides of a merge, are two clusters. The second has a merge's incident.
+    const toneOf = ({ report }: JudgedCluster) => ({ tone: overallTone(report) });
+    const [worst] = run
+      .latest()
+      .toReversed()
+      .toSorted((a, b) => byTone(toneOf(a), toneOf(b)));
+    assert(worst !== undefined, "a cluster has no address");
+    this.judged = worst;
   }
 
   /** Why there is no member list; "" if there is one. */
   get failure(): string {
-    const problems = this.judged.whole
-      ? []
-      : this.watch.cluster.given.flatMap(({ problem }) => problem ?? []);
+    const problems = this.judged.whole ? [] : this.run.cluster.given.flatMap(({ problem }) => problem ?? []);
     return [...new Set(problems.map(problemText))].join(" ");
   }
 
   row(name: string): ClusterRow {
-    const { judged, incidents, story, atMs, failure } = this;
+    const { judged, atMs, failure } = this;
+    const { monitor } = this.run.cluster;
+    const incidents = monitor.incidentsOf(judged);
     const blindSinceMs = incidents.find(({ topic }) => topic === "blind")?.startedAtMs;
     if (failure !== "") return unreadRow(name, failure, blindSinceMs);
 
     const lead = leadOf(judged.report, incidents, atMs);
-    const sinceMs = lead === undefined ? undefined : startOf(lead, story, atMs);
-    return clusterRow(name, shownReport(judged.report, incidents, atMs), sinceMs);
+    const entries = monitor.memory.journals.entriesOf(givenIn(judged).pool.id);
+    const sinceMs = lead === undefined ? undefined : startOf(lead, entries, atMs);
+    return clusterRow(name, monitor.shownReportOf(judged), sinceMs);
   }
 
   get statuses(): PoolStatus[] {
@@ -74,51 +62,33 @@ export class ClusterOnPage {
   }
 
   private makeCommands(): Push {
-    const { cluster, run } = this.watch;
-    const { main, whole, report } = this.judged;
+    const { cluster, wording } = this.run;
+    const { main, whole } = this.judged;
     // With a gossip address, the page has a button that pings.
     const pinged = main.pool.api && whole;
-    const { leader, wan, links, network } = run.wordsOf(main).hints(pinged);
+    const { leader, wan, links, network } = wording.wordsOf(main).hints(pinged);
     const {
       source = "",
-      separate,
-      onePool,
-    } = report.status === "ok" ? {} : (run.reports.all().get(run.reports.mainOf(main))?.hints ?? {});
-    const hints = {
-      leader,
-      wan,
-      source,
-      separate,
-      ...(onePool && { onePool }),
-      ...(pinged && { links, network }),
-    };
-    return {
-      kind: "commands",
-      hints,
-      acceptCommand: cluster.state?.acceptCommand,
-      accepted: acceptedIn(cluster),
-    };
+      sides: _sides,
+      ...commands
+    } = wording.hintsFor(this.judged, cluster.state?.acceptCommand, true);
+    const hints = { leader, wan, source, ...commands, ...(pinged && { links, network }) };
+    return { kind: "commands", hints, accepted: acceptedIn(cluster) };
   }
 
   private makeStatuses(): PoolStatus[] {
-    const { judged, incidents, watch, atMs } = this;
-    const { main, parts, whole } = judged;
+    const { judged, run } = this;
+    const { main, whole } = judged;
     const name =
-      watch.options.clusterName ??
+      run.options.clusterName ??
       (whole && federationName(whole)) ??
       (main.view ? shownInfo(main.view).name : main.pool.name);
-    const report = shownReport(judged.report, incidents, atMs);
-
-    return [main, ...parts].map((session) => {
-      const story = session === main ? this.story : [];
-      const title = watch.cluster.watch.titleOf(session, judged);
-      return poolStatus({ ...title, name, address: "", story, incidents }, whole, report);
-    });
+    return run.cluster.sessions.statusesOf(judged, () => ({ name, address: "" }));
   }
 }
 
 /** Those of `--accept` have no author, and aren't among them. */
-function acceptedIn({ monitor }: Watch["cluster"]): AcceptedBy[] {
+function acceptedIn({ monitor }: ClusterRun["cluster"]): AcceptedBy[] {
   return monitor.memory.decisions.active(Date.now()).flatMap((answer) => {
     const { kind, by, why, untilMs } = answer;
     return kind === "condition" && by !== undefined

@@ -8,7 +8,7 @@ import { ClusterFeed } from "./clusterFeed.ts";
 import { HealthChecks } from "./healthChecks.ts";
 import { pageHandlers } from "./pageHandlers.ts";
 import type { Pages } from "./pageServer.ts";
-import type { ServedCluster } from "../../cli/commands/dashboard/servedCluster.ts";
+import type { ServedCluster } from "../servedCluster.ts";
 import { ClusterOnPage, waitingRow } from "./clusterOnPage.ts";
 
 /** Within this time, all pages share what is made of a cluster. */
@@ -61,10 +61,10 @@ export class OpenPages implements Pages {
 
   private shownOf({ cluster }: Pick<PageName, "cluster">): ClusterOnPage | undefined {
     const served = this.served.find(({ name }) => name === cluster);
-    if (served?.watch === undefined) return undefined;
+    if (served?.run === undefined) return undefined;
 
     const known = this.shown.get(served);
-    const shown = known?.watch === served.watch && isFresh(known) ? known : new ClusterOnPage(served.watch);
+    const shown = known?.run === served.run && isFresh(known) ? known : new ClusterOnPage(served.run);
     this.shown.set(served, shown);
     return shown;
   }

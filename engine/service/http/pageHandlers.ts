@@ -12,7 +12,8 @@ import { NO_KEYRING } from "../../view/requests/keyring.ts";
 import { ALLOW_FORMATS } from "../../view/separation/commandSheet.ts";
 import type { Handlers } from "../../../webview/protocol.ts";
 import { hasOpenRunbook } from "../advice/openRunbook.ts";
-import type { ReadCluster } from "../../cli/input/readCluster.ts";
+import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import type { Report } from "../../view/report/report.ts";
 import { acceptInBrowser } from "./acceptances.ts";
 import type { ClusterFeed, LastFormats } from "./clusterFeed.ts";
 import type { HealthChecks } from "./healthChecks.ts";
@@ -23,15 +24,15 @@ export function pageHandlers(
   feed: ClusterFeed,
   checks: HealthChecks,
 ): Partial<Handlers> {
-  const { watch, judged } = shown;
+  const { run, judged } = shown;
   const { main, parts, whole, report } = judged;
   /** Of the addresses that the user gave, the first that can answer a question does. */
   const readerOf = (question: keyof PoolSource) =>
-    [main, ...watch.cluster.given].find(({ reader }) => reader && question in reader)?.reader;
+    [main, ...run.cluster.given].find(({ reader }) => reader && question in reader)?.reader;
 
   return {
     history: () => {
-      const read = watch.cluster.state?.historyToShow() ?? ok(null);
+      const read = run.cluster.state?.historyToShow() ?? ok(null);
       return read.ok ? Promise.resolve(read.value) : refuse(read.error);
     },
     keyring: () => readerOf("keyring")?.keyring?.() ?? Promise.resolve(NO_KEYRING),
@@ -46,7 +47,7 @@ export function pageHandlers(
     poolCommand: ({ command, pool }) => {
       if (command !== "checkHealth") return refuse(t`This needs VS Code or the command line.`);
       return Promise.resolve(
-        checks.start(watch, parts.find(({ view }) => view?.info.id === pool) ?? main, feed),
+        checks.start(run, parts.find(({ view }) => view?.info.id === pool) ?? main, feed),
       );
     },
     closeResult: () => Promise.resolve(feed.closeResult()),
@@ -55,7 +56,10 @@ export function pageHandlers(
 }
 
 /** These only make commands and rules for the user to copy. */
-export function sheetHandlers({ whole, report }: ReadCluster, last: LastFormats): Partial<Handlers> {
+export function sheetHandlers(
+  { whole, report }: { readonly whole: WholeCluster; readonly report: Report },
+  last: LastFormats,
+): Partial<Handlers> {
   return {
     cleanUpCommands: ({ members }) => Promise.resolve(membersSheet(whole, report, members)),
     allowRules: async (asked) => {

@@ -14,9 +14,7 @@ import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
 import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../view/pool/event.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { acceptWords } from "../../view/text/commandWords.ts";
 import { durationText } from "../../view/text/formatting.ts";
-import { setCommandWords } from "../../cli/terminal.ts";
 import { AlertFiles } from "./alertFiles.ts";
 import { HistoryFolder } from "./historyFolder.ts";
 import {
@@ -42,7 +40,6 @@ export interface StateOptions {
   readonly clusterName?: string;
   readonly clustersFile?: string;
   readonly named?: NamedAccess;
-  readonly mcpPools?: readonly string[];
 }
 
 /** How often the time of the last reading is noted. */
@@ -97,7 +94,6 @@ export class ClusterFolder {
     this.alerts = new AlertFiles(folder, () => this.isKept);
     this.history = new HistoryFolder(folder, this.store);
     this.taken = role === "check" ? this.whatIsKept() : undefined;
-    this.adviseOnAnswers();
   }
 
   /** The ids under which earlier watchers knew this pool's cluster. A name takes them all along to a new address. */
@@ -131,9 +127,7 @@ export class ClusterFolder {
     const [first] = sessions;
     const isWorthKeeping =
       this.options.clusterName !== undefined || (first && this.placeToKeep(first)) !== undefined;
-    const wasKept = this.isKept;
     this.isKept = isWorthKeeping && !sessions.some(({ view }) => view && isDevAgent(view));
-    if (this.isKept !== wasKept) this.adviseOnAnswers();
 
     const before = this.store.read("index");
     const isRead = sessions.some(({ view }) => view && isAnswering(view));
@@ -166,11 +160,11 @@ export class ClusterFolder {
     return this.lock !== undefined;
   }
 
-  /** The command that gives an answer about this cluster, without the answer. Undefined if nothing is kept of it. */
-  get acceptCommand(): string | undefined {
+  /** Such as `lanekeeper accept prod`; "" if nothing is stored of this cluster. */
+  get acceptCommand(): string {
     const { clusterName = this.earlier?.name, stateDir, clustersFile } = this.options;
     const [first] = this.requests;
-    if (!this.isKept || first === undefined) return undefined;
+    if (!this.isKept || first === undefined) return "";
 
     const folder = stateDir === undefined ? [] : ["--state-dir", path.resolve(stateDir)];
     // Until a watcher has kept the name, only its file knows it.
@@ -267,11 +261,6 @@ export class ClusterFolder {
     const wasKept = this.earlier?.ways.flat().some((address) => address.place === place) === true;
     const isUnread = view?.reporters[0]?.member === undefined;
     return isLasting(request, view) || (isUnread && wasKept) ? place : undefined;
-  }
-
-  private adviseOnAnswers(): void {
-    // An MCP server checks several clusters at once.
-    if (this.options.mcpPools === undefined) setCommandWords(acceptWords(this.acceptCommand));
   }
 }
 

@@ -1,90 +1,64 @@
-/** Keeps a watch going when the agent that it reads is gone: through another address of the command, a spare, or another server. */
-import { listed, t } from "../../base/message.ts";
-import { attachPool } from "../../io/network/attach.ts";
-import { attachAtAnyServer, attachElsewhere, isAgentGone } from "../../io/network/rememberedServers.ts";
-import { addressText } from "../../io/network/fallbackAddresses.ts";
-import { isGiven, givenId, type SessionGroup } from "../../observe/cluster/session.ts";
-import { showSamePool } from "../../view/cluster/sameCluster.ts";
-import type { AttachRequest, PoolMemory, ReachableAgent } from "../../view/requests/poolProtocol.ts";
-import { warn } from "../../io/log.ts";
-import type { Attacher, LocalSession } from "./localSession.ts";
+/** Decides when a watch gives up on the agent that it reads, and goes on through another address of the cluster. */
+import { givenId, isGiven } from "../../observe/cluster/session.ts";
+import type { MonitoredSession } from "../../observe/monitor/monitor.ts";
+import { isMisfit, isTransient } from "../../observe/client/connection/problems.ts";
+import { isAnswering, lastAnswerMs } from "../../view/members/poolFacts.ts";
+import type { PoolView } from "../../view/pool/poolView.ts";
+import type { PoolMemory, ReachableAgent } from "../../view/requests/poolProtocol.ts";
+
+export interface MovableSession extends MonitoredSession {
+  /** Set once another agent is read in place of the requested one. */
+  readonly movedTo: ReachableAgent | undefined;
+  /** Goes on through a fallback address, or a remembered server. Undefined if none proves to be of the cluster. */
+  failOver(memory: PoolMemory | undefined): Promise<ReachableAgent | undefined>;
+  moveTo(address: ReachableAgent): Promise<void>;
+}
 
 const TRY_AGAIN_MS = 10_000;
 
-/** Two gossip addresses in one pool can also mean a merge, so a command says how it has taken them. */
-export function samePoolNotes(clusters: readonly SessionGroup<LocalSession>[]): string[] {
-  return clusters.flatMap(({ main, parts }) => {
-    const { view } = main;
-    const fallbacks = [main, ...parts].filter(
-      (each) =>
-        isGiven(each.pool) &&
-        each.pool.api === undefined &&
-        view &&
-        each.view &&
-        showSamePool(view, each.view),
-    );
-    const names = fallbacks.map(({ pool }) => pool.name);
-    return names.length < 2 ? [] : t`${listed(names)} are in one pool, so they are taken for one cluster.`;
-  });
+/** Longer than a quick restart, and shorter than the silence that alerts. */
+const MOVE_AFTER_MS = 15_000;
+
+/** Whether a watch should move on. An agent that refuses us isn't gone, and is reported instead. */
+function isAgentGone(view: PoolView, nowMs: number): boolean {
+  const problem = view.reporters[0]?.problem;
+  if (view.problems.some(({ kind }) => kind === "unproved")) return true;
+  if (problem === undefined || isAnswering(view)) return false;
+
+  const hasStranger = [problem, ...view.problems].some(({ kind }) => kind === "stranger");
+  if (hasStranger && isMisfit(problem)) return true;
+  return isTransient(problem) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
 }
 
-export function movedSentence(name: string, address: ReachableAgent): string {
-  return t`${name} doesn't answer, so Lanekeeper reads ${addressText(address)}`;
-}
+export class Failover<Own extends MovableSession> {
+  private readonly dueAtMs = new WeakMap<Own, number>();
 
-/** If the address is down, tries its fallbacks, and the servers that a watcher remembers. */
-export function attachAnywhere(
-  request: AttachRequest,
-  onMove?: (address: ReachableAgent) => void,
-): ReturnType<Attacher> {
-  return attachAtAnyServer(request, (address) => {
-    warn(movedSentence(request.poolName, address));
-    onMove?.(address);
-  });
-}
+  constructor(
+    private readonly memoryOf: (session: Own) => PoolMemory | undefined,
+    private readonly clock: () => number,
+  ) {}
 
-/** For a single reading. An address that the user has typed has no stand-in, and is reported as down. */
-export function attachOrFallBack(
-  request: AttachRequest,
-  onMove?: (address: ReachableAgent) => void,
-): ReturnType<Attacher> {
-  return request.fallbacks === undefined ? attachPool(request) : attachAnywhere(request, onMove);
-}
-
-export class ServerMover {
-  private readonly dueAtMs = new WeakMap<LocalSession, number>();
-
-  constructor(private readonly memoryOf: (session: LocalSession) => PoolMemory | undefined) {}
-
-  renew(sessions: readonly LocalSession[], nowMs: number): void {
-    for (const session of sessions) {
-      const { pool, view } = session;
-      const isLost = view !== undefined && isAgentGone(view, nowMs);
-      const canMove = isGiven(pool) && (pool.api ?? session.request.fallbacks) !== undefined;
-      if (!isLost || !canMove || nowMs < (this.dueAtMs.get(session) ?? 0)) continue;
-
+  moveLost(sessions: readonly Own[]): void {
+    for (const session of sessions.filter((each) => this.isDue(each))) {
       this.dueAtMs.set(session, Infinity);
-      const along = sessions.filter(
-        (each) => each !== session && each.pool.api && givenId(each.pool.id) === pool.id,
-      );
-      void this.move(session, along).finally(() => this.dueAtMs.set(session, Date.now() + TRY_AGAIN_MS));
+      void this.move(session, sessions).finally(() => this.dueAtMs.set(session, this.clock() + TRY_AGAIN_MS));
     }
   }
 
-  /** `along` read further pools at the same URL. */
-  private async move(session: LocalSession, along: readonly LocalSession[]): Promise<void> {
-    const moved = await attachElsewhere({
-      ...session.request,
-      ...session.movedTo,
-      memory: this.memoryOf(session),
-    });
-    if (moved === undefined) return;
+  private isDue(session: Own): boolean {
+    const { pool, view, role, hasEnded } = session;
+    if (view === undefined || role !== "guest" || hasEnded || !isGiven(pool)) return false;
+    return isAgentGone(view, this.clock()) && this.clock() >= (this.dueAtMs.get(session) ?? 0);
+  }
 
-    warn(movedSentence(session.movedAddress ?? session.pool.name, moved.address));
-    await session.moveTo(moved.address, moved.reader);
-    for (const each of along) {
-      const attached = await attachPool({ ...each.request, ...moved.address });
-      if (attached.ok) await each.moveTo(moved.address, attached.value);
-    }
+  /** The pools that are read through the same URL, such as the WAN pool, move along. */
+  private async move(session: Own, all: readonly Own[]): Promise<void> {
+    const address = await session.failOver(this.memoryOf(session));
+    if (address === undefined) return;
+
+    const along = all.filter(
+      ({ pool }) => pool.api && !isGiven(pool) && givenId(pool.id) === session.pool.id,
+    );
+    for (const each of along) await each.moveTo(address);
   }
 }

@@ -1,27 +1,35 @@
 /** One pool that a command reads, in the command's own thread. */
-import type { Result } from "../../base/result.ts";
+import { t } from "../../base/message.ts";
+import { warn } from "../../io/log.ts";
+import { attachPool } from "../../io/network/attach.ts";
+import { attachAtAnyServer } from "../../io/network/rememberedServers.ts";
 import { addressText } from "../../io/network/fallbackAddresses.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
-import type { PoolAddress } from "../../observe/cluster/session.ts";
+import { isGiven, type PoolAddress } from "../../observe/cluster/session.ts";
 import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
 import type { PoolEvent } from "../../view/pool/event.ts";
 import { PoolMirror } from "../../view/pool/poolMirror.ts";
-import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, PoolMemory, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
-import type { MonitoredSession } from "../../observe/monitor/monitor.ts";
 import type { MeantPool } from "../../view/separation/declaredPools.ts";
 import { withTypedCommand } from "../advice/typedCommand.ts";
+import type { MovableSession } from "./failover.ts";
+import { PoolConnection, type Attacher } from "./poolConnection.ts";
 
-/** `onMove` is told if another server is read in place of the requested one. */
-export type Attacher = (
-  request: AttachRequest,
-  onMove: (address: ReachableAgent) => void,
-) => Promise<Result<PoolSource, PoolProblem>>;
+/** For a single reading. An address that the user has typed has no fallback, and is reported as down. */
+export const attachOrFallBack: Attacher = (request, onMove) =>
+  request.fallbacks === undefined ? attachPool(request) : attachAtAnyServer(request, onMove);
 
-/** Between two attempts to reach a pool that is down, ms. */
-export const RETRY_MS = 30_000;
+/** The same outside of a session, which would log the move. */
+export function attachOnce(request: AttachRequest): ReturnType<Attacher> {
+  return attachOrFallBack(request, (address) => logMove(request.poolName, address));
+}
+
+function logMove(from: string, to: ReachableAgent): void {
+  warn(t`${from} doesn't answer, so Lanekeeper reads ${addressText(to)}`);
+}
 
 export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachRequest): PoolAddress {
   const { kind, plane, environment, confirmedCidrs, api, via } = request;
@@ -29,7 +37,7 @@ export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachR
   return { id: poolId, name: poolName, kind, plane, environment, confirmedCidrs, ...seed, ...address };
 }
 
-export class LocalSession implements MonitoredSession {
+export class LocalSession implements MovableSession {
   readonly role = "guest";
   meant: readonly MeantPool[] = [];
   readonly aheadMs = 0;
@@ -41,23 +49,37 @@ export class LocalSession implements MonitoredSession {
   /** Called after each change of the view. */
   onChange = (): void => undefined;
   onEvents: ((events: readonly PoolEvent[]) => void) | undefined;
+  onEnd = (): void => undefined;
 
-  /** Set once another server is read in place of the one in `request`. */
-  movedTo: ReachableAgent | undefined;
-  /** For questions. Only this session may take its snapshots and deltas. */
-  reader: PoolSource | undefined;
   readonly mirror = new PoolMirror(() => this.source?.snapshot());
+  private readonly connection: PoolConnection;
   private readonly firstTry: Promise<void>;
-  private retryTimer: NodeJS.Timeout | undefined;
-  private tries = 0;
+  private failures = 0;
 
   constructor(
     readonly pool: PoolAddress,
     readonly request: AttachRequest,
-    private readonly attach: Attacher,
+    attach: Attacher = attachAtAnyServer,
     private readonly keepsTrying = false,
   ) {
-    this.firstTry = this.tryToAttach();
+    this.connection = new PoolConnection(request, {
+      attach,
+      // Beside a source that answers, even a wrong key or an expired certificate may be mended while we run.
+      mayRetry: () => keepsTrying,
+      onReader: (reader) => this.follow(reader),
+      onProblem: (problem) => this.fail(problem),
+      onMove: (address) => isGiven(pool) && logMove(this.movedAddress ?? pool.name, address),
+    });
+    this.firstTry = this.connection.open();
+  }
+
+  /** For questions. Only this session may take its snapshots and deltas. */
+  get reader(): PoolSource | undefined {
+    return this.connection.reader;
+  }
+
+  get movedTo(): ReachableAgent | undefined {
+    return this.connection.movedTo;
   }
 
   /** The address that is read in place of the requested one. */
@@ -75,7 +97,7 @@ export class LocalSession implements MonitoredSession {
    */
   get isRetrying(): boolean {
     if (!this.keepsTrying || this.problem === undefined) return false;
-    return isTransient(this.problem) || this.tries > 1 || this.request.memory !== undefined;
+    return isTransient(this.problem) || this.failures > 1 || this.request.memory !== undefined;
   }
 
   settled(): Promise<void> {
@@ -96,50 +118,44 @@ export class LocalSession implements MonitoredSession {
     this.reader?.setRaft?.(raft);
   }
 
-  /** Goes on with another server's reader. The subscribers get its view, and then its changes. */
-  async moveTo(address: ReachableAgent, reader: PoolSource): Promise<void> {
-    if (this.hasEnded) return reader.detach();
-    await this.reader?.detach();
-    this.movedTo = address;
-    this.follow(reader);
-    this.onChange();
+  failOver(memory: PoolMemory | undefined): Promise<ReachableAgent | undefined> {
+    return this.connection.failOver(memory);
+  }
+
+  moveTo(address: ReachableAgent): Promise<void> {
+    return this.connection.moveTo(address);
   }
 
   async end(): Promise<void> {
     if (this.hasEnded) return;
     this.hasEnded = true;
-    clearTimeout(this.retryTimer);
-    await this.reader?.detach();
+    this.onEnd();
+    await this.connection.close();
   }
 
-  private async tryToAttach(): Promise<void> {
-    const attached = await this.attach(this.request, (address) => (this.movedTo = address));
-    if (this.hasEnded) return attached.ok ? attached.value.detach() : undefined;
-
-    this.tries += 1;
-    this.problem = attached.ok ? undefined : withTypedCommand(attached.error);
-    if (attached.ok) this.follow(attached.value);
-    // Beside a source that answers, even a wrong key or an expired certificate may be mended while we run.
-    if (this.keepsTrying && !attached.ok)
-      this.retryTimer = setTimeout(() => void this.tryToAttach(), RETRY_MS);
+  private fail(problem: PoolProblem): void {
+    this.failures += 1;
+    this.problem = withTypedCommand(problem);
     this.onChange();
   }
 
+  /** The subscribers get the reader's view, and then its changes. Its first list is no news. */
   private follow(reader: PoolSource): void {
+    this.problem = undefined;
     reader.takeEvents();
     const source = this.source ?? new WatchedSource(reader);
     source.source = reader;
-    this.reader = reader;
     this.source = source;
 
     source.add(this.mirror);
     source.snapshot();
     source.onChange(() => {
-      if (this.hasEnded) return;
+      if (this.hasEnded || source.source !== reader) return;
       source.takeDelta();
       const events = source.takeEvents();
       if (events.length > 0) this.onEvents?.(events);
       this.onChange();
     });
+    this.onChange();
   }
 }

@@ -123,6 +123,8 @@ export interface Hints {
   readonly separate?: string | undefined;
   /** The command that declares all members to be one pool. */
   readonly onePool?: string;
+  /** Such as `lanekeeper accept prod`; "" if nothing is stored of the watched cluster. If absent, advice names `--accept`. */
+  readonly acceptCommand?: string | undefined;
   /** The command that removes all failed members. */
   readonly leaveAll?: string | undefined;
   /**

@@ -9,6 +9,7 @@
  * something that couldn't be read. A "merge" is two pools that have become one by accident, and a "split" is one pool
  * whose parts don't reach each other. A "leftover" is a client that failed long ago and is still listed.
  */
+import { withAcceptCommand } from "../text/commandWords.ts";
 import type { Mark } from "../../base/document.ts";
 import { distinct, listed, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
@@ -61,6 +62,8 @@ export interface Report {
   readonly survey: Survey;
   /** Only for a live cluster: its member lists. Incident tracking looks up there what has become of a member. */
   readonly whole?: WholeCluster;
+  /** That of the report's `Hints`, for advice that is worded later, as in an alert. */
+  readonly acceptCommand?: string | undefined;
   /** For a cluster of several pools: the part of this report that concerns each pool, by pool id. */
   readonly shares: ReadonlyMap<string, Report>;
 }
@@ -276,8 +279,10 @@ export function problemsIn({ problems }: Report, datacenter: string): Problem[] 
 }
 
 /** The findings behind the report's problems and notes, each once however many pools show it. */
-export function findingsIn({ problems, notes }: Report): PlainFinding[] {
-  return [...problems, ...notes].flatMap(({ finding }) => finding ?? []);
+export function findingsIn({ problems, notes, acceptCommand }: Report): PlainFinding[] {
+  return [...problems, ...notes].flatMap(({ finding }) =>
+    finding ? { ...finding, firstStep: withAcceptCommand(finding.firstStep, acceptCommand) } : [],
+  );
 }
 
 /** The part of the report that concerns one pool; the whole report if the cluster has only that pool. */

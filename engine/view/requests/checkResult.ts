@@ -4,6 +4,7 @@
  * A check writes its result as a `Document`, the same one that the command line prints. `toPage` converts that into
  * blocks of plain strings, such as `{ kind: "paragraph", texts: ["…"] }`, which can be posted to the webview.
  */
+import type { Tone } from "../report/report.ts";
 import {
   markedOf,
   SIGNS,
@@ -24,6 +25,7 @@ export interface CheckResult {
 
 /** The result of pinging one pool's members. `examined` has the diagnosis, for the cluster's health report. */
 export interface PingResult extends CheckResult {
+  readonly tone: Tone;
   readonly examined: Examined;
 }
 

@@ -323,19 +323,21 @@ export interface PreflightReport {
   readonly warnings: readonly PoolProblem[];
 }
 
+/** What a health check takes over from the watch of its pool. */
+export interface WatchedFacts {
+  readonly isOnePool: boolean;
+  readonly background: Background | undefined;
+  /** The members' last known addresses. */
+  readonly lastSeen: ReadonlyMap<string, Address>;
+  /** The pool as it is watched, with what its APIs say about Raft. */
+  readonly watched: PoolView | undefined;
+}
+
 /** From the extension to the worker. */
 export type WorkerCommand =
   | { readonly kind: "preflight"; readonly request: AttachRequest }
-  /** An active check of the pool's health, with the members' last known addresses; answered by `checked`. */
-  | {
-      readonly kind: "check";
-      readonly request: AttachRequest;
-      readonly isOnePool?: boolean;
-      readonly background?: Background | undefined;
-      readonly lastSeen: ReadonlyMap<string, Address>;
-      /** The pool as it is watched, with what its APIs say about Raft. */
-      readonly watched?: PoolView | undefined;
-    }
+  /** An active check of the pool's health; answered by `checked`. */
+  | { readonly kind: "check"; readonly request: AttachRequest; readonly known: WatchedFacts }
   | { readonly kind: "attach"; readonly request: AttachRequest }
   /** Reads the pool as a guest, without joining; answered by `joinPlan` or `problem`. */
   | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
@@ -352,6 +354,9 @@ export type WorkerCommand =
 export interface PoolQuestions {
   /** Sends a ping that the user asked for. */
   probe(probe: MemberProbe): Promise<ProbeAnswer | undefined>;
+  /** Goes on through another agent of the cluster, and says which. */
+  failOver(memory: PoolMemory | undefined): Promise<ReachableAgent | undefined>;
+  moveTo(address: ReachableAgent): Promise<void>;
   keyring(): Promise<KeyringAnswer | undefined>;
   /** The messages since the last call. The worker records messages only while these calls keep coming. */
   wireMessages(request: WireRequest): Promise<WireAnswer | undefined>;
@@ -371,6 +376,8 @@ export type WorkerReply =
   | { readonly kind: "events"; readonly events: readonly PoolEvent[] }
   /** Preflight or attach failed; while attached, problems are part of the view. */
   | { readonly kind: "problem"; readonly problem: PoolProblem }
+  /** Another agent is read in place of the requested one. Its snapshot follows. */
+  | { readonly kind: "moved"; readonly address: ReachableAgent }
   /** Our member has left, and a member's list has shown it. */
   | { readonly kind: "left" }
   | { readonly kind: "detached" };

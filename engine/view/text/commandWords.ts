@@ -67,27 +67,34 @@ export function withValues({ pattern }: Sentence, ...args: Sentence["args"]): Se
   return { pattern, args };
 }
 
+/** Where nothing is stored of a cluster, `lanekeeper accept` can't reach its watcher, so a restart takes its place. */
+const RESTART_WORDS = new Map([
+  [CLI.acceptId.pattern, "restart this watch, which then forgets the old ID"],
+  [CLI.acceptMove.pattern, "restart this watch, which then forgets the other cluster"],
+  [CLI.endMerge.pattern, " If {0} is clean, or gone for good, restart this watch to end the alert."],
+  [CLI.endAbsence.pattern, "restart Lanekeeper with `--accept {0}`"],
+]);
+
+const ACCEPT_PATTERNS = new Set([CLI.accept.pattern, CLI.acceptOne.pattern, ...RESTART_WORDS.keys()]);
+
 /**
- * The wording of a command that reads one cluster, as a translation bundle. `command` is `lanekeeper accept` with that
- * cluster's name. Without it, nothing is remembered of the cluster, so a restart takes its place.
+ * Puts a cluster's own command (`Hints.acceptCommand`) into advice. For example, "add `--accept web-7`" becomes "run
+ * `lanekeeper accept prod web-7`".
  */
-export function acceptWords(command: string | undefined): Bundle {
-  const { accept, acceptOne, acceptId, acceptMove, endMerge, endAbsence } = CLI;
-  if (command !== undefined)
-    return Object.fromEntries(
-      [accept, acceptOne, acceptId, acceptMove, endMerge, endAbsence].map(({ pattern }) => [
-        pattern,
-        pattern
-          .replace("add `--accept", "run `lanekeeper accept CLUSTER")
-          .replace("lanekeeper accept CLUSTER", () => command),
-      ]),
-    );
-  return {
-    [acceptId.pattern]: "restart this watch, which then forgets the old ID",
-    [acceptMove.pattern]: "restart this watch, which then forgets the other cluster",
-    [endMerge.pattern]: " If {0} is clean, or gone for good, restart this watch to end the alarm.",
-    [endAbsence.pattern]: "restart Lanekeeper with `--accept {0}`",
-  };
+export function withAcceptCommand(advice: Message, command: string | undefined): Message {
+  if (command === undefined || typeof advice === "string") return advice;
+
+  const { pattern, args } = advice;
+  if (!ACCEPT_PATTERNS.has(pattern))
+    return {
+      pattern,
+      args: args.map((arg) => (typeof arg === "number" ? arg : withAcceptCommand(arg, command))),
+    };
+  if (command === "") return { pattern: RESTART_WORDS.get(pattern) ?? pattern, args };
+
+  // The command stays an argument, so that a redacted recording hides the cluster's name.
+  const withCommand = pattern.replace(/add `--accept|run `lanekeeper accept CLUSTER/, "run `{1}");
+  return { pattern: withCommand, args: [args[0] ?? "", command] };
 }
 
 /**

@@ -2,7 +2,7 @@
  * Plays one history to `observe`, `dashboard` and the built extension side by side, and restarts them together. Prints the
  * incidents that each has stored, as JSON in the last line.
  *
- *   node test/script.mjs test/histories/play/hosts.ts SEED
+ *   node test/script.mjs test/histories/play/hosts.ts SEED-OR-SCENE
  */
 import { inVirtualTime } from "./clock.ts";
 
@@ -23,7 +23,7 @@ import type { Store, StoredParts } from "../../../engine/observe/monitor/store.t
 import { poolId } from "../../../extension/pools/pool.ts";
 import { WorkspaceStore } from "../../../extension/pools/workspaceStore.ts";
 import { Editor, Memento } from "../../support/vscode/editor.ts";
-import { drawHistory, type History } from "../draw.ts";
+import { hostScene, type HostScene } from "../hostScenes.ts";
 import { Api, TOKEN } from "../model/api.ts";
 import { Federation } from "../model/federation.ts";
 import { json } from "../model/reply.ts";
@@ -49,27 +49,30 @@ interface Host {
   store(): Store;
 }
 
-async function play(history: History, folder: string): Promise<ToldByHosts> {
+async function play({ history, asked, before = [] }: HostScene, folder: string): Promise<ToldByHosts> {
   const startMs = Date.now();
-  const url = urlOf(history.source);
+  const urls = asked.map((each) => urlOf({ ...history.source, asked: each }));
+  const [url = ""] = urls;
   const model = new Federation(history.agents, history.seed, history.expected);
   model.perform({ kind: "crash", agents: history.longDead });
   model.advance(LONG_AGO_S);
+  for (const act of before) model.perform(act);
+  if (before.length > 0) model.advance(60);
 
   const api = new Api(model);
-  connectTo(({ url: asked, headers }) =>
-    asked.origin === WEBHOOK ? json([]) : api.answer(asked, headers["x-consul-token"] === TOKEN),
+  connectTo(({ url: target, headers }) =>
+    target.origin === WEBHOOK ? json([]) : api.answer(target, headers["x-consul-token"] === TOKEN),
   );
   runWorkersHere();
   process.env = { CONSUL_HTTP_ADDR: url, CONSUL_HTTP_TOKEN: TOKEN, LANEKEEPER_NO_LOCAL_AGENT: "1" };
 
   const observe = command(url, path.join(folder, "observe"), (words, stopped) =>
-    runObserve([url], parsed(addObserve, [...words, `--webhook=${WEBHOOK}`]).opts(), stopped),
+    runObserve(urls, parsed(addObserve, [...words, `--webhook=${WEBHOOK}`]).opts(), stopped),
   );
   const dashboard = command(url, path.join(folder, "dashboard"), (words, stopped) =>
-    runDashboard([url], parsed(addDashboard, words).opts(), stopped),
+    runDashboard(urls, parsed(addDashboard, words).opts(), stopped),
   );
-  const editor = extension(url, folder);
+  const editor = extension(urls, folder);
 
   const playActs = async (): Promise<void> => {
     for (let atS = 0; atS < history.lengthS; atS += 1) {
@@ -110,16 +113,23 @@ function command(
   };
 }
 
-function extension(url: string, folder: string): Host {
-  const api = { kind: "consulHttp", url } as const;
-  const place = { host: new URL(url).hostname, port: 8500, plane: "lan", label: "", api } as const;
-  const pool = { ...place, id: poolId(place), name: "fra LAN", kind: "consul", confirmedCidrs: [] };
-  let state = new Memento({ "lanekeeper.knownPools": [pool], "lanekeeper.attachedPools": [pool.id] });
+function extension(urls: readonly string[], folder: string): Host {
+  const pools = urls.map((url) => {
+    const api = { kind: "consulHttp", url } as const;
+    const place = { host: new URL(url).hostname, port: 8500, plane: "lan", label: "", api } as const;
+    return { ...place, id: poolId(place), name: "fra LAN", kind: "consul", confirmedCidrs: [] };
+  });
+  let state = new Memento({
+    "lanekeeper.knownPools": pools,
+    "lanekeeper.attachedPools": pools.map(({ id }) => id),
+  });
+  const secrets = Object.fromEntries(pools.map(({ id }) => [`lanekeeper.token.${id}`, TOKEN]));
 
   return {
     async watch(stopped) {
       const editor = new Editor(folder, {
         workspace: Object.fromEntries(state.keys().map((key) => [key, state.get(key)])),
+        secrets,
       });
       state = editor.workspaceState;
       await stopped;
@@ -145,7 +155,7 @@ function toldBy(host: Host, startMs: number): Told[] {
 
 const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-hosts-"));
 const told = await redirectedStreams.run(streamsTo(new PassThrough().resume()), () =>
-  inVirtualTime(() => play(drawHistory(Number(process.argv[2])), folder)),
+  inVirtualTime(() => play(hostScene(process.argv[2] ?? ""), folder)),
 );
 rmSync(folder, { recursive: true });
 console.log(JSON.stringify(told));

@@ -13,6 +13,7 @@
    */
   import { firstContact } from "../../../engine/view/separation/mergeSummary.ts";
   import { isAboutHealth, isMerge } from "../../../engine/view/kinds/findingKinds.ts";
+  import { withAcceptCommand } from "../../../engine/view/text/commandWords.ts";
   import { compareNames } from "../../../engine/view/text/nameOrder.ts";
   import { isCompared, type LiveProblem } from "../../../engine/view/report/places.ts";
   import type { Problem } from "../../../engine/view/report/report.ts";
@@ -118,7 +119,7 @@
           {#if revives !== undefined && dashboard.cluster !== undefined && pool.isLive}
             <TestStep cluster={dashboard.cluster} agents={revives} />
           {:else}
-            <Sentence text={finding.firstStep} />
+            <Sentence text={withAcceptCommand(finding.firstStep, dashboard.report.acceptCommand)} />
           {/if}
           <OpenPortsButton {problem} />
           <AcceptButton {problem} />

@@ -58,8 +58,9 @@ export async function checkNames(
   const rows = worstFirst(
     all.map(({ name, words, checked }): CheckedRow => {
       if (!checked.ok) return { ...unreadRow(name, checked.error), verdict: "unknown" };
+      const { readings, acceptCommand } = checked.value;
       const compared = comparison.findingsOf(name, Date.now());
-      const report = makeReport(withCompared(checked.value.readings, compared), { isOneLook: true });
+      const report = makeReport(withCompared(readings, compared), { acceptCommand, isOneLook: true });
       const check = format === "json" ? reportJson(checked.value, report) : undefined;
       // By itself, a cluster that shares its pool with another name may look healthy.
       const twins = all.filter(

@@ -70,10 +70,10 @@ async function printCheck(
     return undefined;
   }
 
-  const { run, readings, answering = addresses } = checked.value;
+  const { run, readings, acceptCommand, answering = addresses } = checked.value;
   const isJson = options.format === "json";
   const hints = isJson ? {} : await hintsOf(checked.value, answering, options);
-  const report = makeReport(readings, { ...hints, isOneLook: true });
+  const report = makeReport(readings, { ...hints, acceptCommand, isOneLook: true });
   const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };
   const text = isJson
     ? jsonText(reportJson(checked.value, report))

@@ -1,43 +1,33 @@
-/** `lanekeeper dashboard`: one process that watches clusters, pages for them, and serves their pages to browsers. */
+/** `lanekeeper dashboard`: starts the service, and prints its address and its incidents. */
 import { hostname } from "node:os";
 import path from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { withPort } from "../../../base/hostPort.ts";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { statusOfCluster } from "../../../io/clusterControl.ts";
 import { usualStateFolder } from "../../../io/files/stateFolder.ts";
-import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
-import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
-import { runningAgents } from "../../../view/testCluster/testCluster.ts";
-import { RETRY_MS } from "../../../service/watch/localSession.ts";
-import { namedClusters, type NamedCluster } from "../../../service/watch/namedClusters.ts";
-import { withDefaultPool } from "../../input/poolArguments.ts";
 import { streams, warn } from "../../../io/log.ts";
-import { exitWith, type CommandProblem } from "../../terminal.ts";
-import { sendTestAlert } from "../observe/webhookTest.ts";
-import { openOutputs, wrongOutputs, type Outputs } from "../../../service/alerts/outputs.ts";
+import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
+import { openOutputs, wrongOutputs } from "../../../service/alerts/outputs.ts";
 import { Login } from "../../../service/http/login.ts";
-import { OpenPages } from "../../../service/http/openPages.ts";
 import {
   parsePageAddress,
   type AddressOptions,
   type PageAddress,
 } from "../../../service/http/pageAddress.ts";
-import { servePages } from "../../../service/http/pageServer.ts";
-import { ServedCluster, type ClusterOptions } from "./servedCluster.ts";
+import { ServedCluster, type ServiceContext } from "../../../service/servedCluster.ts";
+import { Service, type ServiceClusters, type ServiceOptions } from "../../../service/service.ts";
+import { namedClusters } from "../../../service/watch/namedClusters.ts";
+import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
+import { runningAgents } from "../../../view/testCluster/testCluster.ts";
+import { withDefaultPool } from "../../input/poolArguments.ts";
+import { exitWith, type CommandProblem } from "../../terminal.ts";
+import { IncidentPrinter } from "../observe/incidentPrinter.ts";
+import { sendTestAlert } from "../observe/webhookTest.ts";
 
-export interface DashboardOptions extends ClusterOptions, AddressOptions {
-  readonly all?: boolean;
-  readonly clustersFile?: string;
+export interface DashboardOptions extends ServiceOptions, AddressOptions {
   /** Name of a test cluster that runs here; the dashboard shows its first pool. */
   readonly cluster?: string | true;
-}
-
-interface Clusters {
-  readonly all: ServedCluster[];
-  /** Those that the file has gained. Absent unless all of its clusters are wanted. */
-  readonly findNew?: () => Promise<ServedCluster[]>;
 }
 
 /** Exit code: 0 after it was stopped, 1 if the given addresses did not answer, 2 for wrong use. */
@@ -46,45 +36,64 @@ export async function runDashboard(
   options: DashboardOptions,
   stopped: Promise<void>,
 ): Promise<number> {
-  const address = parsePageAddress(options);
-  if (!address.ok) return exitWith(2, address.error);
+  const parsed = parsePageAddress(options);
+  if (!parsed.ok) return exitWith(2, parsed.error);
   const misuse = wrongOutputs(options);
   if (misuse !== undefined) return exitWith(2, misuse);
   if (options.webhookTest === true) return sendTestAlert(options);
   if (options.alarmOn !== undefined && options.webhook === undefined)
     return exitWith(2, "--alarm-on needs --webhook");
 
-  const receivers = await openOutputs(options, words);
-  if (!receivers.ok) return exitWith(2, receivers.error);
+  const outputs = await openOutputs(options, words);
+  if (!outputs.ok) return exitWith(2, outputs.error);
+
+  const address = parsed.value;
+  const context: ServiceContext = {
+    outputs: outputs.value,
+    publicUrl: address.publicUrl,
+    names: new NameComparison(),
+    onRun: (run) =>
+      void new IncidentPrinter(
+        run,
+        { ...run.options, format: "text" },
+        run.options.clusterName !== undefined,
+      ),
+  };
+  let login: Login | undefined;
   try {
-    const clusters = await clustersOf(words, options, {
-      ...receivers.value,
-      publicUrl: address.value.publicUrl,
-    });
+    const clusters = await clustersOf(words, options, context);
     if (!clusters.ok) return exitWith(clusters.error.code, clusters.error.text);
-    return await serve(clusters.value, address.value, options, stopped);
+
+    const own = (login = new Login(path.resolve(options.stateDir ?? usualStateFolder())));
+    const pages = { address, login, onListening: (port: number) => announce(address, port, own) };
+    const served = await new Service(options, context).run(clusters.value, pages, stopped);
+    return served.ok ? 0 : exitWith(2, served.error);
   } finally {
-    await receivers.value.end();
+    login?.end();
+    await outputs.value.end();
   }
 }
 
 async function clustersOf(
   words: readonly string[],
   options: DashboardOptions,
-  receivers: Outputs & Pick<PageAddress, "publicUrl">,
-): Promise<Result<Clusters, CommandProblem>> {
+  context: ServiceContext,
+): Promise<Result<ServiceClusters, CommandProblem>> {
   if (options.cluster !== undefined) {
     const addresses = await addressesOfTestCluster(options.cluster === true ? "test" : options.cluster);
     if (!addresses.ok) return fail({ code: 1, text: addresses.error });
     // In a test cluster of ours, all members may be asked.
-    const all = { ...options, cidr: ["127.0.0.0/8"], federation: true };
-    return listOf(await ServedCluster.atAddresses(addresses.value, all, receivers));
+    return ServedCluster.atAddresses(
+      addresses.value,
+      { ...options, cidr: ["127.0.0.0/8"], federation: true },
+      context,
+    );
   }
 
   const named = await namedClusters(words, options);
   if (!named.ok) return fail({ code: 2, text: named.error });
   if (named.value.length === 0)
-    return listOf(await ServedCluster.atAddresses(words, await withDefaultPool(words, options), receivers));
+    return ServedCluster.atAddresses(words, await withDefaultPool(words, options), context);
 
   const isForOne = (options.clusterName ?? options.accept) !== undefined;
   if (isForOne && (named.value.length > 1 || options.all === true))
@@ -92,55 +101,7 @@ async function clustersOf(
       code: 2,
       text: t`--cluster-name and --accept are for one cluster. With several, use \`lanekeeper accept NAME\``,
     });
-
-  const names = new NameComparison();
-  const clusterOf = (entry: NamedCluster<ClusterOptions>) =>
-    ServedCluster.named(entry, options, receivers, names);
-  const all = named.value.map(clusterOf);
-  const findNew = async (): Promise<ServedCluster[]> => {
-    const entries = await namedClusters(words, options);
-    const isNew = ({ name }: NamedCluster<ClusterOptions>) => !all.some((known) => known.name === name);
-    return entries.ok ? entries.value.filter(isNew).map(clusterOf) : [];
-  };
-  return ok({ all, ...(options.all === true && { findNew }) });
-}
-
-function listOf(cluster: Result<ServedCluster, CommandProblem>): Result<Clusters, CommandProblem> {
-  return cluster.ok ? ok({ all: [cluster.value] }) : cluster;
-}
-
-/** Watches the clusters that are connected from now on, until `signal` aborts. */
-async function addNew({ all, findNew }: Clusters, signal: AbortSignal): Promise<void> {
-  while (findNew !== undefined && (await sleep(RETRY_MS, true, { signal }).catch(() => false)))
-    for (const cluster of await findNew()) {
-      warn(t`now also watching ${cluster.name}`);
-      all.push(cluster);
-      cluster.start();
-    }
-}
-
-async function serve(
-  clusters: Clusters,
-  address: PageAddress,
-  { stateDir = usualStateFolder() }: DashboardOptions,
-  stopped: Promise<void>,
-): Promise<number> {
-  const login = new Login(path.resolve(stateDir));
-  const server = await servePages(address, login, new OpenPages(clusters.all, stopped));
-  const ended = new AbortController();
-  const adding = addNew(clusters, ended.signal);
-  try {
-    if (!server.ok) return exitWith(2, server.error);
-    for (const cluster of clusters.all) cluster.start();
-    announce(address, server.value.port, login);
-    await stopped;
-    return 0;
-  } finally {
-    ended.abort();
-    await adding;
-    await Promise.all([server.ok && server.value.end(), ...clusters.all.map((cluster) => cluster.end())]);
-    login.end();
-  }
+  return named;
 }
 
 /** What isn't a terminal may be a log that others read. */

@@ -9,7 +9,7 @@ import { attachRequest } from "../../../io/network/access/clusterAccess.ts";
 import { problemText } from "../../../service/advice/problemText.ts";
 import { oneCluster } from "../../../service/watch/namedClusters.ts";
 import { refusalOfApi } from "../../input/poolArguments.ts";
-import { attachOrFallBack } from "../../../service/watch/failover.ts";
+import { attachOnce } from "../../../service/watch/localSession.ts";
 import { apiOf } from "../../../io/network/access/apiAccess.ts";
 import type { AttachRequest } from "../../../view/requests/poolProtocol.ts";
 
@@ -37,7 +37,7 @@ export async function findAgainst(
   for (const address of new Set(addresses)) {
     const request = await requestAt(address, typed);
     if (!request.ok) return request;
-    const attached = await (request.value.fallbacks ? attachOrFallBack : attachGuest)(request.value);
+    const attached = await (request.value.fallbacks ? attachOnce : attachGuest)(request.value);
     if (!attached.ok) return fail(problemText(attached.error));
 
     const view = attached.value.snapshot();

@@ -7,7 +7,7 @@ import { RECORDING_LENGTH_MAX } from "../../../observe/recording/writer.ts";
 import type { PoolView } from "../../../view/pool/poolView.ts";
 import type { LocalSession } from "../../../service/watch/localSession.ts";
 import { warn } from "../../../io/log.ts";
-import type { ClusterReports } from "./clusterReports.ts";
+import type { ClusterRun } from "../../../service/clusterRun.ts";
 
 export interface ClusterRecording {
   /** Call it when the cluster has changed. */
@@ -23,7 +23,7 @@ export function recordingPath(given: string, index: number): string {
 
 export function recordCluster(
   main: LocalSession,
-  reports: ClusterReports,
+  run: ClusterRun,
   file: { readonly path: string; readonly isRedacted: boolean },
 ): Result<ClusterRecording, string> {
   const limits = { lengthMax: RECORDING_LENGTH_MAX, durationMsMax: Infinity };
@@ -32,12 +32,15 @@ export function recordCluster(
   const running = begun.value;
 
   const follow: Follow<LocalSession> = (session, handle) => {
-    handle({ kind: "view", view: reports.viewOf(session) });
-    const sink = { handle: (update: RecordedUpdate) => handle(asShown(update, reports.viewOf(session))) };
+    handle({ kind: "view", view: run.viewOf(session) });
+    const sink = { handle: (update: RecordedUpdate) => handle(asShown(update, run.viewOf(session))) };
     return session.source?.add(sink) ?? (() => undefined);
   };
   const recorder = new ClusterRecorder(main, follow, (entry) => running.sink.handle(entry));
-  const judged = () => ({ ...reports.of(main), sessions: reports.sessionsOf(main) });
+  const judged = () => {
+    const cluster = run.clusterOf(main);
+    return { ...cluster, report: run.reportOf(cluster), sessions: [cluster.main, ...cluster.parts] };
+  };
   recorder.renew(judged());
 
   return ok({

@@ -2,23 +2,17 @@
  * `lanekeeper observe NAME`, `HOST:PORT`, `--http`, `--rpc`: prints the members of a live pool, once or as they change.
  * Adds nobody to it.
  */
-import {
-  parseClusterAccess,
-  requestsOf,
-  type ClusterAccess,
-} from "../../../io/network/access/clusterAccess.ts";
+import { parseClusterAccess, type ClusterAccess } from "../../../io/network/access/clusterAccess.ts";
 import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
-import { ClusterFolder } from "../../../service/state/clusterFolder.ts";
 import { hasOpenRunbook } from "../../../service/advice/openRunbook.ts";
-import { otherDatacenters } from "../../../service/watch/otherDatacenters.ts";
 import { whileReading } from "../../input/waiting.ts";
-import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
+import { ClusterRun } from "../../../service/clusterRun.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { exitWith } from "../../terminal.ts";
 import { sendTestAlert } from "./webhookTest.ts";
 import { givenClusters, type GivenCluster, type GivenOptions } from "./givenClusters.ts";
 import { joinPool } from "./joining.ts";
-import { ObserveRun, worstObserveCode, type ObserveOptions } from "./observation.ts";
+import { Observation, worstObserveCode, type ObserveOptions } from "./observation.ts";
 import { openOutputs, wrongOutputs, type Outputs } from "../../../service/alerts/outputs.ts";
 import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
 
@@ -40,21 +34,18 @@ export async function runObserve(
   if (misuse !== undefined) return exitWith(2, misuse);
   if (typed.webhookTest === true) return sendTestAlert(clusters[0]?.options ?? typed);
 
-  const receivers = await openOutputs(typed, words);
-  if (!receivers.ok) return exitWith(2, receivers.error);
-
-  const { metrics } = receivers.value;
-  for (const { name } of clusters.flatMap(({ pools }) => pools)) metrics?.add(name);
+  const outputs = await openOutputs(typed, words);
+  if (!outputs.ok) return exitWith(2, outputs.error);
   try {
-    return await observeAll(clusters, receivers.value, stopped);
+    return await observeAll(clusters, outputs.value, stopped);
   } finally {
-    await receivers.value.end();
+    await outputs.value.end();
   }
 }
 
 async function observeAll(
   clusters: readonly GivenCluster[],
-  receivers: Outputs,
+  outputs: Outputs,
   stopped: Promise<void>,
 ): Promise<number> {
   const reachable: (GivenCluster & { access: ClusterAccess })[] = [];
@@ -67,67 +58,46 @@ async function observeAll(
   // All are read before the first is shown: one that looks fine by itself may be the same pool as the next.
   const names = new NameComparison();
   const opened = await Promise.all(
-    reachable.map(async (given) => ({ given, watched: await open(given.access, given.options, names) })),
+    reachable.map(async (given) => ({ run: await open(given, outputs, names), options: given.options })),
   );
   return worstObserveCode(
-    await Promise.all(opened.map(({ given, watched }) => observe(watched, given, receivers, stopped))),
+    await Promise.all(opened.map(({ run, options }) => observe(run, options, stopped))),
   );
 }
 
 function open(
-  access: ClusterAccess,
-  options: ObserveOptions,
+  { access, pools, options }: GivenCluster & { access: ClusterAccess },
+  outputs: Outputs,
   names: NameComparison,
-): Promise<WatchedCluster> {
+): Promise<ClusterRun> {
   const isJoining = options.attach === "member";
   return whileReading(access, () =>
-    WatchedCluster.open(access, {
-      ...otherDatacenters(access, options.federation),
-      isOneLook: options.once === true,
-      accepted: options.accept,
-      state: ClusterFolder.open(requestsOf(access), options.once === true ? "check" : "watcher", options),
-      requiresWan: options.federation === true,
-      isOnePool: options.onePool === true,
-      isOneCluster:
-        options.named !== undefined && access.targets.every(({ api }) => api?.kind !== "kubernetes"),
-      names,
+    ClusterRun.open({
+      ...{ access, pools, options, outputs, names },
+      isOneCluster: options.named !== undefined,
       keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
       ...(isJoining && { attach: (request) => joinPool(request, options) }),
     }),
   );
 }
 
-/** Ends the cluster's watch. */
-async function observe(
-  cluster: WatchedCluster,
-  { pools, options }: GivenCluster,
-  receivers: Outputs,
-  stopped: Promise<void>,
-): Promise<number> {
+/** Ends the run. */
+async function observe(run: ClusterRun, options: ObserveOptions, stopped: Promise<void>): Promise<number> {
   try {
-    for (const note of cluster.notes) warn(note);
-    if (options.once === true && cluster.state?.taken !== undefined) warn(cluster.state.taken);
-    const observation = new ObserveRun(
-      cluster,
-      pools,
-      { ...options, hasOpenRunbook: await hasOpenRunbook() },
-      receivers,
-    );
-    observation.renew();
-    if (!observation.isAlive) return observation.end();
+    const observation = new Observation(run, { ...options, hasOpenRunbook: await hasOpenRunbook() });
+    const nothingLeft = Promise.withResolvers<void>();
+    run.onChange = () => {
+      observation.printNew();
+      if (!observation.isAlive) nothingLeft.resolve();
+    };
+    run.start();
 
-    if (streams().stderr.isTTY === true)
+    if (observation.isAlive && streams().stderr.isTTY === true)
       warn("watching for changes until you press Ctrl-C; --once exits here");
-    await new Promise<void>((resolve) => {
-      void stopped.then(resolve);
-      cluster.onChange = () => {
-        observation.renew();
-        if (!observation.isAlive) resolve();
-      };
-    });
+    await Promise.race([stopped, nothingLeft.promise]);
     return observation.end();
   } finally {
-    await cluster.end();
+    await run.end();
   }
 }
 

@@ -4,7 +4,6 @@ import { paragraph, type Document } from "../../../base/document.ts";
 import { jsonText } from "../../../base/json.ts";
 import { t, textOf } from "../../../base/message.ts";
 import { toTerminal } from "../../../base/terminal.ts";
-import { makeReport } from "../../../judge/makeReport.ts";
 import type { RecordedUpdate, UpdateSink } from "../../../observe/recording/updateSink.ts";
 import { ownDatacenter } from "../../../view/members/datacenters.ts";
 import type { ViewDelta } from "../../../view/pool/delta.ts";
@@ -16,6 +15,8 @@ import { opensIncident } from "../../../incidents/track.ts";
 import { incidentSentence } from "../../../incidents/words.ts";
 import { isAnswering, leadershipIn } from "../../../view/members/poolFacts.ts";
 import { toPublicKind } from "../../../view/kinds/publicNames.ts";
+import type { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
+import type { Hints } from "../../../view/report/inputs.ts";
 import { isCompared, liveAmong } from "../../../view/report/places.ts";
 import { findingsIn, hasMerge, hasProblem, knownMergesIn, type Report } from "../../../view/report/report.ts";
 import { reportDocument, verboseParts } from "../../../view/report/reportDocument.ts";
@@ -39,7 +40,6 @@ import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { problemText } from "../../../service/advice/problemText.ts";
 import { terminalOf } from "../../terminal.ts";
-import type { ReportedCluster } from "./clusterReports.ts";
 import { partingIn, PartingNews, withoutCut } from "./partingText.ts";
 import { changeLine, Changes, incidentText, leaderChange, type PlacedChange } from "./watchText.ts";
 
@@ -62,7 +62,9 @@ export interface PrintedPool {
   readonly isCompared: boolean;
   /** The pool and its cluster, as they are now. */
   readonly view: () => PoolView;
-  readonly cluster: () => ReportedCluster;
+  readonly cluster: () => { readonly whole: WholeCluster; readonly report: Report };
+  /** The same report, with these commands in its advice. */
+  readonly reportWith: (hints: Hints) => Report;
 }
 
 export class PoolPrinter implements UpdateSink {
@@ -153,7 +155,14 @@ export class PoolPrinter implements UpdateSink {
       const view = events.some(({ finding }) => finding !== undefined) ? this.view() : undefined;
       for (const event of events) {
         const finding = view?.findings.find(({ id }) => id === event.finding);
-        print(eventText(event, format, this.pool.title, view && finding && namedFinding(view, finding)));
+        print(
+          eventText(
+            event,
+            format,
+            this.pool.title,
+            view && finding && namedFinding(view, finding, this.pool.cluster().report),
+          ),
+        );
       }
     }
 
@@ -242,7 +251,7 @@ export function printIncident(
       { ...line, kind: eventKindOf(event) },
       format,
       pool.title,
-      problem?.live && namedFinding(problem.live.view, problem.live.finding),
+      problem?.live && namedFinding(problem.live.view, problem.live.finding, report),
     ),
   );
 }
@@ -336,13 +345,15 @@ export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void 
   printReport(shown, options);
 }
 
-function printReport({ title, words, isCompared, cluster }: PrintedPool, options: PoolPrintOptions): void {
-  const { whole, readings, hints } = cluster();
+function printReport(
+  { title, words, isCompared, cluster, reportWith }: PrintedPool,
+  options: PoolPrintOptions,
+): void {
+  const { whole } = cluster();
   const { own } = whole;
   const onePool = `lanekeeper observe ${words.observing()}${options.once === true ? " --once" : ""} --one-pool`;
-  const report = makeReport(readings, {
+  const report = reportWith({
     ...words.hints(whole),
-    source: hints.source ?? "",
     ...separation(own, words),
     isOneLook: options.once === true,
     ...(options.hasOpenRunbook === true && { openPorts: undefined }),

@@ -387,3 +387,9 @@ export function usualService(address: string): Message | undefined {
   }
   return COMMON_SERVICES[port];
 }
+
+/** Whether the address may have gone to another cluster or program, whose keys and certificates are others too. */
+export function isMisfit(problem: PoolProblem): boolean {
+  const kinds = ["stranger", "quarantined", "tls", "labelMismatch", "notGossip", "notAgent"];
+  return kinds.includes(problem.kind) || isAboutKey(problem);
+}

@@ -1,0 +1,100 @@
+/** Passes the incidents of one watch to the receivers, with the labels and names of their cluster. */
+import { hostname } from "node:os";
+import type { Incident } from "../../incidents/incident.ts";
+import { warn } from "../../io/log.ts";
+import { givenIn } from "../../observe/cluster/session.ts";
+import type { ClusterEvent, MonitoredCluster } from "../../observe/monitor/monitor.ts";
+import { mergesIn } from "../../view/report/report.ts";
+import type { LocalSession } from "../watch/localSession.ts";
+import type { WatchedCluster } from "../watch/watchedCluster.ts";
+import { ClusterLabel } from "./clusterLabel.ts";
+import { Dispatcher } from "./dispatcher.ts";
+import { acceptanceAlert, type AcceptanceNotice } from "./formats.ts";
+import type { EventOrigin } from "./notifier.ts";
+import type { Receiver, WebhookOptions } from "./receivers.ts";
+
+type Cluster = MonitoredCluster<LocalSession>;
+
+export class ClusterAlerts {
+  private readonly dispatcher: Dispatcher;
+  private readonly labels = new Map<LocalSession, ClusterLabel>();
+
+  constructor(
+    private readonly watched: WatchedCluster,
+    private readonly nameOf: (session: LocalSession) => string,
+    private readonly options: WebhookOptions,
+    receivers: readonly Receiver[],
+  ) {
+    this.dispatcher = new Dispatcher(receivers, options.clusterName, watched.state?.alerts);
+  }
+
+  /** Updates the cluster's label from its new report. */
+  identify(cluster: Cluster): void {
+    if (this.options.webhook === undefined) return;
+    const given = givenIn(cluster);
+    const isNew = !this.labels.has(given);
+    const label = this.labelOf(cluster);
+
+    if (given.view !== undefined) label.update(given.view, cluster.report);
+    if (isNew && !label.isLasting)
+      warn(
+        `${this.nameOf(given)} shows no lasting ID, so its alerts call the cluster ${label.owner.label}. That may change when Lanekeeper restarts. Add --cluster-name NAME.`,
+      );
+  }
+
+  /** The incidents of the alerts that an earlier process has left open for this cluster. */
+  takeOver(cluster: Cluster): Incident[] {
+    const { main, parts, report } = cluster;
+    const names = [main, ...parts].flatMap((session) => [
+      this.nameOf(session),
+      session.pool.id,
+      ...(this.watched.state?.aliasesOf(session.pool.id) ?? []),
+    ]);
+    const isAbout = ({ watch }: Incident): boolean =>
+      this.options.clusterName !== undefined || names.includes(watch);
+
+    // Only those who saw the two pools meet may know of their merge. A watcher that doesn't must not end it.
+    const mayEnd = ({ topic }: Incident): boolean => topic !== "merge" || mergesIn(report).length > 0;
+    return [
+      ...this.dispatcher.restore(isAbout),
+      ...this.dispatcher.takeOver(
+        ({ incident, owner }) => this.labelOf(cluster).owns(owner) && isAbout(incident) && mayEnd(incident),
+      ),
+    ];
+  }
+
+  /** `session` reads the pool in which the event's problem shows. */
+  handle({ cluster, event }: ClusterEvent<LocalSession>, session: LocalSession): void {
+    this.dispatcher.handle(event, cluster.report, this.originOf(cluster, session));
+  }
+
+  /** Keeps the receivers up to date on the cluster's open incidents. */
+  remind(cluster: Cluster): void {
+    const { open } = this.watched.monitor.memory.journals.trackingOf([givenIn(cluster).pool.id]);
+    for (const incident of open) this.dispatcher.remind(incident, cluster.report, this.originOf(cluster));
+  }
+
+  /** A dashboard's login can silence alerts, so their receivers hear of it. */
+  announce(cluster: Cluster, acceptance: AcceptanceNotice): void {
+    const { owner, pool, atMs } = this.originOf(cluster);
+    const alert = acceptanceAlert(acceptance, owner.label, pool, atMs);
+    const text = `${this.options.clusterName ?? pool}: ${alert.text}`;
+    warn(text);
+    this.dispatcher.announce({ ...alert, text });
+  }
+
+  flush(): void {
+    this.dispatcher.flush();
+  }
+
+  private originOf(cluster: Cluster, session = givenIn(cluster)): EventOrigin {
+    return { owner: this.labelOf(cluster).owner, pool: this.nameOf(session), atMs: Date.now() };
+  }
+
+  private labelOf(cluster: Cluster): ClusterLabel {
+    const given = givenIn(cluster);
+    const label = this.labels.get(given) ?? new ClusterLabel(this.options.clusterName, hostname());
+    this.labels.set(given, label);
+    return label;
+  }
+}
