@@ -34,7 +34,7 @@ describe("a runbook that is followed", () => {
       "The rules are on 8 of 8 hosts",
       "Isolate: done, 8 of 8 pairs are blocked",
       "Wait until failed: done, 8 of 8 agents show every member of the other side as failed",
-      "forceLeave a: b1, b2, b3, b4",
+      "force-leave b1, b2, b3, b4 on site-a",
       "Force-leave: done, 8 of 8 agents show every member of the other side as left or gone",
       "Check that no member returns: done",
     ])
@@ -51,8 +51,8 @@ describe("a runbook that is followed", () => {
     const rehearsal = rehearsed(raftCase());
     expect(rehearsal).toMatchObject({ holds: true, kind: "raft" });
     const text = told(rehearsal);
-    expect(text.match(/forceLeave a: b[123]\./g)).toHaveLength(3);
-    expect(text.indexOf("cut gossipAndRpc")).toBeGreaterThan(
+    expect(text.match(/force-leave b[123] on /g)).toHaveLength(3);
+    expect(text.search(/The commands of “[^”]*RPC/)).toBeGreaterThan(
       text.indexOf("Force-leave the other side's servers: done"),
     );
     expect(text).toContain("Recover the other side: done, 3 of 3 servers of site b have own peers only");
@@ -70,7 +70,7 @@ describe("a runbook that is followed", () => {
   it("ends a mingle by a short stop, and never cuts or forces out anybody", () => {
     const rehearsal = rehearsed(lanWanCase());
     expect(rehearsal).toMatchObject({ holds: true, kind: "lan-wan" });
-    expect(told(rehearsal)).not.toMatch(/cut|forceLeave/);
+    expect(told(rehearsal)).not.toMatch(/“Isolate”|force-leave/);
   });
 
   it("separates a federation by restarts one after the other", () => {
@@ -81,8 +81,8 @@ describe("a runbook that is followed", () => {
   it("separates a federation by force-leave alone where every server can, and restarts none", () => {
     const rehearsal = rehearsed(federationCase("1.12.0"));
     expect(rehearsal).toMatchObject({ holds: true, kind: "federation" });
-    expect(told(rehearsal)).toContain("forceLeave a");
-    expect(told(rehearsal)).not.toContain("forgetWan");
+    expect(told(rehearsal)).toMatch(/force-leave s21\.dc2.* on dc1/);
+    expect(told(rehearsal)).not.toMatch(/The commands of “Restart/);
   });
 });
 
@@ -95,7 +95,7 @@ describe("a rehearsal says so when", () => {
     [
       "a retry loop names the other side",
       { retryLoops: [{ from: 1, to: 5, place: "a2.hcl:3" }] },
-      /Members of the other side are back/,
+      /merged again.*joined through its config/,
     ],
     ["everybody is forced out before the cut", { order: ["leave", "cut", "lift"] }, /still merged/],
     ["nobody is forced out at all", { order: ["cut", "wait", "lift"] }, /still merged/],
