@@ -251,9 +251,6 @@ const QUIET_SETTINGS = {
   "workbench.colorTheme": "Default Dark Modern",
   "security.workspace.trust.enabled": false,
   "extensions.ignoreRecommendations": true,
-  // The chat would take a quarter of the window, and start a process of its own.
-  "chat.disableAIFeatures": true,
-  "workbench.secondarySideBar.defaultVisibility": "hidden",
 };
 
 function installVsix(main, places, vsix, env) {
