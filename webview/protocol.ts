@@ -100,7 +100,12 @@ export type Push =
 
 /** What only a browser gets. */
 type BrowserPush =
-  | { readonly kind: "clusters"; readonly rows: readonly ClusterRow[]; readonly atMs: number }
+  | {
+      readonly kind: "clusters";
+      readonly rows: readonly ClusterRow[];
+      readonly alerts: AlertStatus;
+      readonly atMs: number;
+    }
   /** The commands that stand in for VS Code's buttons, and who has accepted what. */
   | {
       readonly kind: "commands";
@@ -109,6 +114,14 @@ type BrowserPush =
     }
   /** `lanekeeper dashboard` doesn't answer. */
   | { readonly kind: "offline" };
+
+/** Whether the service's alerts arrive. */
+export interface AlertStatus {
+  /** Where they go, or that none are sent. */
+  readonly route: string;
+  /** A sentence for each trouble of the service itself, such as a receiver that refuses them. */
+  readonly troubles: readonly string[];
+}
 
 export interface AcceptedBy {
   readonly condition: string;

@@ -62,6 +62,8 @@ export interface ClusterJournal {
 export type JournalEntry =
   | IncidentEntry
   | { readonly kind: "leader"; readonly fromMs: number; readonly label: Message }
+  /** A receiver hasn't accepted an alert. */
+  | { readonly kind: "undelivered"; readonly fromMs: number; readonly label: Message }
   | { readonly kind: "unwatched"; readonly fromMs: number; readonly toMs: number };
 
 /**
@@ -461,7 +463,7 @@ export function hasEndedByAcceptance({ isAccepted, state }: IncidentEntry): bool
 
 /** The entry as one line. An incident's state follows in parentheses, because its label may end with a question mark. */
 export function entryText(entry: JournalEntry): Message {
-  if (entry.kind === "leader") return entry.label;
+  if (entry.kind === "leader" || entry.kind === "undelivered") return entry.label;
 
   const duration = durationText((entry.toMs ?? entry.fromMs) - entry.fromMs);
   if (entry.kind === "unwatched") return msg`Not watched for ${duration}`;

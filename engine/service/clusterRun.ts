@@ -111,7 +111,8 @@ export class ClusterRun {
     private readonly request: RunRequest,
   ) {
     const nameOf = (session: LocalSession): string => this.nameOf(session);
-    this.alerts = new ClusterAlerts(cluster, nameOf, options, request.outputs.webhooks);
+    const name = options.clusterName ?? request.pools.map((pool) => pool.name).join(", ");
+    this.alerts = new ClusterAlerts(cluster, nameOf, options, request.outputs, name);
   }
 
   /** Call it once the listeners are set. */
@@ -127,6 +128,7 @@ export class ClusterRun {
 
   async end(): Promise<void> {
     clearInterval(this.timer);
+    this.alerts.end();
     await this.cluster.end();
   }
 
@@ -196,7 +198,7 @@ export class ClusterRun {
 
     // An alert is stored before its incident, so that a process that dies in between has lost none.
     cluster.save(clusters.map(({ main, parts }) => [main, ...parts].filter(({ pool }) => isGiven(pool))));
-    alerts.flush();
+    alerts.flush(clusters);
   }
 
   /** A trouble in the WAN pool or another datacenter is told under that pool's name. */

@@ -41,7 +41,11 @@ export class Service {
     stopped: Promise<void>,
   ): Promise<Result<void, string>> {
     if (watched instanceof ServedCluster) this.clusters.push(watched);
-    const server = await servePages(address, login, new OpenPages(this.clusters, stopped));
+    const server = await servePages(
+      address,
+      login,
+      new OpenPages(this.clusters, this.context.outputs.watchdog, stopped),
+    );
     try {
       if (!server.ok) return server;
       if (!(watched instanceof ServedCluster)) for (const entry of watched) this.add(entry);

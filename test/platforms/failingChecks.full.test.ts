@@ -164,3 +164,30 @@ describe.skipIf(isMissing("promtool"))("a row that fails", () => {
     },
   ])("raises $pages if $when", ({ input, pages }) => expectFired(input, PAGES, "alertname", pages));
 });
+
+describe.skipIf(isMissing("promtool"))("Lanekeeper itself", () => {
+  const OWN = 'ALERTS{alertstate="firing", alertname=~"Lanekeeper.*"}';
+  const target = (instance: string, values: string): object => ({
+    series: `up{instance="${instance}"}`,
+    values,
+  });
+  const running = [series("up", 'pool="lan"'), target("desk", "1x30")];
+  const dead = [series("up", 'pool="lan"', "1x5 stale"), target("desk", "1x5 0x25")];
+  const other = { series: 'lanekeeper_up{instance="ops",pool="lan"}', values: "1x30" };
+
+  it.each([
+    { when: "it runs, and another target is down", input: [running, target("database", "0x30")], fired: [] },
+    { when: "it has died", input: [dead], fired: ["LanekeeperGone"] },
+    { when: "one of two has died", input: [dead, other], fired: ["LanekeeperGone"] },
+    {
+      when: "its target has vanished",
+      input: [series("up", 'pool="lan"', "1x5 stale")],
+      fired: ["LanekeeperGone"],
+    },
+    {
+      when: "a receiver refuses",
+      input: [running, series("alerts_undelivered", 'receiver="webhook 2",severity="critical"')],
+      fired: ["LanekeeperAlertsUndelivered"],
+    },
+  ])("raises $fired if $when", ({ input, fired }) => expectFired(input, OWN, "alertname", fired));
+});

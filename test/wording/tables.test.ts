@@ -1,12 +1,13 @@
 /** The manual's table of metrics is made from the code. `UPDATE=1` rewrites it; then run `npm run format`. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { deliveryFamilies } from "../../engine/observe/metrics/deliveryFamilies.ts";
 import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
 
 const SUFFIXES: Readonly<Record<string, string>> = { counter: "_total", info: "_info" };
 
 function metrics(): string[][] {
-  return poolFamilies([], true).map(({ name, type, help }) => [
+  return [...deliveryFamilies([]), ...poolFamilies([], true)].map(({ name, type, help }) => [
     `\`${name}${SUFFIXES[type] ?? ""}\``,
     type,
     help,

@@ -8,8 +8,9 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { clusterLink } from "./links.ts";
   import Offline from "./Offline.svelte";
+  import ServiceTroubles from "./ServiceTroubles.svelte";
 
-  const { rows, isOffline, aheadMs } = $derived(dashboard.service);
+  const { rows, alerts, isOffline, aheadMs } = $derived(dashboard.service);
   const headline = $derived(isOffline ? t`Can't tell` : rowsHeadline(rows));
 
   dashboard.connect();
@@ -21,6 +22,7 @@
 <main class={["pools-page", { "is-offline": isOffline }]}>
   <header><h1>{headline}</h1></header>
   <Offline />
+  <ServiceTroubles />
   <ol class="clusters">
     {#each rows as row (row.name)}
       {const kind = $derived(isOffline ? "question" : TONE_KINDS[row.tone])}
@@ -37,4 +39,5 @@
       </li>
     {/each}
   </ol>
+  <p class="quiet">{alerts.route}</p>
 </main>

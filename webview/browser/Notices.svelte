@@ -9,6 +9,7 @@
   import { SHOWN_CLUSTER } from "../vscodeApi.ts";
   import { clusterLink, linkedIncident } from "./links.ts";
   import Offline from "./Offline.svelte";
+  import ServiceTroubles from "./ServiceTroubles.svelte";
 
   let { status }: { status: PoolStatus | undefined } = $props();
 
@@ -27,6 +28,7 @@
 </script>
 
 <Offline />
+<ServiceTroubles />
 {#if incident !== null && status !== undefined && !isOffline}
   <p class="message linked-incident">
     {#each entries as entry, at (at)}

@@ -111,7 +111,7 @@ export function asInHeadline(entry: JournalEntry, lead: Lead | undefined): Journ
 }
 
 function ofEntry(entry: JournalEntry, nowMs: number): RecentLine[] {
-  if (entry.kind === "leader") return [];
+  if (entry.kind === "leader" || entry.kind === "undelivered") return [];
   if (entry.kind === "unwatched" && entry.toMs - entry.fromMs < RELOAD_MS) return [];
 
   const line = { atMs: entry.fromMs, text: escapeControlChars(textOf(entryText(entry))), detail: "" };

@@ -1,11 +1,12 @@
 /** What only `lanekeeper dashboard` tells a page. In VS Code it stays empty. */
 import type { ClusterRow } from "../../engine/incidents/clusterRows.ts";
 import type { Hints } from "../../engine/view/report/inputs.ts";
-import type { AcceptedBy, PostedPush } from "../protocol.ts";
+import type { AcceptedBy, AlertStatus, PostedPush } from "../protocol.ts";
 
 export class ServiceState {
   /** All of its clusters, the worst first. */
   rows = $state.raw<readonly ClusterRow[]>([]);
+  alerts = $state.raw<AlertStatus>({ route: "", troubles: [] });
   /** When it last answered, by this browser's clock. */
   heardAtMs = $state(0);
   /** How far that clock is ahead of the process's. */
@@ -21,6 +22,7 @@ export class ServiceState {
     if (push.kind === "offline") this.isOffline = true;
     else if (push.kind === "clusters") {
       this.rows = push.rows;
+      this.alerts = push.alerts;
       this.heardAtMs = Date.now();
       this.aheadMs = this.heardAtMs - push.atMs;
       this.isOffline = false;

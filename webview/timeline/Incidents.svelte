@@ -22,7 +22,7 @@
   );
   const latest = $derived(
     new Set(
-      ["incident", "unwatched"].flatMap((wanted) =>
+      ["incident", "undelivered", "unwatched"].flatMap((wanted) =>
         entries.filter(({ kind }) => kind === wanted).slice(-most),
       ),
     ),

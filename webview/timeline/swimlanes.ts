@@ -157,7 +157,7 @@ export function marksWithJournal(
 
 /** Undefined while it lasts. */
 export function endOf(entry: JournalEntry): number | undefined {
-  if (entry.kind === "leader") return entry.fromMs;
+  if (entry.kind === "leader" || entry.kind === "undelivered") return entry.fromMs;
   return entry.kind === "incident" && ["lasting", "unread"].includes(entry.state) ? undefined : entry.toMs;
 }
 

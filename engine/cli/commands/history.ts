@@ -100,7 +100,7 @@ function historyJson(history: ClusterHistory, hasEvents: boolean): object {
 
 function entryJson(entry: JournalEntry): object {
   const common = { kind: entry.kind, from: isoText(entry.fromMs), text: textOf(historyText(entry)) };
-  if (entry.kind === "leader") return common;
+  if (entry.kind === "leader" || entry.kind === "undelivered") return common;
   if (entry.kind === "unwatched") return { ...common, to: isoText(entry.toMs) };
 
   const { incident, state, isOutage, sentence, toMs } = entry;

@@ -325,7 +325,7 @@ export const OUTPUT_SCHEMA = {
           entries: list(
             record(
               {
-                kind: { enum: ["incident", "leader", "unwatched"] },
+                kind: { enum: ["incident", "leader", "undelivered", "unwatched"] },
                 from: time,
                 to: time,
                 text,

@@ -74,6 +74,13 @@ export class Journals {
     return events;
   }
 
+  /** Adds an entry that no report shows. */
+  add(mainId: string, entry: JournalEntry): void {
+    const journal = this.journals.get(mainId);
+    if (journal !== undefined)
+      this.journals.set(mainId, { ...journal, entries: [...journal.entries, entry] });
+  }
+
   /** Stores the journals that are `isStored`, and drops those that aren't `observed` either. */
   save(observed: readonly string[], isStored: (mainId: string) => boolean, nowMs: number): void {
     for (const id of [...this.journals.keys()].filter((each) => !observed.includes(each))) {

@@ -1,7 +1,9 @@
 /** Passes the incidents of one watch to the receivers, with the labels and names of their cluster. */
 import { hostname } from "node:os";
+import { msg } from "../../base/message.ts";
 import type { Incident } from "../../incidents/incident.ts";
 import { warn } from "../../io/log.ts";
+import { isTransient } from "../../observe/client/connection/problems.ts";
 import { givenIn } from "../../observe/cluster/session.ts";
 import type { ClusterEvent, MonitoredCluster } from "../../observe/monitor/monitor.ts";
 import { mergesIn } from "../../view/report/report.ts";
@@ -9,23 +11,34 @@ import type { LocalSession } from "../watch/localSession.ts";
 import type { WatchedCluster } from "../watch/watchedCluster.ts";
 import { ClusterLabel } from "./clusterLabel.ts";
 import { Dispatcher } from "./dispatcher.ts";
-import { acceptanceAlert, type AcceptanceNotice } from "./formats.ts";
+import { acceptanceAlert, fingerprintOf, type AcceptanceNotice } from "./formats.ts";
 import type { EventOrigin } from "./notifier.ts";
-import type { Receiver, WebhookOptions } from "./receivers.ts";
+import type { Undelivered } from "./outbox.ts";
+import type { Outputs } from "./outputs.ts";
+import type { WebhookOptions } from "./receivers.ts";
+import type { Watchdog } from "./watchdog.ts";
 
 type Cluster = MonitoredCluster<LocalSession>;
 
 export class ClusterAlerts {
   private readonly dispatcher: Dispatcher;
+  private readonly watchdog: Watchdog;
+  /** The journal has an entry for each of these. */
+  private undelivered = new Set<string>();
   private readonly labels = new Map<LocalSession, ClusterLabel>();
 
   constructor(
     private readonly watched: WatchedCluster,
     private readonly nameOf: (session: LocalSession) => string,
     private readonly options: WebhookOptions,
-    receivers: readonly Receiver[],
+    { webhooks, watchdog }: Pick<Outputs, "webhooks" | "watchdog">,
+    /** The name of the whole watch. */
+    private readonly name: string,
   ) {
-    this.dispatcher = new Dispatcher(receivers, options.clusterName, watched.state?.alerts);
+    this.watchdog = watchdog;
+    this.dispatcher = new Dispatcher(webhooks, options.clusterName, watched.state?.alerts, (receiver) =>
+      watchdog.isSilenceTold(name, receiver),
+    );
   }
 
   /** Updates the cluster's label from its new report. */
@@ -56,7 +69,7 @@ export class ClusterAlerts {
     // Only those who saw the two pools meet may know of their merge. A watcher that doesn't must not end it.
     const mayEnd = ({ topic }: Incident): boolean => topic !== "merge" || mergesIn(report).length > 0;
     return [
-      ...this.dispatcher.restore(isAbout),
+      ...this.dispatcher.restore(isAbout, this.openIn(cluster)),
       ...this.dispatcher.takeOver(
         ({ incident, owner }) => this.labelOf(cluster).owns(owner) && isAbout(incident) && mayEnd(incident),
       ),
@@ -70,8 +83,8 @@ export class ClusterAlerts {
 
   /** Keeps the receivers up to date on the cluster's open incidents. */
   remind(cluster: Cluster): void {
-    const { open } = this.watched.monitor.memory.journals.trackingOf([givenIn(cluster).pool.id]);
-    for (const incident of open) this.dispatcher.remind(incident, cluster.report, this.originOf(cluster));
+    for (const incident of this.openIn(cluster))
+      this.dispatcher.remind(incident, cluster.report, this.originOf(cluster));
   }
 
   /** A dashboard's login can silence alerts, so their receivers hear of it. */
@@ -83,8 +96,52 @@ export class ClusterAlerts {
     this.dispatcher.announce({ ...alert, text });
   }
 
-  flush(): void {
-    this.dispatcher.flush();
+  /** Ends a round: sends what is due, and tells the watchdog and the journal how things stand. */
+  flush(clusters: readonly Cluster[]): void {
+    const { dispatcher, name } = this;
+    dispatcher.flush();
+
+    const { undelivered, isStandby } = dispatcher;
+    const isAlerting = clusters.some((each) => this.openIn(each).some(({ topic }) => topic === "blind"));
+    this.watchdog.noteRound({
+      name,
+      isSilent: clusters.every(isUnreachable),
+      isAlerting,
+      undelivered,
+      isStandby,
+    });
+    this.noteInJournal(undelivered, clusters);
+  }
+
+  end(): void {
+    this.watchdog.forget(this.name);
+  }
+
+  private noteInJournal(undelivered: readonly Undelivered[], clusters: readonly Cluster[]): void {
+    const before = this.undelivered;
+    this.undelivered = new Set();
+
+    for (const { receiver, alert, reason } of undelivered) {
+      const key = `${receiver.id} ${fingerprintOf(alert.labels)} ${alert.isEnd}`;
+      this.undelivered.add(key);
+      const { incident, isEnd } = alert;
+      const cluster = clusters.find((each) => givenIn(each).pool.id === incident?.watch) ?? clusters[0];
+      if (before.has(key) || cluster === undefined) continue;
+
+      const what = incident?.label ?? alert.text;
+      const label = isEnd
+        ? msg`An end wasn't delivered to ${receiver.name} (${reason}): ${what}`
+        : msg`An alert wasn't delivered to ${receiver.name} (${reason}): ${what}`;
+      this.watched.monitor.memory.journals.add(givenIn(cluster).pool.id, {
+        kind: "undelivered",
+        fromMs: Date.now(),
+        label,
+      });
+    }
+  }
+
+  private openIn(cluster: Cluster): readonly Incident[] {
+    return this.watched.monitor.memory.journals.trackingOf([givenIn(cluster).pool.id]).open;
   }
 
   private originOf(cluster: Cluster, session = givenIn(cluster)): EventOrigin {
@@ -97,4 +154,11 @@ export class ClusterAlerts {
     this.labels.set(given, label);
     return label;
   }
+}
+
+/** A cluster that refuses our token or key has been reached. */
+function isUnreachable({ report }: Cluster): boolean {
+  return report.problems.some(
+    ({ kind, cause }) => kind === "silent" && (cause === undefined || isTransient(cause)),
+  );
 }

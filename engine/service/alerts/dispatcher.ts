@@ -69,7 +69,7 @@ export class Dispatcher {
   }
 
   /** Goes on with the alerts that are stored for a cluster, and returns those of their incidents that aren't `open`. */
-  restore(isOwn: (incident: Incident) => boolean, open: readonly Incident[] = []): Incident[] {
+  restore(isOwn: (incident: Incident) => boolean, open: readonly Incident[]): Incident[] {
     const incidents = this.notifiers.flatMap((notifier) => notifier.restore(isOwn, open));
     return [...new Map(incidents.map((incident) => [incident.id, incident])).values()];
   }

@@ -4,6 +4,7 @@
  */
 import { t, withoutTechnical, type Message } from "../../base/message.ts";
 import { utcText, type Instant } from "../../base/time.ts";
+import type { Severity } from "../../incidents/severity.ts";
 import type { SystemClock } from "../../io/clock.ts";
 import type { WebhookFailure } from "../../io/network/http/webhook.ts";
 import { fingerprintOf, incidentIdOf, isSameAlert, lastsMsOf, type Alert } from "./formats.ts";
@@ -73,6 +74,8 @@ export interface AlertStores {
 export interface Undelivered {
   readonly receiver: Pick<Receiver, "id" | "name">;
   readonly alert: Alert;
+  /** A notice counts as a warning. */
+  readonly severity: Severity;
   readonly reason: string;
   readonly waitedMs: number;
 }
@@ -180,7 +183,10 @@ export class Outbox {
     const now = this.options.clock.now();
     return this.entries.flatMap(({ alert, isAccepted, failure, addedAt }) => {
       const reason = (outage ?? failure)?.reason;
-      return isAccepted || reason === undefined ? [] : { receiver, alert, reason, waitedMs: now - addedAt };
+      const severity = alert.labels["severity"] === "critical" ? "critical" : "warning";
+      return isAccepted || reason === undefined
+        ? []
+        : { receiver, alert, severity, reason, waitedMs: now - addedAt };
     });
   }
 

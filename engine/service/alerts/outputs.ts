@@ -7,7 +7,7 @@ import { hashOf, usualClustersFile, usualStateFolder } from "../../io/files/stat
 import { warn } from "../../io/log.ts";
 import { AlertFiles } from "../state/alertFiles.ts";
 import type { StateOptions } from "../state/clusterFolder.ts";
-import { parseReceivers, type Receiver, type WebhookOptions } from "./receivers.ts";
+import { parseHeartbeat, parseReceivers, type Receiver, type WebhookOptions } from "./receivers.ts";
 import { parseMetricsAddress, PoolMetrics } from "./poolMetrics.ts";
 import { TICK_MS, Watchdog } from "./watchdog.ts";
 
@@ -46,8 +46,8 @@ export async function openOutputs(
 ): Promise<Result<Outputs, string>> {
   const webhooks = parseReceivers(options);
   if (!webhooks.ok) return webhooks;
-  const metrics = await serveMetrics(options);
-  if (!metrics.ok) return metrics;
+  const heartbeat = parseHeartbeat(options);
+  if (!heartbeat.ok) return heartbeat;
 
   const files = serviceAlertFiles(options, words);
   const watchdog = new Watchdog(webhooks.value, {
@@ -55,12 +55,19 @@ export async function openOutputs(
     warn,
     host: hostname(),
     stores: files,
+    heartbeat: heartbeat.value,
   });
+  const metrics = await serveMetrics(options, watchdog);
+  if (!metrics.ok) {
+    files.release();
+    return metrics;
+  }
+
   const tick = (): void => {
     watchdog.tick();
     files.flush();
   };
-  const timer = webhooks.value.length > 0 ? setInterval(tick, TICK_MS).unref() : undefined;
+  const timer = setInterval(tick, TICK_MS).unref();
 
   return ok({
     metrics: metrics.value,
@@ -85,12 +92,15 @@ function serviceAlertFiles(
   return new AlertFiles(folder, () => true, `-${hashOf(JSON.stringify(watched))}`);
 }
 
-async function serveMetrics(options: OutputOptions): Promise<Result<PoolMetrics | undefined, string>> {
+async function serveMetrics(
+  options: OutputOptions,
+  watchdog: Watchdog,
+): Promise<Result<PoolMetrics | undefined, string>> {
   if (options.metrics === undefined) return ok(undefined);
 
   const address = parseMetricsAddress(options.metrics);
   if (!address.ok) return fail(`--metrics: ${address.error}`);
-  const metrics = new PoolMetrics(options.metricsMembers === true);
+  const metrics = new PoolMetrics(options.metricsMembers === true, watchdog);
   const url = await metrics.serve(address.value);
   if (!url.ok) return url;
 

@@ -3,9 +3,11 @@ import { addressRange, parseHostPort, parseIp } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { serveMetrics, type MetricsServer } from "../../io/network/http/metricsServer.ts";
 import { makeReport } from "../../judge/makeReport.ts";
+import { deliveryFamilies } from "../../observe/metrics/deliveryFamilies.ts";
 import { expositionText, type MetricFamily } from "../../observe/metrics/exposition.ts";
 import { poolFamilies, type PoolReading } from "../../observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../observe/metrics/poolMeter.ts";
+import type { Watchdog } from "./watchdog.ts";
 
 /** Used for what `--metrics` leaves out. */
 const HOST = "127.0.0.1";
@@ -37,7 +39,10 @@ export class PoolMetrics {
   >();
   private server: MetricsServer | undefined;
 
-  constructor(private readonly withMembers: boolean) {}
+  constructor(
+    private readonly withMembers: boolean,
+    private readonly watchdog?: Watchdog,
+  ) {}
 
   /** Adds a pool, which counts as down until it is followed. */
   add(name: string): void {
@@ -53,7 +58,11 @@ export class PoolMetrics {
 
   /** Returns the address at which metrics are served. */
   async serve(address: MetricsAddress): Promise<Result<string, string>> {
-    const served = await serveMetrics(address, (format) => expositionText(this.families(), format));
+    const served = await serveMetrics(
+      address,
+      (format) => expositionText(this.families(), format),
+      () => this.watchdog?.isStalled === true,
+    );
     if (!served.ok) return served;
     this.server = served.value;
     return ok(served.value.url);
@@ -63,6 +72,15 @@ export class PoolMetrics {
     await this.server?.end();
   }
 
+  private deliveryFamilies(): MetricFamily[] {
+    const { receivers = [], undelivered = [] } = this.watchdog ?? {};
+    const deliveries = receivers.map(({ id, name }) => ({
+      receiver: name,
+      severities: undelivered.flatMap(({ receiver, severity }) => (receiver.id === id ? severity : [])),
+    }));
+    return deliveryFamilies(deliveries);
+  }
+
   private families(): MetricFamily[] {
     const readings = [...this.pools].map(([name, { counters, read }]) => ({
       name,
@@ -70,7 +88,7 @@ export class PoolMetrics {
       counters,
       ...read(),
     }));
-    return [...poolFamilies(readings, this.withMembers), ...processFamilies()];
+    return [...poolFamilies(readings, this.withMembers), ...this.deliveryFamilies(), ...processFamilies()];
   }
 }
 

@@ -1,7 +1,9 @@
 /** The receivers that `--webhook` and `--webhook-format` name. */
+import { listed, msg, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitUrls } from "../../base/shell.ts";
 import {
+  callUrl,
   getJson,
   parseWebhook,
   postJson,
@@ -19,11 +21,15 @@ export interface WebhookOptions {
   /** One for all addresses, or one for each. */
   readonly webhookFormat?: readonly FormatName[];
   readonly pagerdutyWarnings?: boolean;
+  /** The address of a dead man's switch; `true` takes it from the environment. */
+  readonly heartbeat?: string | true;
   readonly clusterName?: string;
   readonly webhookTest?: boolean;
   /** Also decides the exit code of `--once`. */
   readonly alarmOn?: "merge" | "trouble";
 }
+
+export type Heartbeat = () => Promise<Result<void, WebhookFailure>>;
 
 export interface Receiver {
   /** `the webhook`, or `webhook 2`. Any part of its address may be a secret. */
@@ -31,6 +37,7 @@ export interface Receiver {
   /** Tells it from other receivers after a restart, without giving away its address. */
   readonly id?: string;
   readonly kind: ReceiverKind;
+  readonly format?: FormatName;
   /** Whether it gets all troubles, and not only merges. */
   readonly wantsTrouble?: boolean;
   /** False if it gets only critical alerts. */
@@ -82,7 +89,8 @@ export function parseReceivers({
     const { url } = parsed.value;
     const given = formats.at(isPaired ? at : -1);
     const own = OWN_ADDRESSES.find(([pattern]) => pattern.test(`${url.hostname}${url.pathname}`))?.[1];
-    const format: AlertFormat = ALERT_FORMATS[given ?? own ?? "json"];
+    const formatName = given ?? own ?? "json";
+    const format: AlertFormat = ALERT_FORMATS[formatName];
     const key = format.kind === "pagerduty" ? routingKey() : ok("");
     if (!key.ok) return key;
 
@@ -93,6 +101,7 @@ export function parseReceivers({
       name: addresses.length === 1 ? "the webhook" : `webhook ${at + 1}`,
       id: hashOf(`${ID_WORDS[kind]} ${url.origin}${url.pathname}${url.search}${key.value}`),
       kind: format.kind,
+      format: formatName,
       wantsTrouble: alarmOn !== "merge",
       wantsWarnings: format.kind !== "pagerduty" || pagerdutyWarnings,
       send: (alert) =>
@@ -104,6 +113,31 @@ export function parseReceivers({
   if (pagerdutyWarnings && !receivers.some(({ kind }) => kind === "pagerduty"))
     return fail("--pagerduty-warnings needs a webhook with the format pagerduty");
   return ok(receivers);
+}
+
+/** Such as "Alerts go to webhook 1 (slack) and webhook 2 (pagerduty, only critical ones)." */
+export function whereAlertsGo(receivers: readonly Receiver[]): string {
+  if (receivers.length === 0)
+    return process.env["LANEKEEPER_WEBHOOK"]
+      ? t`No alerts are sent. To use LANEKEEPER_WEBHOOK, add --webhook.`
+      : t`No alerts are sent. To get them, add --webhook.`;
+
+  const names = receivers.map(({ name, format = "", wantsTrouble, wantsWarnings }) => {
+    if (!wantsTrouble) return msg`${name} (${format}, only merges)`;
+    return wantsWarnings === false ? msg`${name} (${format}, only critical ones)` : msg`${name} (${format})`;
+  });
+  return t`Alerts go to ${listed(names, names.length)}.`;
+}
+
+/** The call that `--heartbeat` asks for, if any. */
+export function parseHeartbeat({ heartbeat }: WebhookOptions): Result<Heartbeat | undefined, string> {
+  if (heartbeat === undefined) return ok(undefined);
+  const address = heartbeat === true ? (process.env["LANEKEEPER_HEARTBEAT"] ?? "").trim() : heartbeat;
+  if (address === "")
+    return fail("give the address after --heartbeat, or in the variable LANEKEEPER_HEARTBEAT");
+
+  const parsed = parseWebhook(address, undefined, "--heartbeat");
+  return parsed.ok ? ok(() => callUrl(parsed.value)) : parsed;
 }
 
 /** Alertmanager goes by its own clock. If ours is ahead, an end that has our date would keep the alert firing. */

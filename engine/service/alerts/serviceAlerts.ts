@@ -42,6 +42,10 @@ export class ServiceAlerts {
       .map((receiver) => new Outbox(receiver, { ...options, store: stores?.storeOf(receiver) }));
   }
 
+  get current(): ServiceTrouble[] {
+    return [...this.troubles.values()];
+  }
+
   get undelivered(): Undelivered[] {
     return this.outboxes.flatMap(({ undelivered }) => undelivered);
   }

@@ -2,12 +2,10 @@
  * Watches the service itself: whether it judges, keeps up, reaches any cluster, and gets its alerts delivered. What is wrong
  * becomes an alert at the receivers that work. For the case that none does, it calls a dead man's switch while all is well.
  */
-import { listed, msg } from "../../base/message.ts";
-import type { Result } from "../../base/result.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
-import type { WebhookFailure } from "../../io/network/http/webhook.ts";
 import type { AlertStores, OutboxOptions, Undelivered } from "./outbox.ts";
-import type { Receiver } from "./receivers.ts";
+import type { Heartbeat, Receiver } from "./receivers.ts";
 import { ServiceAlerts } from "./serviceAlerts.ts";
 import { SilentClusters, type Reachability } from "./silentClusters.ts";
 
@@ -34,7 +32,7 @@ export interface WatchdogOptions extends Pick<OutboxOptions, "clock" | "warn"> {
   /** The name of this machine. */
   readonly host: string;
   readonly stores?: AlertStores | undefined;
-  readonly heartbeat?: (() => Promise<Result<void, WebhookFailure>>) | undefined;
+  readonly heartbeat?: Heartbeat | undefined;
 }
 
 export class Watchdog {
@@ -63,6 +61,13 @@ export class Watchdog {
 
   get undelivered(): Undelivered[] {
     return [...this.rounds.values().flatMap(({ undelivered }) => undelivered), ...this.alerts.undelivered];
+  }
+
+  /** For the dashboard, which shows a failed delivery at once. */
+  get troubles(): Message[] {
+    const byReceiver = Map.groupBy(this.undelivered, ({ receiver }) => receiver.id);
+    const others = this.alerts.current.filter(({ kind }) => kind !== "undelivered");
+    return [...byReceiver.values().map(undeliveredSentence), ...others.map(({ sentence }) => sentence)];
   }
 
   noteRound(round: ClusterRound): void {
@@ -129,20 +134,17 @@ export class Watchdog {
     for (const { id: failed, name } of this.receivers) {
       const id = `undelivered/${failed}`;
       const waiting = byReceiver.get(failed) ?? [];
-      const overdue = waiting.find(({ waitedMs }) => waitedMs >= UNDELIVERED_MS);
+      const isOverdue = waiting.some(({ waitedMs }) => waitedMs >= UNDELIVERED_MS);
       if (waiting.length === 0 && this.failing.delete(failed))
         this.alerts.end(id, msg`Over: no alert waits for ${name} any longer.`);
-      if (overdue === undefined) continue;
+      if (!isOverdue) continue;
 
       this.failing.add(failed);
-      const pools = [...new Set(waiting.map(({ alert }) => alert.labels["cluster"] ?? alert.pool))];
       this.alerts.raise({
         id,
         kind: "undelivered",
-        severity: waiting.some(({ alert }) => alert.labels["severity"] === "critical")
-          ? "critical"
-          : "warning",
-        sentence: msg`Alerts about ${listed(pools)} don't reach ${name}: ${overdue.reason}.`,
+        severity: waiting.some(({ severity }) => severity === "critical") ? "critical" : "warning",
+        sentence: undeliveredSentence(waiting),
         step: msg`Check that receiver and its address. Lanekeeper's log has its answer.`,
         isFor: (receiver) => receiver.id !== failed,
       });
@@ -159,4 +161,13 @@ export class Watchdog {
     if (failure !== undefined && failure !== before)
       warn(`the heartbeat failed: ${failure}. Lanekeeper keeps trying.`);
   }
+}
+
+/** `waiting` are of one receiver. */
+function undeliveredSentence(waiting: readonly Undelivered[]): Message {
+  const clusters = [...new Set(waiting.map(({ alert }) => alert.labels["cluster"] ?? alert.pool))];
+  const [first] = waiting;
+  return first
+    ? msg`Alerts about ${listed(clusters)} aren't delivered to ${first.receiver.name}: ${first.reason}.`
+    : "";
 }

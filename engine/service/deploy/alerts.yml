@@ -186,3 +186,21 @@ groups:
         annotations:
           summary: "The {{ $labels.check }} check of {{ $labels.pool }} fails."
           description: Run `lanekeeper check-pool`. It says what is wrong, and what to do first.
+      - alert: LanekeeperAlertsUndelivered
+        # It keeps the label `severity` of the alerts that wait.
+        expr: lanekeeper_alerts_undelivered > 0
+        for: 2m
+        annotations:
+          summary: "Lanekeeper's alerts don't reach {{ $labels.receiver }}."
+          description: Check that receiver and its address. Lanekeeper's log has its answer.
+      - alert: LanekeeperGone
+        # One that is still a target doesn't answer, or none is left. If Prometheus finds several by service discovery, add
+        # an `absent` for each, with its job.
+        expr: |
+          up == 0 and on (job, instance) last_over_time(lanekeeper_up[7d])
+          or on () absent(lanekeeper_up)
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: Lanekeeper is gone, so no alert about its clusters can fire.
+          description: Start it again, and read its log. Until then, check the clusters with `lanekeeper check-pool`.

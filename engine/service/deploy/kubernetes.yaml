@@ -1,7 +1,8 @@
-# Serves the dashboard, and pages, from inside Kubernetes, with a read-only root, no capability and bounded memory.
+# Serves the dashboard, and sends alerts, from inside Kubernetes, with a read-only root, no capability and bounded memory.
 #
 # 1. Build the image with the Dockerfile next to this file, push it, and name it in `image`.
-# 2. Put a clusters.yaml into a folder, with the files that it names. For alarms, add a file `webhook` with the address.
+# 2. Put a clusters.yaml into a folder, with the files that it names. For alerts, add a file `webhook` with the address,
+#    and for PagerDuty a file `pagerduty-key`. A file `heartbeat` has the address of a dead man's switch.
 #
 #      prod:
 #        addresses: [https://consul-server:8501, consul-server:8301]
@@ -53,9 +54,11 @@ spec:
             - dashboard
             - --all
             - --clusters-file=/secret/clusters.yaml
-            # With webhook in the Secret; the format is json, alertmanager, slack or teams:
+            # With webhook in the Secret; the format is json, alertmanager, pagerduty, slack or teams:
             # - --webhook
             # - --webhook-format=slack
+            # With heartbeat in the Secret:
+            # - --heartbeat
             # - --public-url=https://ops.example.com/lanes
             - --state-dir=/state
             # In a cluster with only IPv6: [::]:9460
@@ -66,10 +69,17 @@ spec:
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
             - name: LANEKEEPER_WEBHOOK
               valueFrom: { secretKeyRef: { name: lanekeeper, key: webhook, optional: true } }
+            - name: LANEKEEPER_PAGERDUTY_KEY
+              valueFrom: { secretKeyRef: { name: lanekeeper, key: pagerduty-key, optional: true } }
+            - name: LANEKEEPER_HEARTBEAT
+              valueFrom: { secretKeyRef: { name: lanekeeper, key: heartbeat, optional: true } }
           ports: [{ name: page, containerPort: 9460 }, { name: metrics, containerPort: 9461 }]
           livenessProbe:
-            httpGet: { path: /metrics, port: metrics }
+            httpGet: { path: /healthz, port: page }
             initialDelaySeconds: 10
+            # A service that is only busy says so itself, and a restart would make that worse.
+            timeoutSeconds: 10
+            failureThreshold: 6
           resources:
             requests: { cpu: 50m, memory: 128Mi }
             limits: { memory: 512Mi }

@@ -1,9 +1,11 @@
 /** The pages that are open in browsers. Each asks for its updates once a second. Nothing is made for a page that doesn't. */
-import { t } from "../../base/message.ts";
+import { t, textOf } from "../../base/message.ts";
 import { worstFirst, type ClusterRow } from "../../incidents/clusterRows.ts";
 import type { PageName } from "../../../webview/browser/contract.ts";
 import { answerRequest, encodePush } from "../../../webview/channel.ts";
 import type { FromExtension, PostedPush, Push } from "../../../webview/protocol.ts";
+import { whereAlertsGo } from "../alerts/receivers.ts";
+import type { Watchdog } from "../alerts/watchdog.ts";
 import { ClusterFeed } from "./clusterFeed.ts";
 import { HealthChecks } from "./healthChecks.ts";
 import { pageHandlers } from "./pageHandlers.ts";
@@ -26,6 +28,7 @@ export class OpenPages implements Pages {
 
   constructor(
     private readonly served: readonly ServedCluster[],
+    private readonly watchdog: Watchdog,
     stopped: Promise<void>,
   ) {
     this.checks = new HealthChecks(stopped);
@@ -35,8 +38,14 @@ export class OpenPages implements Pages {
     return this.served.map(({ name }) => name);
   }
 
+  get isStalled(): boolean {
+    return this.watchdog.isStalled;
+  }
+
   updates(name: PageName): PostedPush[] {
-    const rows: Push = { kind: "clusters", rows: this.currentRows(), atMs: Date.now() };
+    const { receivers, troubles } = this.watchdog;
+    const alerts = { route: whereAlertsGo(receivers), troubles: troubles.map((each) => textOf(each)) };
+    const rows: Push = { kind: "clusters", rows: this.currentRows(), alerts, atMs: Date.now() };
     if (name.cluster === undefined) return [rows];
 
     const shown = this.shownOf(name);

@@ -8,6 +8,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import * as v from "valibot";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { VERSION } from "../../base/version.ts";
+import { answerHealthz } from "../../io/network/http/healthz.ts";
 import { closeServer, listen } from "../../io/network/transport/listen.ts";
 import {
   LOG_IN_FIRST,
@@ -49,6 +50,8 @@ const requestBody = v.pipe(
 /** What only a browser that has logged in gets. */
 export interface Pages {
   readonly clusters: readonly string[];
+  /** For `/healthz`, which anybody gets. */
+  readonly isStalled: boolean;
   updates(name: PageName): unknown;
   answer(name: PageName, message: unknown): Promise<unknown>;
 }
@@ -70,6 +73,7 @@ export async function servePages(
   pages: Pages,
 ): Promise<Result<PageServer, string>> {
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    if (answerHealthz(request, response, () => pages.isStalled)) return;
     const { status, body, headers } = await replyTo(request, address, login, pages);
     response.writeHead(status, { ...PAGE_HEADERS, ...headers, "content-length": Buffer.byteLength(body) });
     response.end(body);

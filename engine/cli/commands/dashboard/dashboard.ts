@@ -9,6 +9,7 @@ import { usualStateFolder } from "../../../io/files/stateFolder.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
 import { openOutputs, wrongOutputs } from "../../../service/alerts/outputs.ts";
+import { whereAlertsGo } from "../../../service/alerts/receivers.ts";
 import { Login } from "../../../service/http/login.ts";
 import {
   parsePageAddress,
@@ -64,6 +65,7 @@ export async function runDashboard(
     const clusters = await clustersOf(words, options, context);
     if (!clusters.ok) return exitWith(clusters.error.code, clusters.error.text);
 
+    warn(whereAlertsGo(outputs.value.webhooks));
     const own = (login = new Login(path.resolve(options.stateDir ?? usualStateFolder())));
     const pages = { address, login, onListening: (port: number) => announce(address, port, own) };
     const served = await new Service(options, context).run(clusters.value, pages, stopped);

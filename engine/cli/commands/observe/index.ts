@@ -45,7 +45,8 @@ export function addCommand(program: Command): void {
     "merge: --webhook and --once heed only merges. If you type trouble, --once also exits with 5 if it can't tell",
   ).action(async (addresses: string[], options: GivenOptions) => {
     const { runObserve } = await import("./observe.ts");
-    const isService = options.webhookTest !== true && (options.webhook ?? options.metrics) !== undefined;
+    const isService =
+      options.webhookTest !== true && (options.webhook ?? options.metrics ?? options.heartbeat) !== undefined;
     if (isService) outlastOutput();
     process.exitCode = await untilStopped((stopped) => runObserve(addresses, options, stopped), {
       ignoresClosedOutput: options.once === true,

@@ -14,6 +14,7 @@ import { givenClusters, type GivenCluster, type GivenOptions } from "./givenClus
 import { joinPool } from "./joining.ts";
 import { Observation, worstObserveCode, type ObserveOptions } from "./observation.ts";
 import { openOutputs, wrongOutputs, type Outputs } from "../../../service/alerts/outputs.ts";
+import { whereAlertsGo } from "../../../service/alerts/receivers.ts";
 import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
 
 /**
@@ -36,6 +37,10 @@ export async function runObserve(
 
   const outputs = await openOutputs(typed, words);
   if (!outputs.ok) return exitWith(2, outputs.error);
+  // Whoever only looks at a pool expects no alerts.
+  const expectsAlerts =
+    typed.webhook ?? (typed.once === true ? undefined : process.env["LANEKEEPER_WEBHOOK"]);
+  if (expectsAlerts) warn(whereAlertsGo(outputs.value.webhooks));
   try {
     return await observeAll(clusters, outputs.value, stopped);
   } finally {
@@ -75,7 +80,7 @@ function open(
     ClusterRun.open({
       ...{ access, pools, options, outputs, names },
       isOneCluster: options.named !== undefined,
-      keepsTrying: !isJoining && (options.metrics ?? options.webhook) !== undefined,
+      keepsTrying: !isJoining && (options.metrics ?? options.webhook ?? options.heartbeat) !== undefined,
       ...(isJoining && { attach: (request) => joinPool(request, options) }),
     }),
   );
@@ -108,6 +113,8 @@ function wrongUse(given: readonly RequestedPool[], options: ObserveOptions): str
     return "--metrics needs a pool that is observed continuously; leave out --once";
   if (options.webhook !== undefined && options.once === true)
     return "--webhook is called while a pool is observed; with --once, use the exit code";
+  if (options.heartbeat !== undefined && options.once === true)
+    return "--heartbeat is called while a pool is observed; leave out --once";
   if (options.alarmOn !== undefined && options.once !== true && options.webhook === undefined)
     return "--alarm-on needs --once or --webhook";
   if (options.clusterName !== options.named?.name && (options.webhook ?? options.webhookTest) === undefined)

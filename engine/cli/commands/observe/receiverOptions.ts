@@ -21,6 +21,10 @@ export function receiverOptions(command: Command, alarmOn: string): Command {
       "--cluster-name <name>",
       "name of the cluster in alerts, such as prod-eu (default: an ID read from the cluster)",
     )
+    .option(
+      "--heartbeat [url]",
+      "call this dead man's switch each minute while clusters are judged and alerts are delivered (default: LANEKEEPER_HEARTBEAT)",
+    )
     .option("--webhook-test", "send a test message to the webhook and exit (exit code 1: not accepted)")
     .addOption(
       new Option("--alarm-on <what>", `${alarmOn} (default: trouble)`).choices(["merge", "trouble"]),

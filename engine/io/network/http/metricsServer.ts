@@ -1,12 +1,13 @@
 /**
  * The HTTP server from which Prometheus scrapes `lanekeeper observe`. It answers GET and HEAD at `/metrics`, as in
- * http://127.0.0.1:PORT/metrics, and refuses any other request. `poolMetrics.ts` supplies the text.
+ * http://127.0.0.1:PORT/metrics, and at `/healthz`, and refuses any other request. `poolMetrics.ts` supplies the text.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { addressRange, formatAddress } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { CONTENT_TYPES, formatFor, type MetricsFormat } from "../../../observe/metrics/exposition.ts";
 import { closeServer, listen } from "../transport/listen.ts";
+import { answerHealthz } from "./healthz.ts";
 
 /** The limits are tight, since a scrape is one short request. */
 const REQUEST_MS_MAX = 10_000;
@@ -28,6 +29,7 @@ export type MetricsPage = (format: MetricsFormat) => string;
 export async function serveMetrics(
   { host, port }: { readonly host: string; readonly port: number },
   page: MetricsPage,
+  isStalled = (): boolean => false,
 ): Promise<Result<MetricsServer, string>> {
   const server = createServer(
     {
@@ -37,7 +39,10 @@ export async function serveMetrics(
       connectionsCheckingInterval: 1_000,
       maxHeaderSize: HEADER_BYTES_MAX,
     },
-    (request, response) => answer(request, response, page, addressRange(host) === "loopback"),
+    (request, response) => {
+      if (!answerHealthz(request, response, isStalled))
+        answer(request, response, page, addressRange(host) === "loopback");
+    },
   );
   server.maxConnections = CONNECTIONS_MAX;
   const bound = await listen(server, { host, port });

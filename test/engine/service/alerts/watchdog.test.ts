@@ -165,6 +165,7 @@ describe("a service", () => {
       const refused = {
         receiver: { id: "chat", name: "the chat" },
         alert,
+        severity,
         reason: "it answered with status 404",
       };
 
@@ -174,7 +175,7 @@ describe("a service", () => {
       await run(1);
       expect([alerted(), beats, watchdog.isStalled]).toEqual([told, [0, 150], false]);
       expect(textsTo("script")).toEqual([
-        expect.stringContaining("Alerts about a don't reach the chat: it answered with status 404."),
+        expect.stringContaining("Alerts about a aren't delivered to the chat: it answered with status 404."),
         expect.stringContaining("Over"),
       ]);
     },

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { MEMBER_TROUBLES } from "../../../../engine/incidents/severity.ts";
+import { deliveryFamilies } from "../../../../engine/observe/metrics/deliveryFamilies.ts";
 import { expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
@@ -37,7 +38,12 @@ const peer = { id: "a", node: "a", address: "10.1.0.1:8300", voter: true, leader
 const view = { ...samplePool(500), raft: [{ reporter: "a", readAtMs: 0, peers: [peer] }] };
 const reading = { name: "dc1 LAN", id: "dc1", view, counters: new PoolMeter() };
 const served = [
-  ...readOpenMetrics(expositionText(poolFamilies([{ ...reading, report: reportOn(reading.view) }]))).values(),
+  ...readOpenMetrics(
+    expositionText([
+      ...poolFamilies([{ ...reading, report: reportOn(reading.view) }]),
+      ...deliveryFamilies([{ receiver: "the webhook", severities: [] }]),
+    ]),
+  ).values(),
 ].flatMap(({ samples }) => samples);
 
 const HEALTH_KINDS = FINDING_KINDS.map((kind) => ({ kind }))

@@ -25,13 +25,14 @@ function newFolder(): string {
 }
 
 /** `asked` gets each request that reaches the clusters. */
-async function serve(options: AddressOptions = {}, folder = newFolder()) {
+async function serve(options: AddressOptions = {}, folder = newFolder(), isStalled = false) {
   const asked: string[] = [];
   const login = new Login(folder);
   const address = parsePageAddress({ port: "0", ...options });
   if (!address.ok) throw new Error(address.error);
   const server = await servePages(address.value, login, {
     clusters: ["prod"],
+    isStalled,
     updates: () => (asked.push("updates"), "prod"),
     answer: () => (asked.push("messages"), Promise.resolve("prod")),
   });
@@ -191,3 +192,15 @@ it("sends a snapshot as VS Code's webview gets it, typed arrays included", () =>
   const push = encodePush({ kind: "snapshot", view: samplePool(500), log, roundTrips: [] });
   expect(readTypedJson(typedJson({ kind: "push", push }))).toEqual({ kind: "push", push });
 });
+
+it.for([
+  [false, 200, "ok\n"],
+  [true, 503, "stalled\n"],
+] as const)(
+  "answers /healthz without a login, under any host name: stalled %s",
+  async ([isStalled, status, body]) => {
+    const { request, asked } = await serve({}, newFolder(), isStalled);
+    expect(await request("GET", "/healthz", { host: "node-7:30460" })).toMatchObject({ status, body });
+    expect(asked).toEqual([]);
+  },
+);
