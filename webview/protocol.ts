@@ -112,8 +112,8 @@ type BrowserPush =
       readonly hints: Hints;
       readonly accepted: readonly AcceptedBy[];
     }
-  /** `lanekeeper dashboard` doesn't answer. */
-  | { readonly kind: "offline" };
+  /** `lanekeeper dashboard` doesn't answer, or a proxy in front of it wants a new sign-in. */
+  | { readonly kind: "offline"; readonly isSignedOut?: true };
 
 /** Whether the service's alerts arrive. */
 export interface AlertStatus {
@@ -216,6 +216,7 @@ const CLUSTER_ACTIONS = [
 /** The limits of what a browser accepts. */
 export const ACCEPTED_MS_MAX = 7 * 24 * 3_600_000;
 export const REASON_LENGTH_MAX = 200;
+export const NAME_LENGTH_MAX = 80;
 
 /** Longest text that a page may ask to copy, characters. */
 const COPY_LENGTH_MAX = 4_000_000;
@@ -297,6 +298,8 @@ function acceptSchema(shortText: v.GenericSchema<string>) {
     /** A browser has to give these two. */
     why: v.exactOptional(v.pipe(v.string(), v.maxLength(REASON_LENGTH_MAX))),
     forMs: v.exactOptional(v.number()),
+    /** And the user's name, unless a proxy passes an account on. */
+    name: v.exactOptional(v.pipe(v.string(), v.maxLength(NAME_LENGTH_MAX))),
   });
 }
 

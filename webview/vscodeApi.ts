@@ -29,6 +29,8 @@ export interface PageState {
 export const IS_BROWSER = document.getElementById("app")?.dataset["host"] === "browser";
 /** In a browser: the cluster that the page shows. Undefined on the first page. */
 export const SHOWN_CLUSTER = document.getElementById("app")?.dataset["cluster"];
+/** In a browser: the account that a proxy passes on, or "". */
+export const PROXY_ACCOUNT = document.getElementById("app")?.dataset["account"] ?? "";
 
 const api = acquireVsCodeApi();
 

@@ -1,5 +1,4 @@
 /** `lanekeeper dashboard`: the same pages without VS Code, in a plain browser. */
-import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { chromium, type Browser, type Page } from "playwright-core";
@@ -7,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { startAgent, type RunningAgent } from "../support/agents/start.ts";
-import { startDashboard } from "../support/dashboard.ts";
+import { startDashboard, type RunningDashboard } from "../support/dashboard.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -18,7 +17,7 @@ const isSkipped = skip(
 const SCREENSHOTS = ".vscode-test/screenshots";
 const agents: RunningAgent[] = [];
 const complaints: string[] = [];
-let command: ChildProcess;
+let started: RunningDashboard;
 let browser: Browser;
 let page: Page;
 
@@ -32,8 +31,7 @@ beforeAll(async () => {
     );
   }
   await eventually("three members", async () => (await agents[0]?.members())?.length === 3);
-  const started = await startDashboard([`${LOOPBACK}.1.1:7946`]);
-  command = started.child;
+  started = await startDashboard([`${LOOPBACK}.1.1:7946`], true);
   browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
   page = await browser.newPage({ viewport: { width: 1200, height: 800 }, colorScheme: "dark" });
   page.setDefaultTimeout(PATIENCE_MS);
@@ -45,7 +43,7 @@ beforeAll(async () => {
 afterAll(async () => {
   if (isSkipped) return;
   await browser.close();
-  command.kill("SIGKILL");
+  started.child.kill("SIGKILL");
   await Promise.all(agents.map((agent) => agent.stop()));
 });
 
@@ -68,9 +66,34 @@ describe.skipIf(isSkipped)("the dashboard in a plain browser", () => {
     await page.getByText("web-3").first().waitFor();
   });
 
+  it("logs no second browser in with the printed link", async () => {
+    expect(started.output()).not.toContain(started.secret);
+    const other = await browser.newPage();
+    await other.goto(started.link);
+    await other.getByText("Each link works once.").waitFor();
+    await other.close();
+  });
+
+  it.each([302, 401])("says that a proxy wants a new sign-in after its %i, and reloads", async (status) => {
+    const tab = await browser.newPage();
+    await tab.clock.install();
+    await tab.goto(`${started.url}#login=${started.secret}`);
+    await tab.getByRole("heading", { name: "dc1 LAN" }).waitFor();
+
+    let isSignedIn = false;
+    await tab.route("**", (route) => {
+      isSignedIn ||= route.request().isNavigationRequest();
+      return isSignedIn ? route.continue() : route.fulfill({ status, headers: { location: "/sign-in" } });
+    });
+    await tab.getByRole("alert").getByText("The proxy wants a new sign-in.").waitFor();
+    await Promise.all([tab.waitForEvent("load"), tab.clock.fastForward(20_000)]);
+    await tab.getByRole("heading", { name: "dc1 LAN" }).waitFor();
+    await tab.close();
+  });
+
   it("ends in good order at Ctrl-C, and the page says so", async () => {
-    command.kill("SIGINT");
-    expect(await once(command, "exit")).toEqual([130, null]);
+    started.child.kill("SIGINT");
+    expect(await once(started.child, "exit")).toEqual([130, null]);
     await page.getByText("Lanekeeper doesn't answer.").first().waitFor();
   });
 });

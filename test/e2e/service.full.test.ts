@@ -274,8 +274,8 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
       await look("accept", tab);
       await tab.getByRole("button", { name: "Accept", exact: true }).click();
 
-      await tab.getByText(/srv-3.*by a browser.*disk swap/).waitFor();
-      await alertOf("prod", /Accepted.*srv-3.*disk swap/);
+      await tab.getByText(/srv-3.*by kim from .*disk swap/).waitFor();
+      await alertOf("prod", /Accepted.*by kim from .*srv-3.*disk swap/);
       await tab.getByRole("button", { name: "Stop Accepting" }).click();
       await tab.getByRole("heading", { name: "srv-3" }).waitFor();
       expect(

@@ -11,26 +11,30 @@ export interface RunningDashboard {
   readonly url: string;
   readonly secretFile: string;
   readonly secret: string;
-  /** Logs a browser in. */
+  /** As it was printed. On a terminal, it logs one browser in. */
   readonly link: string;
   /** All that it has printed so far. */
   readonly output: () => string;
 }
 
 /** Takes a free port, unless `words` name one. The caller ends `child`. */
-export async function startDashboard(words: readonly string[]): Promise<RunningDashboard> {
+export async function startDashboard(
+  words: readonly string[],
+  isOnTerminal = false,
+): Promise<RunningDashboard> {
   const port = words.includes("--port") || words.includes("--listen") ? [] : ["--port", "0"];
-  const child = spawn(process.execPath, ["dist/lanekeeper.cjs", "dashboard", ...port, ...words]);
+  const terminal = isOnTerminal ? ["--import", "data:text/javascript,process.stdout.isTTY=true"] : [];
+  const child = spawn(process.execPath, [...terminal, "dist/lanekeeper.cjs", "dashboard", ...port, ...words]);
   let output = "";
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding("utf8").on("data", (text: string) => (output += text));
 
-  const [url, secretFile] = await Promise.all([
+  const [link, secretFile] = await Promise.all([
     printed(child, /^(https?:\S+)\n/m),
     printed(child, /with the secret in (.+)\n/),
   ]);
   const secret = readFileSync(secretFile, "utf8").trim();
-  return { child, url, secretFile, secret, link: `${url}#login=${secret}`, output: () => output };
+  return { child, url: link.replace(/#.*/, ""), secretFile, secret, link, output: () => output };
 }
 
 /** One open page: of a cluster, or the first page. */

@@ -1,9 +1,10 @@
 <script lang="ts">
-  /** Asks a browser why it accepts a problem, and for how long. */
+  /** Asks a browser who accepts a problem, why, and for how long. */
   import Dialog from "../controls/Dialog.svelte";
   import { listed, t } from "../l10n.ts";
-  import { ACCEPTED_MS_MAX, REASON_LENGTH_MAX } from "../protocol.ts";
+  import { ACCEPTED_MS_MAX, NAME_LENGTH_MAX, REASON_LENGTH_MAX } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { PROXY_ACCOUNT } from "../vscodeApi.ts";
 
   let { conditions }: { conditions: readonly string[] } = $props();
 
@@ -16,6 +17,7 @@
     [ACCEPTED_MS_MAX, t`7 days`],
   ] as const;
 
+  let name = $state("");
   let why = $state("");
   let forMs = $state(4 * HOUR_MS);
   let refusal = $state("");
@@ -29,7 +31,7 @@
     event.preventDefault();
     isSending = true;
     dashboard
-      .ask("accept", { conditions: [...conditions], isAccepted: true, why, forMs })
+      .ask("accept", { conditions: [...conditions], isAccepted: true, why, forMs, name })
       .then(close, (error: unknown) => {
         refusal = (error as Error).message;
         isSending = false;
@@ -39,10 +41,20 @@
 
 <Dialog title={t`Accept ${listed(conditions)}`} onclose={close}>
   <form class="accept-form" {onsubmit}>
-    <p>{t`It stays out of the headline and the alarms. Those who get the alarms are told your reason.`}</p>
+    <p>
+      {t`It stays out of the headline and the alarms. Those who get the alarms are told your name and reason.`}
+    </p>
+    {#if PROXY_ACCOUNT === ""}
+      <label>
+        {t`Your name`}
+        <input bind:value={name} required maxlength={NAME_LENGTH_MAX} autocomplete="name" />
+      </label>
+    {:else}
+      <p>{t`You are signed in as ${PROXY_ACCOUNT}.`}</p>
+    {/if}
     <label>
       {t`Reason`}
-      <input bind:value={why} required maxlength={REASON_LENGTH_MAX} placeholder={t`Disk swap, Kim`} />
+      <input bind:value={why} required maxlength={REASON_LENGTH_MAX} placeholder={t`Disk swap`} />
     </label>
     <label>
       {t`For`}

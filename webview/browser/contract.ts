@@ -6,12 +6,13 @@
  *     POST updates      a `PageName`, answered by what that page hasn't been sent yet
  *     POST messages     a `PageName` with a `message`, answered by its reply
  *
- * Each POST has the pass in a header. The secret itself never travels, so whoever takes the port while Lanekeeper is
+ * Each POST has the pass in a header: the challenge, signed with a key. That is the file's secret, the key that a link
+ * was exchanged for, or for one `login` the link's code. No key travels, so whoever takes the port while Lanekeeper is
  * down gets nothing from an open page that would serve in the next run. All texts here stay English.
  */
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
+import { bytesToHex, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
 /** Not `Authorization`, which a proxy may need for its own accounts. */
 export const PASS_HEADER = "x-lanekeeper-pass";
@@ -20,8 +21,12 @@ export const PASS_HEADER = "x-lanekeeper-pass";
 export const LOG_IN_FIRST = "Log in first.";
 
 export interface Welcome {
-  /** Shows that the server has the secret too. */
+  /** Shows that the server has the key too. */
   readonly proof: string;
+  /** The answer to a link's code: the key to keep, masked with that code. */
+  readonly maskedKey?: string;
+  /** The account that a proxy has passed on. */
+  readonly account?: string | undefined;
   readonly version: string;
   readonly clusters: readonly string[];
 }
@@ -39,6 +44,17 @@ export function passFor(secret: string, challenge: string): string {
 
 export function proofFor(secret: string, nonce: string): string {
   return signed(secret, `proof ${nonce}`);
+}
+
+/** The key of the browsers that came by a link. It doesn't reveal the secret. */
+export function linkKeyFor(secret: string): string {
+  return signed(secret, "link key");
+}
+
+/** Encrypts a key with a code that is used once. A second call decrypts it. */
+export function masked(key: string, code: string): string {
+  const mask = hexToBytes(signed(code, "mask"));
+  return bytesToHex(hexToBytes(key).map((byte, at) => byte ^ (mask[at] ?? 0)));
 }
 
 /** Browsers offer no `crypto.subtle` to a page without TLS. */

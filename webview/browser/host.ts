@@ -5,11 +5,14 @@
 import type { FromExtension, PostedPush, RequestMessage } from "../protocol.ts";
 import type { Welcome } from "./contract.ts";
 import { askForSecret, element, secretInLink, showForm } from "./loginForm.ts";
-import { logIn, post, randomText, LoginRefusal, storedSecret } from "./session.ts";
+import { logIn, post, randomText, LoginRefusal, ProxySignIn, storedSecret } from "./session.ts";
 import "./theme.css";
 
 const UPDATE_MS = 1_000;
+/** A reload may end on the proxy's error page for good, so a refusal has to last this long. */
+const SIGN_IN_MS = 20_000;
 const GONE = "Lanekeeper doesn't answer.";
+const SIGN_IN = "The proxy wants a new sign-in. This page reloads shortly.";
 
 let page = randomText();
 let cluster: string | undefined;
@@ -43,28 +46,45 @@ async function run(): Promise<never> {
 
 /** Tries until it has logged in. An old link ends no login that still holds. */
 async function enter(): Promise<Welcome> {
-  const secrets = [secretInLink(), storedSecret()].filter((secret) => secret !== undefined);
+  const inLink = secretInLink();
+  const secrets = [inLink, storedSecret()].filter((secret) => secret !== undefined);
   let refusal = "";
-  let isTyped = false;
+  let usualRefusal =
+    inLink === undefined ? "This login has ended." : "This link no longer works. Each link works once.";
+  let wasSignedOut = false;
   for (;;) {
     if (secrets.length === 0) {
       secrets.push(await askForSecret(refusal));
-      isTyped = true;
+      usualRefusal = "This isn't the current secret.";
     }
     try {
       const welcome = await logIn(secrets[0] ?? "");
       showForm(false);
+      element("app").dataset["account"] = welcome.account ?? "";
       return welcome;
     } catch (error) {
       if (error instanceof LoginRefusal) {
         secrets.shift();
-        refusal = error.message || (isTyped ? "This isn't the current secret." : "This login has ended.");
+        refusal = error.message || usualRefusal;
+      } else if (error instanceof ProxySignIn) {
+        if (wasSignedOut) location.reload();
+        showSignedOut();
+        await new Promise((resolve) => setTimeout(resolve, SIGN_IN_MS));
       } else {
+        if (wasSignedOut) receive({ kind: "push", push: { kind: "offline" } });
         if (!element("login").hidden) element("refusal").textContent = GONE;
         await pause();
       }
+      wasSignedOut = error instanceof ProxySignIn;
     }
   }
+}
+
+function showSignedOut(): void {
+  receive({ kind: "push", push: { kind: "offline", isSignedOut: true } });
+  element("refusal").textContent = SIGN_IN;
+  // Before the first login, only the form can show a text.
+  if (!element("app").hasChildNodes()) showForm(true);
 }
 
 /** The only cluster needs no first page. Resolves when the page listens. */

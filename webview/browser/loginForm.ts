@@ -1,4 +1,7 @@
-/** Gets the secret from the user: in a link that ends in `#login=SECRET`, or in the form. All texts here stay English. */
+/**
+ * Gets the secret from the user: in the form, or in a link that ends in `#login=CODE`. A script may put the secret
+ * there too. All texts here stay English.
+ */
 
 /** Takes the secret out of the address, so that no bookmark and no screenshot has it. */
 export function secretInLink(): string | undefined {

@@ -1,6 +1,6 @@
 /** A browser's login at `lanekeeper dashboard`, and its requests. All texts here stay English. */
 import { bytesToHex } from "@noble/hashes/utils.js";
-import { LOG_IN_FIRST, PASS_HEADER, passFor, proofFor, type Welcome } from "./contract.ts";
+import { LOG_IN_FIRST, masked, PASS_HEADER, passFor, proofFor, type Welcome } from "./contract.ts";
 import { readTypedJson } from "./typedJson.ts";
 
 /** Unlike a cookie, this storage belongs to one port. Behind a proxy, each path has a dashboard of its own. */
@@ -10,6 +10,9 @@ const PATIENCE_MS = 10_000;
 
 /** The server has answered, and doesn't admit this browser. */
 export class LoginRefusal extends Error {}
+
+/** A proxy in front of Lanekeeper wants a new sign-in, which only loading the page can renew. */
+export class ProxySignIn extends Error {}
 
 let pass = "";
 /** For a browser that stores nothing. */
@@ -27,7 +30,7 @@ export function storedSecret(): string | undefined {
   }
 }
 
-/** Stores the secret if it is right. */
+/** Stores the secret if it is right. For a link's code, it stores the key that it gets in exchange. */
 export async function logIn(secret: string): Promise<Welcome> {
   const nonce = randomText();
   const challenge = String(await request("challenge"));
@@ -37,9 +40,10 @@ export async function logIn(secret: string): Promise<Welcome> {
   })) as Welcome;
   if (welcome.proof !== proofFor(secret, nonce)) throw new LoginRefusal();
 
-  remembered = secret;
+  remembered = welcome.maskedKey === undefined ? secret : masked(welcome.maskedKey, secret);
+  pass = passFor(remembered, challenge);
   try {
-    localStorage.setItem(SECRET_KEY, secret);
+    localStorage.setItem(SECRET_KEY, remembered);
   } catch {
     // The login then lasts while this page is open.
   }
@@ -52,10 +56,17 @@ export function post(route: string, body: object): Promise<unknown> {
 }
 
 async function request(route: string, options: RequestInit = {}): Promise<unknown> {
-  const response = await fetch(route, { ...options, signal: AbortSignal.timeout(PATIENCE_MS) });
+  const response = await fetch(route, {
+    ...options,
+    redirect: "manual",
+    signal: AbortSignal.timeout(PATIENCE_MS),
+  });
   const text = await response.text();
   if (response.ok) return readTypedJson(text);
   if (text.startsWith(LOG_IN_FIRST)) throw new LoginRefusal();
+  if (text.startsWith("Lanekeeper")) throw new LoginRefusal(text);
+
   // A proxy's error ends no login.
-  throw text.startsWith("Lanekeeper") ? new LoginRefusal(text) : new Error(response.statusText);
+  const wantsSignIn = response.type === "opaqueredirect" || [401, 403].includes(response.status);
+  throw wantsSignIn ? new ProxySignIn() : new Error(response.statusText);
 }

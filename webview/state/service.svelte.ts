@@ -12,6 +12,8 @@ export class ServiceState {
   /** How far that clock is ahead of the process's. */
   aheadMs = $state(0);
   isOffline = $state(false);
+  /** While it is offline: the cause is a proxy that wants a new sign-in. */
+  isSignedOut = $state(false);
   /** The commands for the report's advice. */
   hints = $state.raw<Hints>({});
   accepted = $state.raw<readonly AcceptedBy[]>([]);
@@ -19,8 +21,10 @@ export class ServiceState {
   toAccept = $state.raw<readonly string[] | undefined>();
 
   handle(push: PostedPush): void {
-    if (push.kind === "offline") this.isOffline = true;
-    else if (push.kind === "clusters") {
+    if (push.kind === "offline") {
+      this.isOffline = true;
+      this.isSignedOut = push.isSignedOut === true;
+    } else if (push.kind === "clusters") {
       this.rows = push.rows;
       this.alerts = push.alerts;
       this.heardAtMs = Date.now();

@@ -52,10 +52,10 @@ interface FolderOptions {
 export class FolderStore<Parts> implements Store<Parts> {
   private readonly values = new Map<string, { readonly value: unknown; readonly stamp: string }>();
   private readonly unsaved = new Set<string>();
-  /** Files that must not be replaced: a newer release has written them, or they couldn't be read. */
-  private readonly untouchable = new Set<string>();
-  /** They are moved aside before their part is written. */
-  private readonly damaged = new Set<string>();
+  /** Files that must not be replaced: a newer release has written them, or they can't be read now. */
+  private readonly untouchable = new Map<string, "newer" | "unreadable">();
+  /** Files whose content wasn't used, and why. They are moved aside before their part is written. */
+  private readonly unused = new Map<string, "damaged" | "unread">();
   /** Why the latest write failed. */
   failure: string | undefined;
 
@@ -68,7 +68,8 @@ export class FolderStore<Parts> implements Store<Parts> {
     const known = this.values.get(part);
     const isOwn = this.unsaved.has(part) || this.options.shared?.includes(part) !== true;
     const stamp = known && isOwn ? known.stamp : stampOf(this.fileOf(part));
-    if (known?.stamp !== stamp)
+    const isRetry = this.untouchable.get(part) === "unreadable" && !this.unsaved.has(part);
+    if (known?.stamp !== stamp || isRetry)
       this.values.set(part, { value: stamp === "" ? undefined : this.load(part), stamp });
     return this.values.get(part)?.value as Parts[Part] | undefined;
   }
@@ -85,6 +86,7 @@ export class FolderStore<Parts> implements Store<Parts> {
     if (this.unsaved.size === 0 || !this.options.mayWrite()) return;
     try {
       for (const part of this.unsaved) {
+        if (this.untouchable.get(part) === "unreadable") this.load(part);
         if (this.untouchable.has(part)) continue;
         this.save(part);
         this.unsaved.delete(part);
@@ -99,8 +101,9 @@ export class FolderStore<Parts> implements Store<Parts> {
   private save(part: string): void {
     const file = this.fileOf(part);
     const value = JSON.stringify(this.values.get(part)?.value);
-    if (this.damaged.has(part)) fs.renameSync(file, `${file}.damaged-${Date.now()}`);
-    this.damaged.delete(part);
+    const why = this.unused.get(part);
+    if (why !== undefined && fs.existsSync(file)) fs.renameSync(file, `${file}.${why}-${Date.now()}`);
+    this.unused.delete(part);
     replaceFile(file, `{"version":${VERSION},"hash":"${hashOf(value)}","value":${value}}\n`);
   }
 
@@ -110,9 +113,13 @@ export class FolderStore<Parts> implements Store<Parts> {
     let text: string;
     try {
       text = fs.readFileSync(file, "utf8");
+      this.untouchable.delete(part);
     } catch (error) {
-      this.untouchable.add(part);
-      warn(t`cannot read ${file}: ${reasonOf(error)}. What it remembers isn't used.`);
+      if (stampOf(file) === "") return void this.untouchable.delete(part);
+      if (!this.untouchable.has(part))
+        warn(t`cannot read ${file}: ${reasonOf(error)}. What it remembers isn't used.`);
+      this.untouchable.set(part, "unreadable");
+      this.unused.set(part, "unread");
       return undefined;
     }
 
@@ -120,13 +127,13 @@ export class FolderStore<Parts> implements Store<Parts> {
     const stored = parsed.ok ? asRecord(parsed.value) : undefined;
     const value = field(stored, "value");
     if (Number(field(stored, "version")) > VERSION) {
-      this.untouchable.add(part);
+      this.untouchable.set(part, "newer");
       warn(t`a newer Lanekeeper has written ${file}. Upgrade to use what it remembers.`);
       return undefined;
     }
     if (value !== undefined && field(stored, "hash") === hashOf(JSON.stringify(value))) return value;
 
-    this.damaged.add(part);
+    this.unused.set(part, "damaged");
     warn(t`${file} is damaged, so what it remembers isn't used.`);
     return undefined;
   }
@@ -147,13 +154,43 @@ export function replaceFile(file: string, text: string): void {
   const descriptor = fs.openSync(temporary, "wx", 0o600);
   try {
     fs.writeFileSync(descriptor, text);
-    const { uid, gid } = fs.statSync(folder);
-    if (process.getuid?.() === 0) fs.fchownSync(descriptor, uid, gid);
+    if (process.getuid?.() === 0) giveToOwner(descriptor, folder);
     fs.fsyncSync(descriptor);
   } finally {
     fs.closeSync(descriptor);
   }
   fs.renameSync(temporary, file);
+  syncFolder(folder);
+}
+
+function giveToOwner(descriptor: number, folder: string): void {
+  const { uid, gid } = fs.statSync(folder);
+  try {
+    fs.fchownSync(descriptor, uid, gid);
+  } catch {
+    // NFS with root_squash refuses. The file is then ours, which is better than none.
+  }
+}
+
+/** Without this, a power cut may undo a rename. */
+function syncFolder(folder: string): void {
+  try {
+    const descriptor = fs.openSync(folder, "r");
+    try {
+      fs.fsyncSync(descriptor);
+    } finally {
+      fs.closeSync(descriptor);
+    }
+  } catch {
+    // Windows and some shares can't sync a folder. The file is in place all the same.
+  }
+}
+
+/** Whether the error says nothing about the file, as during an outage of NFS. */
+export function isStorageDown(error: unknown): boolean {
+  return ["EIO", "ESTALE", "ETIMEDOUT", "EHOSTDOWN", "EMFILE"].includes(
+    (error as NodeJS.ErrnoException).code ?? "",
+  );
 }
 
 /** Changes with the file. "" if there is none that we may look at. */
@@ -161,7 +198,7 @@ function stampOf(file: string): string {
   try {
     const stats = fs.statSync(file, { throwIfNoEntry: false });
     return stats === undefined ? "" : `${stats.ino} ${stats.mtimeMs} ${stats.size}`;
-  } catch {
-    return "";
+  } catch (error) {
+    return isStorageDown(error) ? "unknown" : "";
   }
 }

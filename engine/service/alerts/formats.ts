@@ -40,6 +40,8 @@ export interface Alert {
 
 export interface AcceptanceNotice {
   readonly conditions: readonly string[];
+  /** Such as "kim from 10.1.0.7". */
+  readonly by: string;
   readonly why?: string;
   /** Absent if they are no longer accepted. */
   readonly untilMs?: number;
@@ -248,15 +250,15 @@ export function acceptanceAlert(
   pool: string,
   nowMs: number,
 ): Alert {
-  const { conditions, why = "", untilMs } = acceptance;
+  const { conditions, by, why = "", untilMs } = acceptance;
   const what = listed(conditions, 10);
   return {
     pool,
     acceptance,
     text:
       untilMs === undefined
-        ? t`No longer accepted, by a click on the dashboard: ${what}.`
-        : t`Accepted on the dashboard until ${utcText(untilMs)}: ${what}. Reason: ${why}`,
+        ? t`No longer accepted, after a click on the dashboard by ${by}: ${what}.`
+        : t`Accepted on the dashboard by ${by} until ${utcText(untilMs)}: ${what}. Reason: ${why}`,
     finding: undefined,
     labels: {
       alertname: "LanekeeperAccepted",

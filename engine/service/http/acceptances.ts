@@ -1,4 +1,4 @@
-/** What a browser may accept: a problem that the report offers for that, with a reason, and for a limited time. */
+/** What a browser may accept: a problem that the report offers for that, with a name and a reason, and for a limited time. */
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { escapeControlChars } from "../../base/controlChars.ts";
@@ -14,13 +14,16 @@ import { ACCEPTED_MS_MAX, type Params } from "../../../webview/protocol.ts";
 import type { WatchedCluster } from "../watch/watchedCluster.ts";
 import { warn } from "../../io/log.ts";
 import type { ClusterOnPage } from "./clusterOnPage.ts";
+import { visitorText, type Visitor } from "./visitor.ts";
 
 /** Throws what the page is to show. */
 export async function acceptInBrowser(
   { run: { cluster, alerts }, judged }: ClusterOnPage,
-  { conditions, isAccepted, why: typed = "", forMs = 0 }: Params<"accept">,
+  { conditions, isAccepted, why: typed = "", forMs = 0, name }: Params<"accept">,
+  visitor: Visitor,
 ): Promise<void> {
   const { main, report } = judged;
+  const by = visitorText(visitor, name);
   const isNamed = (answer: Decision): boolean =>
     answer.kind === "condition" && conditions.includes(acceptArgument(answer));
   if (!isAccepted) {
@@ -29,10 +32,14 @@ export async function acceptInBrowser(
     await changeDecisions(cluster, (answers) => answers.remove(isNamed));
     // Those of `--accept` are in no file.
     cluster.monitor.memory.decisions.remove(isNamed);
-    return alerts.announce(judged, { conditions: held.map(acceptArgument) });
+    return alerts.announce(judged, {
+      conditions: held.map(acceptArgument),
+      by: by ?? t`a browser at ${visitor.ip}`,
+    });
   }
 
   const why = escapeControlChars(hideSecrets(typed.trim()));
+  if (by === undefined) throw new Error(t`Give your name.`);
   if (why === "") throw new Error(t`Give a reason.`);
   if (forMs <= 0 || forMs > ACCEPTED_MS_MAX) throw new Error(t`A browser accepts for at most seven days.`);
 
@@ -51,7 +58,7 @@ export async function acceptInBrowser(
   ])?.id;
   const about = {
     kind: "condition",
-    by: "a browser",
+    by,
     why,
     atMs,
     untilMs,
@@ -60,7 +67,7 @@ export async function acceptInBrowser(
   await changeDecisions(cluster, (answers, isKept) => {
     for (const condition of chosen) answers.add({ ...about, condition }, isKept);
   });
-  alerts.announce(judged, { conditions, why, untilMs });
+  alerts.announce(judged, { conditions, by, why, untilMs });
 }
 
 /** Writes as `lanekeeper accept` does. Where nothing can be kept, the change lasts for this run. */

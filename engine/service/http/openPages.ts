@@ -12,6 +12,7 @@ import { pageHandlers } from "./pageHandlers.ts";
 import type { Pages } from "./pageServer.ts";
 import type { ServedCluster } from "../servedCluster.ts";
 import { ClusterOnPage, waitingRow } from "./clusterOnPage.ts";
+import type { Visitor } from "./visitor.ts";
 
 /** Within this time, all pages share what is made of a cluster. */
 const SHARED_MS = 900;
@@ -53,9 +54,9 @@ export class OpenPages implements Pages {
     return [rows, ...this.feedOf(name).next(shown)].map(encodePush);
   }
 
-  answer(name: PageName, message: unknown): Promise<FromExtension> {
+  answer(name: PageName, message: unknown, visitor: Visitor): Promise<FromExtension> {
     const shown = this.shownOf(name);
-    return answerRequest(shown ? pageHandlers(shown, this.feedOf(name), this.checks) : {}, message);
+    return answerRequest(shown ? pageHandlers(shown, this.feedOf(name), this.checks, visitor) : {}, message);
   }
 
   private currentRows(): ClusterRow[] {

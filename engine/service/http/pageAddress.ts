@@ -2,10 +2,10 @@
 import { hostname } from "node:os";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { isLocalHost } from "../../io/network/http/metricsServer.ts";
 import { parseMetricsAddress, type MetricsAddress } from "../alerts/poolMetrics.ts";
 
 const USUAL_PORT = 9460;
-const LOOPBACK_NAMES = ["127.0.0.1", "localhost", "[::1]"];
 
 export interface AddressOptions {
   readonly port?: string;
@@ -48,14 +48,10 @@ function parsePublicUrl(text: string): Result<URL, string> {
   return ok(url);
 }
 
-/**
- * A web site can point a name of its own at this server, so only ours count. Ports don't, since a tunnel changes them.
- * `localIp` is the address at which the request arrived.
- */
-export function isOwnHost({ isOpen, publicUrl }: PageAddress, host: string, localIp: string): boolean {
-  const ip = localIp.replace(/^::ffff:(?=\d+\.)/, "");
-  const names = [...LOOPBACK_NAMES, ip, `[${ip}]`, publicUrl?.hostname, isOpen && hostname().toLowerCase()];
-  return names.includes(host.toLowerCase().replace(/:\d+$/, ""));
+/** A web site can point a name of its own at this server, so those don't count. Nor do ports, since a tunnel changes them. */
+export function isOwnHost({ isOpen, publicUrl }: PageAddress, host: string): boolean {
+  const names = [publicUrl?.hostname, isOpen && hostname().toLowerCase()];
+  return isLocalHost(host) || names.includes(host.toLowerCase().replace(/:\d+$/, ""));
 }
 
 /** Another port of the same host is another site. */

@@ -18,11 +18,13 @@ import { acceptInBrowser } from "./acceptances.ts";
 import type { ClusterFeed, LastFormats } from "./clusterFeed.ts";
 import type { HealthChecks } from "./healthChecks.ts";
 import type { ClusterOnPage } from "./clusterOnPage.ts";
+import type { Visitor } from "./visitor.ts";
 
 export function pageHandlers(
   shown: ClusterOnPage,
   feed: ClusterFeed,
   checks: HealthChecks,
+  visitor: Visitor,
 ): Partial<Handlers> {
   const { run, judged } = shown;
   const { main, parts, whole, report } = judged;
@@ -43,7 +45,7 @@ export function pageHandlers(
           reason: t`No packets of this pool pass through here.`,
         },
       ),
-    accept: (params) => acceptInBrowser(shown, params),
+    accept: (params) => acceptInBrowser(shown, params, visitor),
     poolCommand: ({ command, pool }) => {
       if (command !== "checkHealth") return refuse(t`This needs VS Code or the command line.`);
       return Promise.resolve(

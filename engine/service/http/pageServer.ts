@@ -10,17 +10,12 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { VERSION } from "../../base/version.ts";
 import { answerHealthz } from "../../io/network/http/healthz.ts";
 import { closeServer, listen } from "../../io/network/transport/listen.ts";
-import {
-  LOG_IN_FIRST,
-  PASS_HEADER,
-  proofFor,
-  type PageName,
-  type Welcome,
-} from "../../../webview/browser/contract.ts";
+import { LOG_IN_FIRST, PASS_HEADER, type PageName, type Welcome } from "../../../webview/browser/contract.ts";
 import { warnOnce } from "../state/folderIndex.ts";
 import { BROWSER_PAGE, PAGE_HEADERS } from "./browserPage.ts";
 import type { Login } from "./login.ts";
 import { isOwnHost, isOwnOrigin, type PageAddress } from "./pageAddress.ts";
+import { visitorOf, type Visitor } from "./visitor.ts";
 
 /** Files that the page loads; they are next to this bundle. */
 const ASSETS = new Map([
@@ -32,6 +27,8 @@ const ASSETS = new Map([
 /** The longest requests are lists of members. */
 const REQUEST_LENGTH_MAX = 2_000_000;
 const REQUEST_MS_MAX = 30_000;
+/** A load balancer keeps an idle connection for a minute. If we close it first, a request may meet the close. */
+const IDLE_MS_MAX = 75_000;
 /** Leaves descriptors for the clusters and the webhooks. */
 const CONNECTIONS_MAX = 500;
 
@@ -53,7 +50,7 @@ export interface Pages {
   /** For `/healthz`, which anybody gets. */
   readonly isStalled: boolean;
   updates(name: PageName): unknown;
-  answer(name: PageName, message: unknown): Promise<unknown>;
+  answer(name: PageName, message: unknown, visitor: Visitor): Promise<unknown>;
 }
 
 export interface PageServer {
@@ -79,7 +76,7 @@ export async function servePages(
     response.end(body);
   };
   const server = createServer(
-    { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX },
+    { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX, keepAliveTimeout: IDLE_MS_MAX },
     (request, response) =>
       void respond(request, response).catch((error: unknown) => {
         if (request.errored === null) warnOnce(`a page got no answer: ${String(error)}`);
@@ -101,13 +98,9 @@ async function replyTo(
   login: Login,
   pages: Pages,
 ): Promise<Reply> {
-  const { headers, method, socket, url = "" } = request;
+  const { headers, method, url = "" } = request;
   const { host = "", origin } = headers;
-  if (!isOwnHost(address, host, socket.localAddress ?? ""))
-    return text(
-      403,
-      "Lanekeeper isn't served under this host name. To admit it, start it with --public-url.",
-    );
+  if (!isOwnHost(address, host)) return text(403, hostRefusal(address, host));
   if (origin !== undefined && !isOwnOrigin(address, origin, host))
     return text(
       403,
@@ -122,8 +115,19 @@ async function replyTo(
   const route = path.startsWith(prefix) ? path.slice(prefix.length) : path.replace(/^\/+/, "");
 
   if (method === "GET" || method === "HEAD") return publicReply(route, login);
-  if (method !== "POST" || !login.admits(String(headers[PASS_HEADER]))) return text(403, LOG_IN_FIRST);
-  return privateReply(route, request, login, pages);
+  const pass = String(headers[PASS_HEADER]);
+  const isAdmitted = route === "login" ? login.mayLogIn(pass) : login.admits(pass);
+  if (method !== "POST" || !isAdmitted) return text(403, LOG_IN_FIRST);
+  return privateReply(route, request, login, pages, visitorOf(request, address));
+}
+
+/** Any web site can read this, so it doesn't name the public address. */
+function hostRefusal({ publicUrl }: PageAddress, host: string): string {
+  const remedy =
+    publicUrl === undefined
+      ? "To admit it, start it with --public-url."
+      : "Open the address in --public-url, and have the proxy pass the browser's Host on. In nginx: proxy_set_header Host $http_host;";
+  return `Lanekeeper isn't served under the host name ${host}. ${remedy}`;
 }
 
 async function publicReply(route: string, { challenge }: Login): Promise<Reply> {
@@ -141,6 +145,7 @@ async function privateReply(
   request: IncomingMessage,
   login: Login,
   pages: Pages,
+  visitor: Visitor,
 ): Promise<Reply> {
   let body = "";
   for await (const chunk of request.setEncoding("utf8")) {
@@ -152,11 +157,18 @@ async function privateReply(
 
   const { nonce, message, ...name } = parsed.output;
   if (route === "updates") return json(pages.updates(name));
-  if (route === "messages") return json(await pages.answer(name, message));
+  if (route === "messages") return json(await pages.answer(name, message, visitor));
   if (route !== "login") return text(404, "This page doesn't exist.");
 
-  const proof = proofFor(login.secret(), nonce);
-  return json({ proof, version: VERSION, clusters: pages.clusters } satisfies Welcome);
+  // Another request may have used up the code while this one's body came.
+  const proved = login.logIn(String(request.headers[PASS_HEADER]), nonce);
+  if (proved === undefined) return text(403, LOG_IN_FIRST);
+  return json({
+    ...proved,
+    account: visitor.account,
+    version: VERSION,
+    clusters: pages.clusters,
+  } satisfies Welcome);
 }
 
 function content(type: string, body: string | Buffer, status = 200): Reply {

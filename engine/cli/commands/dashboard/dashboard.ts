@@ -111,13 +111,14 @@ function announce({ host, port: wanted, isOpen, publicUrl }: PageAddress, port: 
   const { stdout } = streams();
   const isAnyAddress = host === "0.0.0.0" || host === "::";
   const url = publicUrl?.href ?? `http://${withPort(isAnyAddress ? hostname() : host, port)}/`;
-  stdout.write(stdout.isTTY === true ? `${url}#login=${login.secret()}\n` : `${url}\n`);
+  stdout.write(stdout.isTTY === true ? `${url}#login=${login.newCode()}\n` : `${url}\n`);
 
-  if (stdout.isTTY === true)
+  if (stdout.isTTY === true) {
     warn(
-      t`open this address in a browser. Keep it private: it logs that browser in for good. Press Ctrl-C to stop.`,
+      t`open this address in a browser. It works once, and logs that browser in for good. Press Ctrl-C to stop.`,
     );
-  else if (login.file !== undefined)
+    if (login.file !== undefined) warn(t`other browsers log in with the secret in ${login.file}`);
+  } else if (login.file !== undefined)
     warn(t`open this address in a browser, and log in with the secret in ${login.file}`);
   else
     warn(

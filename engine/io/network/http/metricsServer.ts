@@ -13,8 +13,6 @@ import { answerHealthz } from "./healthz.ts";
 const REQUEST_MS_MAX = 10_000;
 const CONNECTIONS_MAX = 32;
 const HEADER_BYTES_MAX = 8_192;
-/** Hosts that are safe from DNS rebinding to loopback: IP addresses, and names that no website can own. */
-const LOCAL_HOST = /^(?:[\d.]+|\[.+\]|[\w-]*|.+\.(?:localhost|internal))(?::\d+)?$/i;
 
 export interface MetricsServer {
   /** `http://ip:port/metrics`; if port 0 was asked for, with the port that the system chose. */
@@ -64,7 +62,7 @@ function answer(
   // On loopback, guard against DNS rebinding: refuse a browser that uses a host name that a website could own. Browsers
   // always send Accept-Language. Scrapers don't, and are exempt because a proxy may give them any Host.
   const isBrowser = request.headers["accept-language"] !== undefined;
-  if (isLocal && isBrowser && !LOCAL_HOST.test(request.headers.host ?? "")) {
+  if (isLocal && isBrowser && !isLocalHost(request.headers.host ?? "")) {
     response.writeHead(403, { "content-type": "text/plain; charset=utf-8" });
     response.end("Ask for these metrics by IP address, or as localhost.\n");
   } else if (path !== "/metrics") {
@@ -79,4 +77,9 @@ function answer(
     response.writeHead(200, { "content-type": CONTENT_TYPES[format], "content-length": body.length });
     response.end(request.method === "HEAD" ? undefined : body);
   }
+}
+
+/** Whether this Host header is safe from DNS rebinding: an IP address, or a name that no website can own. */
+export function isLocalHost(host: string): boolean {
+  return /^(?:[\d.]+|\[.+\]|[\w-]*|.+\.(?:localhost|internal))(?::\d+)?$/i.test(host);
 }

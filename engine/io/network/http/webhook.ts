@@ -11,6 +11,7 @@ import { unescape } from "node:querystring";
 import { hideValues } from "../../../base/hideSecrets.ts";
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { VERSION } from "../../../base/version.ts";
 import { readStream } from "../../files/decodeText.ts";
 import type { Environment } from "../access/logins.ts";
 import { KIND_OF_CODE } from "./agentClient.ts";
@@ -100,8 +101,12 @@ async function ask<Value>(
   // Build the header here: if the login stayed in the URL, Node would decode it, and throw at a lone `%`.
   const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString("base64");
   const hasLogin = url.username !== "" || url.password !== "";
+  // Mimir's Alertmanager needs a tenant, as in http://team-a@mimir/alertmanager/api/v2/alerts.
+  const isTenant = hasLogin && url.password === "" && url.pathname.includes("/api/v2/");
   const headers = {
     "content-type": "application/json",
+    "user-agent": `lanekeeper/${VERSION}`,
+    ...(isTenant && { "x-scope-orgid": url.username }),
     ...(hasLogin && { authorization: `Basic ${login}` }),
   };
   const tls = url.protocol === "https:" && { ...VERIFIED, ...machineTrust() };

@@ -1,4 +1,13 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -33,6 +42,27 @@ it("sees what another process has written into a shared part", () => {
   expect(watcher.read("answers")).toBeUndefined();
   open().write("answers", ["web-2"]);
   expect(watcher.read("answers")).toEqual(["web-2"]);
+});
+
+it("tries a file again that couldn't be read, and keeps what it didn't use", () => {
+  const { folder, file, warnings, open } = newFolder();
+  open().write("names", ["web-1"]);
+  const stored = readFileSync(file, "utf8");
+  rmSync(file);
+  mkdirSync(file);
+  const [reader, writer] = [open(), open()];
+  expect([reader.read("names"), reader.read("names")]).toEqual([undefined, undefined]);
+  expect(warnings).toHaveLength(1);
+  writer.write("names", ["web-2"]);
+  expect(writer.failure).toBeDefined();
+
+  rmSync(file, { recursive: true });
+  writeFileSync(file, stored);
+  expect(reader.read("names")).toEqual(["web-1"]);
+  writer.flush();
+  expect([writer.failure, open().read("names")]).toEqual([undefined, ["web-2"]]);
+  const aside = readdirSync(folder).filter((name) => name.includes("unread"));
+  expect(aside.map((name) => readFileSync(path.join(folder, name), "utf8"))).toEqual([stored]);
 });
 
 it.each([

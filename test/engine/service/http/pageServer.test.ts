@@ -1,20 +1,37 @@
 import { once } from "node:events";
+import type * as fs from "node:fs";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import http from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Login } from "../../../../engine/service/http/login.ts";
 import { parsePageAddress, type AddressOptions } from "../../../../engine/service/http/pageAddress.ts";
 import { servePages, typedJson } from "../../../../engine/service/http/pageServer.ts";
 import { redirectedStreams } from "../../../../engine/io/log.ts";
-import { PASS_HEADER, passFor, proofFor } from "../../../../webview/browser/contract.ts";
+import {
+  masked,
+  PASS_HEADER,
+  passFor,
+  proofFor,
+  type Welcome,
+} from "../../../../webview/browser/contract.ts";
 import { readTypedJson } from "../../../../webview/browser/typedJson.ts";
 import { encodePush } from "../../../../webview/channel.ts";
 import { itOnUnix } from "../../../support/system.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
+
+/** Stands in for an SMB share: in a folder of this name, all files are open to all. */
+vi.mock(import("node:fs"), async (original) => {
+  const real = await original();
+  const statOnShare = (file: string, options?: fs.StatSyncOptions) => {
+    const stats = real.statSync(file, options);
+    return stats && file.includes("without-modes") ? Object.assign(stats, { mode: 0o777 }) : stats;
+  };
+  return { ...real, statSync: statOnShare as typeof fs.statSync };
+});
 
 const PUBLIC = { publicUrl: "https://ops.example.com/lanes" };
 
@@ -34,7 +51,7 @@ async function serve(options: AddressOptions = {}, folder = newFolder(), isStall
     clusters: ["prod"],
     isStalled,
     updates: () => (asked.push("updates"), "prod"),
-    answer: () => (asked.push("messages"), Promise.resolve("prod")),
+    answer: (_name, _message, visitor) => (asked.push("messages"), Promise.resolve(visitor)),
   });
   if (!server.ok) throw new Error(server.error);
   onTestFinished(() => server.value.end());
@@ -44,7 +61,7 @@ async function serve(options: AddressOptions = {}, folder = newFolder(), isStall
     method: string,
     target: string,
     headers: Record<string, string> = {},
-    body = "{}",
+    body: string | Buffer = "{}",
   ) => {
     const sent = http.request({ host: "127.0.0.1", port, method, path: target, headers });
     const [response] = (await once(sent.end(method === "POST" ? body : undefined), "response")) as [
@@ -129,6 +146,69 @@ describe("with the login", () => {
   });
 });
 
+describe("behind a proxy", () => {
+  it("an address or a short name is served, and the refusal of another name says what to set", async () => {
+    const { request, statusWith } = await serve(PUBLIC);
+    for (const host of ["lanekeeper", "lanekeeper:9460", "10.1.0.7:30460", "[fd00::7]"])
+      expect(await statusWith({ host, origin: "https://ops.example.com" }), host).toBe(200);
+
+    const { status, body } = await request("GET", "/", { host: "lanekeeper.ops.svc" });
+    expect(status).toBe(403);
+    expect(body).toMatch(/^Lanekeeper .* lanekeeper\.ops\.svc\. .*proxy_set_header Host/);
+  });
+
+  it("an idle connection outlasts a load balancer's minute", async () => {
+    const { headers } = await (await serve()).request("GET", "/", { connection: "keep-alive" });
+    expect(headers["keep-alive"]).toBe("timeout=75");
+  });
+
+  const basic = (login: string) => ({ authorization: `Basic ${Buffer.from(login).toString("base64")}` });
+  it.each<[AddressOptions, Record<string, string>, object]>([
+    [PUBLIC, { ...basic("kim:pass:word"), "x-forwarded-user": "lee" }, { account: "kim", ip: "127.0.0.1" }],
+    [PUBLIC, { "remote-user": Buffer.from("zoë").toString("latin1") }, { account: "zoë", ip: "127.0.0.1" }],
+    [PUBLIC, basic("kim\u001b[2J:x"), { account: "kim\ufffd[2J", ip: "127.0.0.1" }],
+    [PUBLIC, { ...basic("a-token:"), "x-forwarded-for": "10.9.9.9, 10.1.0.7" }, { ip: "10.1.0.7" }],
+    [PUBLIC, { authorization: "Bearer abc", "x-forwarded-for": "unknown" }, { ip: "127.0.0.1" }],
+    [{}, { "x-forwarded-for": "10.9.9.9" }, { ip: "127.0.0.1" }],
+  ])("with %o, a request with %o is from %o", async (options, headers, visitor) => {
+    const { pass, request } = await serve(options);
+    // With a Buffer, Node writes the headers as Latin-1.
+    const { body } = await request("POST", "/messages", { ...pass, ...headers }, Buffer.from("{}"));
+    expect(JSON.parse(body)).toEqual(visitor);
+  });
+});
+
+describe("the link's code", () => {
+  const passWith = (key: string, { challenge }: Login) => ({ [PASS_HEADER]: passFor(key, challenge) });
+
+  it("works once, and its login outlasts a restart, but not the file", async () => {
+    const folder = newFolder();
+    const { login, request, statusWith } = await serve({}, folder);
+    const code = login.newCode();
+    expect(await statusWith(passWith(code, login))).toBe(403);
+
+    const answers = await Promise.all([1, 2].map(() => request("POST", "/login", passWith(code, login))));
+    expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200, 403]));
+    const body = answers.find(({ status }) => status === 200)?.body ?? "";
+    const key = masked((JSON.parse(body) as Welcome).maskedKey ?? "", code);
+    expect(key).not.toBe(login.secret());
+    expect(body).not.toMatch(new RegExp(`${key}|${login.secret()}`));
+
+    const next = await serve({}, folder);
+    expect(await next.statusWith(passWith(code, next.login), "/login")).toBe(403);
+    expect(await next.statusWith(passWith(key, next.login))).toBe(200);
+    rmSync(path.join(folder, "dashboard-login"));
+    expect(await next.statusWith(passWith(key, next.login))).toBe(403);
+  });
+
+  it("ends with the file, even if it wasn't used", async () => {
+    const { login, statusWith } = await serve();
+    const code = login.newCode();
+    rmSync(login.file ?? "");
+    expect(await statusWith(passWith(code, login), "/login")).toBe(403);
+  });
+});
+
 describe("the secret", () => {
   const quietly = <T>(work: () => T): [T, string] => {
     const stderr = new PassThrough();
@@ -159,6 +239,18 @@ describe("the secret", () => {
     chmodSync(file, 0o644);
     expect(new Login(folder).secret()).not.toBe(first);
     expect(statSync(file).mode & 0o777).toBe(0o600);
+  });
+
+  itOnUnix("works on a volume without modes, also after a restart, and that is said once", () => {
+    const folder = path.join(newFolder(), "without-modes");
+    const [secrets, said] = quietly(() => {
+      const login = new Login(folder);
+      return [login.secret(), login.secret()];
+    });
+    const stored = readFileSync(path.join(folder, "dashboard-login"), "utf8").trim();
+    expect(secrets).toEqual([stored, stored]);
+    expect(said).toMatch(/^[^\n]*ignores file modes\. Mount it[^\n]*\n$/);
+    expect(quietly(() => new Login(folder).secret())[0]).toBe(stored);
   });
 
   it("lasts for this run if it can't be stored, and is printed nowhere", () => {

@@ -65,11 +65,13 @@ typo: { adresses: [127.0.0.1] }`,
       conditions: ["leftovers=1"],
       isAccepted: true,
       why: "disk swap",
+      name: "Kim",
       forMs: HOUR_MS,
       ...change,
     });
   for (const wrong of [
     { why: " " },
+    { name: " " },
     { forMs: 169 * HOUR_MS },
     { conditions: ["fra-1"] },
     { conditions: ["one-pool"] },
@@ -82,12 +84,14 @@ typo: { adresses: [127.0.0.1] }`,
   expect(alarms.filter(({ acceptance }) => acceptance)).toMatchObject([
     {
       cluster: "prod",
-      text: expect.stringMatching(/^prod: Accepted .* leftovers=1\. Reason: disk swap$/) as string,
+      text: expect.stringMatching(
+        /^prod: Accepted .* by Kim \(typed name\) from 127\.0\.0\.1 .* leftovers=1\. Reason: disk swap$/,
+      ) as string,
       url: "https://ops.example.com/lanes/?cluster=prod",
     },
   ]);
   const { out } = await runBuilt(["accept", "prod", "--state-dir", folder]);
-  expect(out).toMatch(/^leftovers=1, by a browser at .*, until .*: disk swap\n$/);
+  expect(out).toMatch(/^leftovers=1, by Kim \(typed name\) from 127\.0\.0\.1 at .*, until .*: disk swap\n$/);
 
   expect([[...prod.tokens], [...staging.tokens]]).toEqual([[prod.token], [staging.token]]);
   expect(`${running.output()}${JSON.stringify(alarms)}`).not.toContain(running.secret);

@@ -74,3 +74,13 @@ it("goes through HTTP_PROXY", async () => {
   expect(webhook.ok && (await postJson(webhook.value, {})).ok).toBe(true);
   expect(last?.url).toBe("http://chat.invalid/hook");
 });
+
+it("names itself, and to an Alertmanager the tenant", async () => {
+  const headersFor = async (url: string) => (await post(url, 200), last?.headers ?? {});
+  expect(await headersFor(`http://team-a@${address}/alertmanager/api/v2/alerts`)).toMatchObject({
+    "user-agent": expect.stringMatching(/^lanekeeper\/\d/) as string,
+    "x-scope-orgid": "team-a",
+  });
+  for (const url of [`http://T0KEN@${address}/hook`, `http://ops:pass@${address}/api/v2/alerts`])
+    expect(await headersFor(url)).not.toHaveProperty("x-scope-orgid");
+});
