@@ -305,6 +305,7 @@ function mergeSchema(texts: Texts) {
         nextStep: message,
         alarm: message,
         isCleaned: flag,
+        rulesGone: v.optional(message),
         stillListed: v.optional(names),
       }),
     ),

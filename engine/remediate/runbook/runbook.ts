@@ -25,6 +25,7 @@ import {
 import {
   lastChangeMs,
   addToLog,
+  wereRulesShown,
   withOffer,
   type Journal,
   type UserStatement,
@@ -261,8 +262,9 @@ export function currentStep({ case: runbookCase, verified }: Journal): RunbookSt
 }
 
 /** The action that removes the rules during an alarm, if they may be in place. */
-function rollbackActions({ verified, liftedAtMs, offered }: Journal): Action[] {
-  const mayBeBlocked = offered.some(({ action }) => action.startsWith("cut")) && liftedAtMs === undefined;
+function rollbackActions(journal: Journal): Action[] {
+  const { verified, liftedAtMs } = journal;
+  const mayBeBlocked = wereRulesShown(journal) && liftedAtMs === undefined;
   // Once a side's Raft was recovered with peers.json, undoing the rules would open its RPC port to the other side again.
   // The runbook doesn't offer that; only a person may decide it.
   return mayBeBlocked && verified.recover === undefined ? [{ kind: "rollBack" }] : [];

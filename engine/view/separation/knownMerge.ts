@@ -75,6 +75,8 @@ export interface Cure {
   readonly nextStep: Message;
   /** Why the runbook has stopped; "" if it hasn't. */
   readonly alarm: Message;
+  /** What to say if the sides meet again while they still list each other. Absent until the user has firewall rules. */
+  readonly rulesGone?: Message | undefined;
   /** The force-leaves have worked on both sides, by the runbook's own readings or the user's word. */
   readonly isCleaned?: boolean;
   /** The members that the runbook has seen as failed on the other side. It may read agents that the watch doesn't. */

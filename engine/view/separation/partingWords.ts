@@ -15,11 +15,12 @@ export function applyOnRest({ withoutRules, near, far }: Separation): Message | 
     : msg`Apply the rules on ${listed(hosts, Infinity)} too, and keep them on all other hosts.`;
 }
 
-/** Without a runbook, nothing shows that there were any rules: one side may have been down. */
+/** Only a runbook knows that there were any rules. Otherwise, one side may just have been down. */
 export function whyMergedAgain({ lastApart, cure }: KnownMerge): Message {
   if (lastApart === "clean")
     return msg`Both sides were clean, so an agent has probably joined again, through its config or its Serf snapshot.`;
-  return cure === undefined
-    ? msg`The sides still listed each other, and have reconnected. If rules blocked them, those were undone too early, or never confirmed.`
-    : msg`The rules are probably gone: they were undone too early, or their timer removed them because \`confirm\` wasn't run on every host.`;
+  return (
+    cure?.rulesGone ??
+    msg`The sides still listed each other, and have reconnected. If rules blocked them, those were undone too early, or never confirmed.`
+  );
 }

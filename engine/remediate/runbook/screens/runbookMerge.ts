@@ -14,6 +14,8 @@ import { isInPool } from "../../../view/members/memberStates.ts";
 import type { RunbookState } from "../driver.ts";
 import { otherSideSightings } from "../readings/listChecks.ts";
 import { caseSplit } from "../state/case.ts";
+import { wereRulesShown } from "../state/journal.ts";
+import { rulesGoneText } from "../steps/productText.ts";
 
 /**
  * Undefined for a runbook that doesn't end with force-leaves on two sides, such as that for Loki, or for federated
@@ -49,8 +51,10 @@ export function runbookMerge(state: RunbookState): RunbookMerge | undefined {
   // A headline must not say "Remove the rules" before that is safe.
   const isTooEarly = status.current.id === "lift" && status.actions.length === 0;
   const nextStep = isTooEarly ? msg`Keep the rules, and wait` : status.current.title;
+  const hasRules = runbookCase.givenRules !== undefined || wereRulesShown(journal);
+  const rulesGone = hasRules ? rulesGoneText(runbookCase) : undefined;
   return {
     ...merge,
-    cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, isCleaned, stillListed },
+    cure: { runbook: runbookCase.id, nextStep, alarm: status.alarm, rulesGone, isCleaned, stillListed },
   };
 }

@@ -335,6 +335,11 @@ export function offeredAt({ offered }: Journal, action: string): number | undefi
   return offered.findLast((each) => each.action === action)?.atMs;
 }
 
+/** Whether commands that apply firewall rules were shown, so that rules may be in place. */
+export function wereRulesShown({ offered }: Journal): boolean {
+  return offered.some(({ action }) => action.startsWith("cut"));
+}
+
 /** Whether a person made this statement since the current step began. */
 export function hasStatement(
   { said, stepSinceMs }: Journal,

@@ -29,7 +29,12 @@ function runbook({ nowMs }: MergedWatch, isApplied: boolean): RunbookMerge {
     { name: "cache", members: CACHE },
     { name: "queue", members: QUEUE },
   ] as const;
-  const cure = { runbook: "r", nextStep: isApplied ? "Force-leave" : "Isolate", alarm: "" };
+  const cure = {
+    runbook: "r",
+    nextStep: isApplied ? "Force-leave" : "Isolate",
+    alarm: "",
+    rulesGone: "The rules are gone.",
+  };
   return { plane: "lan", datacenters: [], sides, sinceMs: nowMs, untilMs: nowMs, cure };
 }
 
@@ -193,7 +198,7 @@ describe("a merge that was seen", () => {
 
   it.each([
     ["blocked", "failed", false, /undone too early, or never confirmed/],
-    ["blocked by a runbook", "failed", true, /`confirm` wasn't run/],
+    ["blocked by a runbook", "failed", true, /The rules are gone/],
     ["clean", "left", true, /joined again, through its config/],
   ] as const)(
     "has merged again as soon as sides that were %s list each other as alive",

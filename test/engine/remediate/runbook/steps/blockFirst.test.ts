@@ -251,6 +251,7 @@ describe("what the page says", () => {
     repair.wait(120);
     repair.wait(5, MERGED);
     expect(repair.view.now?.reopenedFor).toMatch(/^The pools have merged again: .*`confirm` wasn't run/);
+    expect(textOf(runbookMerge(repair.state)?.cure?.rulesGone ?? "")).toContain("`confirm` wasn't run");
     expect(repair.view.record[0]?.text).toMatch(/^Back to “Isolate”/);
   });
 
