@@ -1,6 +1,7 @@
 /** A new environment usually begins as a copy of another. This finds the join values that it has kept. */
 import { parseIp } from "../../base/address.ts";
 import { withoutPort } from "../../base/hostPort.ts";
+import { looksLikeAutoJoin, readAutoJoin } from "../model/autoJoin.ts";
 import { isAnsweredNearby, isLoopbackHost, isShortName } from "../model/host.ts";
 import { isPlaceholderAddress } from "../model/placeholder.ts";
 import {
@@ -68,12 +69,17 @@ function literalsOf({ statement }: ChainLink): StatedValue[] {
 }
 
 function says({ statement }: ChainLink, { text }: StatedValue): boolean {
-  return statement.values.some((value) => value.text === text);
+  return statement.values.some((value) => meaningOf(value.text) === meaningOf(text));
+}
+
+/** The order of a selector's words doesn't matter. */
+function meaningOf(text: string): string {
+  return looksLikeAutoJoin(text) ? text.split(/\s+/).sort().join(" ") : text;
 }
 
 /** A whole entry of a join list, which means the same machines in every environment. */
 function isSeed({ text }: StatedValue, { name, next }: ChainLink): boolean {
-  if (text.startsWith("provider=")) return /tag|label/.test(text) && !text.startsWith("provider=k8s");
+  if (looksLikeAutoJoin(text)) return /tag|label/.test(text) && readAutoJoin(text).provider !== "k8s";
   const host = withoutPort(text).replace(/^dns\w*\+/, "");
   if (parseIp(host).ok) return !isLoopbackHost(host);
 

@@ -5,6 +5,7 @@
  *     seed = "10.1.0.10"  →  servers = [var.seed]  →  retry_join = local.servers
  */
 import { addTo, flattened, memoize } from "../../base/collections.ts";
+import { isWholeAutoJoin } from "../model/autoJoin.ts";
 import type { SourceText } from "../model/source.ts";
 import { FLAG, statementsOf, type ConfigStatement } from "./statements.ts";
 
@@ -126,7 +127,7 @@ function goalOf({ name, within, values }: ConfigStatement, written: string): Goa
   if (name === "datacenter") return within.includes("resource") || within.includes("data") ? undefined : name;
   if (name === "servers" && within.at(-1) === "client") return "join";
   if (name === "join" && within.some((key) => /client|server/.test(key))) return "join";
-  const isCloudAutoJoin = values.some(({ text }) => /^provider=\w+ /.test(text));
+  const isCloudAutoJoin = values.some(({ text }) => isWholeAutoJoin(text));
   return isFlag || JOIN.test(name) || isCloudAutoJoin ? "join" : undefined;
 }
 

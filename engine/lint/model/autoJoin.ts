@@ -26,6 +26,11 @@ export function looksLikeAutoJoin(text: string): boolean {
   return /(?:^|[\s+])provider=/.test(text);
 }
 
+/** Whether a text of unknown purpose is one: it has several `key=value` words, with the provider at any place. */
+export function isWholeAutoJoin(text: string): boolean {
+  return /^\w+=\S*\s/.test(text) && looksLikeAutoJoin(text);
+}
+
 export function readAutoJoin(text: string): AutoJoin {
   let isInSecret = false;
   const all = words(text).map((word) => {

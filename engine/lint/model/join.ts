@@ -136,7 +136,7 @@ function problemOf(text: string): JoinTarget | undefined {
     return malformed(t`has a URL scheme or a slash; it must be HOST or HOST:PORT`, [bare]);
   if (text.includes("/")) return malformed(t`has a path; it must be HOST or HOST:PORT`);
 
-  if (/^provider=/i.test(text))
+  if (looksLikeAutoJoin(text.toLowerCase()))
     return malformed(t`isn't a valid auto-join string. Write \`provider=\` in lower case`);
   if (/[\s,;]/.test(text))
     return malformed(t`has several words. Write one address per entry`, addressesIn(text));

@@ -3,6 +3,7 @@
  * the scripts inside them. All readers of shell start here.
  */
 import { memoize } from "../../base/collections.ts";
+import { isWholeAutoJoin } from "../model/autoJoin.ts";
 import type { Location, SourceText } from "../model/source.ts";
 import { parseShell, type Dialect } from "../parse/shell.ts";
 import { Expander, type ScriptWord } from "./shellExpansion.ts";
@@ -129,7 +130,8 @@ export function readShell(written: SourceText, dialect = dialectOf(written), dep
 /** The script of `sh -c "…"`, `OPTIONS="…"` or `ID=$(…)`. */
 function scriptIn(word: ScriptWord): SourceText[] {
   const { text } = word;
-  if (!/\s/.test(text) || !RELEVANT_COMMAND.test(text) || /^-\S*=provider=/.test(text)) return [];
+  const isSelectorFlag = isWholeAutoJoin(/^-[\w-]+=([^]*)/.exec(text)?.[1] ?? "");
+  if (!/\s/.test(text) || !RELEVANT_COMMAND.test(text) || isSelectorFlag) return [];
   return [word.content.part(/^(?:\w+=)?(?:\$\(|\[)?/.exec(text)?.[0].length ?? 0)];
 }
 

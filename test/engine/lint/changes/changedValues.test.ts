@@ -245,6 +245,19 @@ describe("an environment that is new since the base commit", () => {
     expect(findAdded(base, { "prod/vars.yml": copy })).toEqual([`prod/vars.yml:${line}`]);
   });
 
+  it.each([
+    ["retry_join", "provider=gce project_name=orchard tag_value=pickers", ["prod/a.tfvars:1"]],
+    ["retry_join", "project_name=orchard provider=gce tag_value=pickers", ["prod/a.tfvars:1"]],
+    ["consul_finder", "tag_value=pickers project_name=orchard provider=gce", ["prod/a.tfvars:1"]],
+    ["retry_join", "label_selector=app=consul provider=k8s", []],
+  ])("is judged by a selector whose words are in any order: %s = %s", (name, selector, found) => {
+    const file = (value: string): string => `${name} = "${value}"\n`;
+    for (const copy of [selector, selector.split(" ").reverse().join(" ")])
+      expect(findAdded({ "staging/a.tfvars": file(selector) }, { "prod/a.tfvars": file(copy) })).toEqual(
+        found,
+      );
+  });
+
   it("is reported if it is a new entry of a map", () => {
     const map = (more: string): string => `pools = {\n  qa = "blue"\n${more}}\nfleet = local.pools[stage]\n`;
     expect(findAdded({ ...JOIN, "a.tf": map("") }, { "a.tf": map('  prod = "blue"\n') })).toEqual(["a.tf:3"]);
