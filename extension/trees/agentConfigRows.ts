@@ -41,17 +41,23 @@ export function conflictCount({ lanes }: FleetSummary): number {
   return lanes.reduce((sum, { conflicts }) => sum + conflicts.length, 0);
 }
 
-function laneRow(lane: LaneSummary, fleet: FleetSummary, files: ConfigFiles): ConfigRow {
-  const { id, name, product, site } = lane;
-  const namesakes = fleet.lanes.filter((other) => other !== lane && other.name === name);
+/** The pool's name, with what tells it from others of that name: `dc1 (consul, prod)`, or `dc1 (eu/server.hcl)`. */
+function labelOf(lane: LaneSummary, { lanes }: FleetSummary): string {
+  const { name, product, site } = lane;
+  const namesakes = lanes.filter((other) => other !== lane && other.name === name);
+  const alike = lanes.filter((each) => each.name === name && each.product === product && each.site === site);
   const qualifiers = [
     namesakes.some((other) => other.product !== product) ? product : "",
     site,
-    namesakes.some((other) => other.product === product && other.site === site)
-      ? ownFile(lane, namesakes)
-      : "",
+    // Several pools may be in one file.
+    alike.length > 1 ? ownFile(lane, namesakes) || t`${alike.indexOf(lane) + 1} of ${alike.length}` : "",
   ].filter((text) => text !== "");
-  const label = qualifiers.length === 0 ? name : `${name} (${qualifiers.join(", ")})`;
+  return qualifiers.length === 0 ? name : `${name} (${qualifiers.join(", ")})`;
+}
+
+function laneRow(lane: LaneSummary, fleet: FleetSummary, files: ConfigFiles): ConfigRow {
+  const { id, product } = lane;
+  const label = labelOf(lane, fleet);
 
   const standing = files.findingsCount(lane.files) ?? standingOf(lane, fleet, files);
   const live = fleet.live.find(({ laneId }) => laneId === id);
@@ -77,7 +83,8 @@ function ownFile({ files }: LaneSummary, namesakes: readonly LaneSummary[]): str
 /** For a pool without findings. It earns a tick only if nothing is hidden that could merge it. */
 function standingOf({ id, files: paths }: LaneSummary, fleet: FleetSummary, files: ConfigFiles): Standing {
   const joiner = fleet.lanes.find(({ conflicts }) => conflicts.some(({ otherId }) => otherId === id));
-  if (joiner !== undefined) return { icon: "warning", description: t`${joiner.name} could merge with it` };
+  if (joiner !== undefined)
+    return { icon: "warning", description: t`${labelOf(joiner, fleet)} could merge with it` };
 
   const live = fleet.live.find(({ laneId }) => laneId === id);
   if (live?.isMatch === false) return { icon: "warning", description: live.text };

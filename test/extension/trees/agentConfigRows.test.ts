@@ -129,3 +129,8 @@ it("gives two pools of one name different labels", () => {
     "dc1 (green/consul.d/agent.hcl)",
   ]);
 });
+
+it("numbers two pools of one name in one file", () => {
+  const twins = ["a", "b"].map((id) => lane("lab", { id, files: ["compose.yaml"] }));
+  expect(configRows(fleet(...twins), []).map(({ label }) => label)).toEqual(["lab (1 of 2)", "lab (2 of 2)"]);
+});
