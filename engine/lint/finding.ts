@@ -58,12 +58,12 @@ export interface Fix {
   readonly edits: readonly TextEdit[];
   /**
    * Whether the fix is right without a decision by the user; only then fix-all may apply it.
-   * A fix that inserts a placeholder, or picks one of several values, is not safe.
+   * A fix that picks one of several values is not safe.
    */
   readonly isSafe: boolean;
   /**
    * Rules that may report after this fix, because the mistake masked their findings or the fix is one of
-   * several steps. A new finding of any other rule rejects the fix.
+   * several steps. A new finding of any other rule rejects the fix, and so does any new error.
    */
   readonly reveals?: "any" | readonly string[];
 }

@@ -334,6 +334,7 @@ function sameDraft(one: AgentDraft, other: AgentDraft): boolean {
     one.isClosed === other.isClosed &&
     one.isPart === other.isPart &&
     one.home === other.home &&
+    one.version === other.version &&
     one.nameScope === other.nameScope &&
     one.host === other.host &&
     JSON.stringify(one.names) === JSON.stringify(other.names) &&

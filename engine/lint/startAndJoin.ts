@@ -9,6 +9,7 @@ import type { Fleet } from "./model/fleet.ts";
 import { isWhollyInSight } from "./model/settingState.ts";
 import type { Question, UncheckedFile } from "./report/verdict.ts";
 import { isFilledInLater } from "./settings/values.ts";
+import { droppedGrpcTls, droppedNames, type DroppedSetting } from "./settings/versions.ts";
 
 /** Each file once, with its first reason. What may hide a join, `gaps`, may hide any other setting too. */
 export function uncheckedFiles(
@@ -43,11 +44,17 @@ const uncheckedForStart = memoize((agent: Agent): UncheckedFile[] => {
     const reason = whyUnchecked(setting);
     return reason === undefined ? [] : [{ path: setting.entry.path, reason }];
   });
+  const dropped = agent.version === undefined ? [...droppedNames(agent), ...droppedGrpcTls(agent)] : [];
   const isPartial = !isWhollyInSight(agent) && inSettings.length === 0;
   return isPartial
     ? inHome(agent, t`the agent may have settings that no file shows`)
-    : firstOfEachFile(inSettings);
+    : firstOfEachFile([...dropped.map(byVersion), ...inSettings]);
 });
+
+function byVersion({ setting, lastVersion }: DroppedSetting): UncheckedFile {
+  const reason = t`versions after ${lastVersion} refuse this \`${setting.key}\`, and no image shows the agent's version`;
+  return { path: setting.entry.path, reason };
+}
 
 function whyUnchecked({ from, node, document, isVerbatim }: Assignment): string | undefined {
   if (from === "intended" || from === "command") return undefined;

@@ -1,4 +1,4 @@
-/** Code actions for findings: all fixes first, then ways to suppress them. */
+/** Code actions for findings: all fixes first, then ways to suppress them, then their pages. */
 import * as vscode from "vscode";
 import type { LintFinding, FixedFinding } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -6,9 +6,6 @@ import { COMMANDS, LINT_ACTIONS } from "../contributions.ts";
 import { SOURCE, withQuotes } from "./inEditor.ts";
 import { pathOf, toRange, uriOf, type Linting } from "./linting.ts";
 import { takesComment } from "./overrides.ts";
-
-/** Lines that hold a gossip key: Consul and Nomad `encrypt`, Serf `encrypt_key`, memberlist `secret_key`. */
-const KEY_SETTING = /\b(?:encrypt(?:_key)?|secret_key)\b|-encrypt\b/;
 
 const FIX_ALL = vscode.CodeActionKind.SourceFixAll.append("lanekeeper");
 
@@ -45,8 +42,9 @@ class QuickFixes implements vscode.CodeActionProvider {
         actionsOf(finding).map((action) => Object.assign(action, { diagnostics: [diagnostic] })),
       );
     return distinct([
-      ...forEach((finding) => remedies(document, finding, fixes)),
+      ...forEach((finding) => remedies(finding, fixes)),
       ...forEach((finding) => suppressions(document, finding)),
+      ...forEach((finding) => [rulePage(finding)]),
     ]);
   }
 
@@ -82,17 +80,8 @@ function distinct(actions: readonly vscode.CodeAction[]): vscode.CodeAction[] {
   return [...new Map(actions.map((action) => [keyOf(action), action])).values()];
 }
 
-function remedies(
-  document: vscode.TextDocument,
-  finding: LintFinding,
-  fixes: readonly FixedFinding[],
-): vscode.CodeAction[] {
-  const own = fixes.filter(({ rule, span }) => rule === finding.rule && span.start === finding.span.start);
-  const isAtKey = KEY_SETTING.test(document.lineAt(finding.line - 1).text);
-  return [
-    ...own.map(quickFix),
-    ...(isAtKey ? [command(t`Generate a new gossip key`, COMMANDS.newGossipKey)] : []),
-  ];
+function remedies({ rule, span }: LintFinding, fixes: readonly FixedFinding[]): vscode.CodeAction[] {
+  return fixes.filter((fixed) => fixed.rule === rule && fixed.span.start === span.start).map(quickFix);
 }
 
 function quickFix({ fix, path, message }: FixedFinding): vscode.CodeAction {
@@ -128,8 +117,14 @@ function suppressions(document: vscode.TextDocument, finding: LintFinding): vsco
       ? command(t`Disable ${rule} for this line…`, LINT_ACTIONS.suppress, document.uri, range.startLine, rule)
       : command(t`Turn off ${rule} for this file in lanekeeper.yaml`, LINT_ACTIONS.override, path, rule),
     command(t`Add to baseline`, LINT_ACTIONS.addToBaseline, { path, range }),
-    command(t`Open the page of ${rule}`, COMMANDS.lintShowRule, rule),
   ];
+}
+
+/** It edits nothing, so VS Code lists it under "More Actions". */
+function rulePage({ rule }: LintFinding): vscode.CodeAction {
+  const action = command(t`Open the page of ${rule}`, COMMANDS.lintShowRule, rule);
+  action.kind = vscode.CodeActionKind.Empty;
+  return action;
 }
 
 function command(title: string, id: string, ...words: unknown[]): vscode.CodeAction {

@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { MEANINGS } from "../../engine/lint/settings/meanings.ts";
-import { shapeOf, type Setting } from "../../engine/lint/settings/setting.ts";
+import { blockOf, nameOf, shapeOf, type Setting } from "../../engine/lint/settings/setting.ts";
+import { refusesUnknownName } from "../../engine/lint/settings/strictness.ts";
 import { SETTINGS } from "../../engine/lint/settings/table.ts";
 import { findAgent, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { textOf, type Config } from "../support/lint/slips/deployments.ts";
@@ -47,6 +48,27 @@ describe.each(["consul", "nomad", "serf"] as const)("%s", (product) => {
     expect(read("retry_jion", "x")).toMatch(UNKNOWN_NAME);
     expect(read("leave_on_terminate", "1s")).toMatch(UNREADABLE);
   });
+
+  it.skipIf(isSkipped)(
+    "stops at a name that it doesn't have in just the places where the linter says so",
+    () => {
+      const table = SETTINGS[product];
+      const blocks = [...table].flatMap(([key, { type }]) => (type === "block" ? key : []));
+      const unknown = blocks.map((block): [string, unknown] => [`${block}.frobnicate`, 1]);
+      // Nomad lets some names pass outside their block.
+      const misplaced = [...(product === "nomad" ? table : [])].flatMap(
+        ([key, setting]): [string, unknown][] => {
+          const above = [blockOf(blockOf(key)), nameOf(key)].filter((part) => part !== "").join(".");
+          return table.has(above) ? [] : [[above, sampleOf(setting)]];
+        },
+      );
+
+      const wrong = [...new Map([...unknown, ...misplaced])].filter(
+        ([key, value]) => UNKNOWN_NAME.test(read(key, value)) !== refusesUnknownName(product, key),
+      );
+      expect(wrong.map(([key]) => key)).toEqual([]);
+    },
+  );
 
   it.skipIf(isSkipped)(
     "reads each setting that it has with the table's type, and has all common ones",

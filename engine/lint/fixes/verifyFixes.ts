@@ -1,7 +1,8 @@
 /**
  * Verifies each quick fix in memory before it is offered or applied. A fix passes if the edited files still
  * parse and change only as declared (`checkEdits.ts`), no setting is duplicated, its finding is gone, and no
- * new finding appears.
+ * new finding appears. A fix may reveal warnings that the mistake had masked, but never an error, or
+ * anything else that may stop the agent.
  */
 import { applyEdits, applyFixes } from "./edits.ts";
 import { refineAll, type Refine } from "../config/filterFindings.ts";
@@ -11,6 +12,9 @@ import { folderOf } from "../fileNames.ts";
 import type { LintFinding, ResolvedEdit, ResolvedFix } from "../finding.ts";
 import { addTo } from "../../base/collections.ts";
 import type { SourceText } from "../model/source.ts";
+import { settingInvalid } from "../rules/setting-invalid.ts";
+import { settingMisspelt } from "../rules/setting-misspelt.ts";
+import { settingsConflict } from "../rules/settings-conflict.ts";
 import type { FleetSession } from "../session.ts";
 
 export interface Fixable extends LintFinding {
@@ -18,6 +22,15 @@ export interface Fixable extends LintFinding {
 }
 
 type Edits = ReadonlyMap<string, readonly ResolvedEdit[]>;
+
+/** Below an error, their findings mean that some versions of the agent won't start. */
+const ABOUT_START = new Set([settingMisspelt.id, settingInvalid.id, settingsConflict.id]);
+
+/** How many findings there are of each rule at each location. */
+interface Tally {
+  readonly all: ReadonlyMap<string, number>;
+  readonly errors: ReadonlyMap<string, number>;
+}
 
 /** The finding once with its fix, and once with each of its choices. */
 export function alternativesOf(finding: LintFinding): readonly LintFinding[] {
@@ -27,7 +40,7 @@ export function alternativesOf(finding: LintFinding): readonly LintFinding[] {
 export class FixVerifier {
   private readonly sources: ReadonlyMap<string, SourceText>;
   private readonly parsedFiles = new Map<string, ParsedFile>();
-  private readonly before: ReadonlyMap<string, number>;
+  private readonly before: Tally;
 
   /** The session must be up to date, and must not change while this verifier is in use. */
   constructor(
@@ -37,7 +50,7 @@ export class FixVerifier {
     private readonly isTyping = false,
   ) {
     this.sources = new Map(session.files().map(({ path, source }) => [path, source]));
-    this.before = countsOf(refineAll(session, [], refine), new Map());
+    this.before = tallyOf(refineAll(session, [], refine), new Map());
   }
 
   /** The findings whose fix passes when it is applied alone. */
@@ -55,6 +68,11 @@ export class FixVerifier {
       [],
       candidates.filter((finding) => passed.has(finding)),
     );
+  }
+
+  /** The lesser check for a fix that no rule made, and that declares no changes, such as an undo. */
+  bringsNoError(finding: Fixable): boolean {
+    return !this.hasNewError(this.tallyAfter(editsOf([finding])));
   }
 
   private candidates(findings: readonly LintFinding[]): Fixable[] {
@@ -99,12 +117,11 @@ export class FixVerifier {
     const edits = editsOf(batch);
     if (batch.length > 1 && !this.areAsDeclared(edits)) return false;
 
-    const texts = new Map(
-      [...edits].map(([path, own]) => [path, applyEdits(this.sources.get(path)?.saved ?? "", own)]),
-    );
-    const after = this.session.tryOut(texts, () => countsOf(refineAll(this.session, [], this.refine), edits));
+    const tally = this.tallyAfter(edits);
+    if (this.hasNewError(tally)) return false;
 
-    const allowed = new Map(this.before);
+    const after = tally.all;
+    const allowed = new Map(this.before.all);
     for (const finding of batch) {
       const key = keyOf(finding, finding.span.start);
       allowed.set(key, (allowed.get(key) ?? 0) - 1);
@@ -115,9 +132,22 @@ export class FixVerifier {
     const reveals = batch.map(({ fix }) => fix.reveals ?? []);
     return [...after].every(([key, count]) => {
       const rule = key.slice(0, key.indexOf("\n"));
-      const isExpected = reveals.some((rules) => rules === "any" || rules.includes(rule));
+      const isExpected = reveals.some((rules) =>
+        rules === "any" ? !ABOUT_START.has(rule) : rules.includes(rule),
+      );
       return count <= (allowed.get(key) ?? 0) || isExpected || rule === UNUSED_SUPPRESSION.id;
     });
+  }
+
+  private tallyAfter(edits: Edits): Tally {
+    const texts = new Map(
+      [...edits].map(([path, own]) => [path, applyEdits(this.sources.get(path)?.saved ?? "", own)]),
+    );
+    return this.session.tryOut(texts, () => tallyOf(refineAll(this.session, [], this.refine), edits));
+  }
+
+  private hasNewError({ errors }: Tally): boolean {
+    return [...errors].some(([key, count]) => count > (this.before.errors.get(key) ?? 0));
   }
 
   private areAsDeclared(edits: Edits): boolean {
@@ -168,6 +198,11 @@ function editsOf(batch: readonly Fixable[]): Edits {
   for (const edits of found.values())
     edits.sort((a, b) => a.span.start - b.span.start || a.span.end - b.span.end);
   return found;
+}
+
+function tallyOf(findings: readonly LintFinding[], edits: Edits): Tally {
+  const errors = findings.filter(({ severity }) => severity === "error");
+  return { all: countsOf(findings, edits), errors: countsOf(errors, edits) };
 }
 
 /** Counts findings by rule and location. Offsets in edited files are mapped back to before the edits. */

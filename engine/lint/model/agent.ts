@@ -63,6 +63,8 @@ export interface AgentSource {
   readonly product: GossipProduct;
   /** `loki`, `tempo`, `mimir`, … where the product is memberlist; else the product. */
   readonly system: string;
+  /** The release, such as `2.1`, if the tag of its image shows that. */
+  readonly version?: string | undefined;
   /** In the order in which they are merged; later files win. */
   readonly files: readonly string[];
   /** Where to report about the agent as a whole: the start of its first file, or its command line. */

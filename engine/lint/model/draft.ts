@@ -36,6 +36,7 @@ export function launchedDraft(launch: Launch, files: readonly Fragment[], foundA
     product,
     // The flags of a custom image don't name the program, but its config may.
     system: (line?.system === "memberlist" ? files[0]?.system : undefined) ?? line?.system ?? product,
+    version: agent?.version,
     namespace: launch.namespace ?? files[0]?.namespace,
     files: unique([launch.path, ...files.map(({ path }) => path)]),
     home: launch.home,

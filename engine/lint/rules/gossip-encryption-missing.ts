@@ -2,8 +2,6 @@
 import { msg, series, t } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import { folderOf } from "../fileNames.ts";
-import type { Fix } from "../finding.ts";
-import { addBefore } from "../fixes/edits.ts";
 import { hasNeighbors, misnamedIn } from "../joins/classify.ts";
 import { clusterLocation, clusterOf, keyLocation, type Agent } from "../model/agent.ts";
 import { federatedNames, type Fleet } from "../model/fleet.ts";
@@ -51,7 +49,6 @@ export const gossipEncryptionMissing: Rule = {
         at: clusterLocation(agent),
         severity: isExposed ? "warning" : "information",
         message: t`No gossip key is set for ${cluster}, so any agent that reaches the gossip port can join it. ${advice}`,
-        ...fixOf(agent, fleet),
       };
     }
   },
@@ -98,13 +95,4 @@ function isInLab({ settings, site, home }: Agent, fleet: Fleet): boolean {
 function clusterKey(agent: Agent): string {
   const folder = folderOf(agent.home.path);
   return [agent.product, agent.site, clusterOf(agent) ?? `${folder}/`].join("|");
-}
-
-/** Inserts a placeholder, because only the operator can make the key. */
-function fixOf({ cluster, product }: Agent, fleet: Fleet): { fix?: Fix } {
-  if (product !== "consul" || cluster.kind !== "named") return {};
-  if (cluster.setting.written.startsWith("-")) return {};
-  // Stays English: it is written into the file, where the linter knows it as a placeholder.
-  const edits = [addBefore(cluster.setting, "encrypt", "<output of consul keygen>", fleet)];
-  return { fix: { title: t`Add a place for the gossip key`, edits, isSafe: false } };
 }

@@ -1,5 +1,5 @@
 /** GM309: gossip settings that the agent accepts, and that do nothing. */
-import { msg, series, t } from "../../base/message.ts";
+import { msg, t } from "../../base/message.ts";
 import { parseGoDurationMs } from "../../base/time.ts";
 import { lan, wan } from "../../protocol/swim/config.ts";
 import { wrongNameFixes } from "../fixes/moveSetting.ts";
@@ -8,7 +8,6 @@ import { known } from "../model/source.ts";
 import type { Rule, RuleReport, Texts } from "../rule.ts";
 import { ruleOfName, wrongNamesOf } from "../settings/names.ts";
 import { blockOf, nameOf } from "../settings/setting.ts";
-import { SETTINGS } from "../settings/table.ts";
 import { MISPLACED_JOIN } from "../sources/helm.ts";
 import { effective, switchSetting } from "../sources/settings.ts";
 
@@ -21,7 +20,7 @@ export const settingIneffective: Rule = {
   products: ["consul", "nomad"],
   check: (agent, texts) =>
     isNomad(agent)
-      ? [...misplacedInNomad(agent, texts), ...joinOfIdleClient(agent), ...removedFromNomad(agent)]
+      ? [...misplacedInNomad(agent, texts), ...joinOfIdleClient(agent)]
       : [...misplacedInChart(agent), ...longProbeTimeout(agent, "lan"), ...longProbeTimeout(agent, "wan")],
 };
 
@@ -52,22 +51,6 @@ function joinOfIdleClient({ settings, isServer, isClosed, joins }: Agent): RuleR
     at: keyLocation(join),
     message: t`Only a client reads this list, and this server isn't one. Its join list is \`server.server_join.retry_join\`.`,
   }));
-}
-
-/** Source: hashicorp/nomad#28554. */
-function* removedFromNomad({ settings }: Agent): Iterable<RuleReport> {
-  const old = settings.all.filter(
-    ({ key, from }) =>
-      from === "file" && SETTINGS.nomad.get(key)?.replacedBy?.startsWith("server.server_join."),
-  );
-  if (old[0] === undefined) return;
-
-  const names = series(old.map(({ written }) => `\`${written}\``));
-  yield {
-    at: keyLocation(old[0]),
-    severity: "information",
-    message: t`Nomad 2.1 removes ${names} from the \`server\` block. Move ${old.length}{it|them} into \`server.server_join\` before you upgrade.`,
-  };
 }
 
 function misplacedInChart({ settings }: Agent): RuleReport[] {

@@ -15,6 +15,7 @@ import { KV_STORE } from "../settings/memberlist.ts";
 import { nameOf, shapeOf, type ValueProblem } from "../settings/setting.ts";
 import { rowOf, SETTINGS } from "../settings/table.ts";
 import { valueProblem } from "../settings/values.ts";
+import { refusesValue } from "../settings/versions.ts";
 import { STRAY_WORD } from "../sources/strayWord.ts";
 
 export const settingInvalid: Rule = {
@@ -59,10 +60,10 @@ function lostBytesOf({ product, settings, cluster }: Agent): Location[] {
 
 function reportOf(agent: Agent, assignment: Assignment, problem: ValueProblem): RuleReport {
   const { at, written } = assignment;
-  const { needs, repair, dependsOnVersion = false } = problem;
+  const { needs, repair } = problem;
   const name = programName(agent);
   // No test has seen a real ring refuse its examples.
-  const isSure = !dependsOnVersion && agent.product !== "memberlist";
+  const isSure = refusesValue(agent, problem) && agent.product !== "memberlist";
 
   const reason = isSure
     ? t`${name} won't start, because \`${written}\` needs ${needs}.`

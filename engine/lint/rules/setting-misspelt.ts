@@ -8,8 +8,10 @@ import type { Rule, RuleReport, Texts } from "../rule.ts";
 import { flagOf, meantFlag } from "../settings/flags.ts";
 import { decidesPool, ruleOfName, wrongNamesOf, type WrongName } from "../settings/names.ts";
 import { blockOf, nameOf } from "../settings/setting.ts";
+import { refusesUnknownName } from "../settings/strictness.ts";
 import { SETTINGS } from "../settings/table.ts";
 import { dependsOnVersion } from "../settings/versionBranches.ts";
+import { droppedNames, droppedReport, isOlderThanTable } from "../settings/versions.ts";
 import { WRONG_FLAG } from "../sources/commandLine.ts";
 
 export const settingMisspelt: Rule = {
@@ -33,37 +35,42 @@ function* wrongNames(agent: Agent, texts: Texts): Iterable<RuleReport> {
     if (ruleOfName(product, wrong) !== "setting-misspelt") continue;
     const at = keyLocation(wrong.assignment);
 
-    // Any other name may be right for an agent that is newer than the table.
-    const isSure = wrong.kind === "misspelt" && decidesPool(product, wrong);
-    if (!isSure && dependsOnVersion(texts.text(at.path), at.span)) {
+    // The versions for which a template writes a name may have it, but no version has `datacentre`.
+    const isPoolTypo = wrong.kind === "misspelt" && decidesPool(product, wrong);
+    if (!isPoolTypo && dependsOnVersion(texts.text(at.path), at.span)) {
       yield versionReport(at, writtenName(wrong.assignment), name);
       continue;
     }
 
+    // A role or a module may convert the name before the agent reads it.
+    const isRead = wrong.assignment.isVerbatim === true || (isPoolTypo && isClosed);
     yield {
       at,
-      severity: isSure && isClosed && product !== "memberlist" ? "error" : "warning",
+      severity: isRead && stopsAgent(wrong, agent) ? "error" : "warning",
       message: messageOf(wrong, name),
       ...wrongNameFixes(wrong, agent, texts),
     };
   }
 }
 
-/** Only information, because the files don't show the agent's version. */
-function* namesOfOlderVersions({ product, settings }: Agent): Iterable<RuleReport> {
-  for (const setting of settings.all) {
-    const { lastVersion } = SETTINGS[product].get(setting.key) ?? {};
-    if (lastVersion === undefined || setting.from !== "file") continue;
-    yield {
-      at: keyLocation(setting),
-      severity: "information",
-      message: t`${PRODUCTS[product].name} ${lastVersion} is the last version with \`${writtenName(setting)}\`. Later ones won't start with it.`,
-    };
+/** Other kinds of names may be right for an agent that is newer than the table. */
+function stopsAgent({ kind, assignment }: WrongName, agent: Agent): boolean {
+  const isKnownSetting = kind === "misspelt" || kind === "misplaced" || kind === "removed";
+  return isKnownSetting && !isOlderThanTable(agent) && refusesUnknownName(agent.product, assignment.key);
+}
+
+function* namesOfOlderVersions(agent: Agent): Iterable<RuleReport> {
+  for (const dropped of droppedNames(agent)) {
+    const successor = SETTINGS[agent.product].get(dropped.setting.key)?.replacedBy;
+    const advice = successor === undefined ? t`Remove it.` : t`Move it into \`${blockOf(successor)}\`.`;
+    yield droppedReport(agent, dropped, t`with \`${writtenName(dropped.setting)}\` here. ${advice}`);
   }
 }
 
-function* wrongFlags({ product, settings }: Agent, texts: Texts): Iterable<RuleReport> {
+function* wrongFlags(agent: Agent, texts: Texts): Iterable<RuleReport> {
+  const { product, settings } = agent;
   const { name } = PRODUCTS[product];
+  const severity = isOlderThanTable(agent) ? "warning" : "error";
 
   for (const wrong of settings.history(WRONG_FLAG)) {
     const { written } = wrong;
@@ -81,13 +88,13 @@ function* wrongFlags({ product, settings }: Agent, texts: Texts): Iterable<RuleR
     else if (isRemoved)
       yield {
         at,
-        severity: "warning",
+        severity,
         message: t`Current versions of ${name} no longer have \`${written}\`. Use \`-${meant}\`.`,
       };
     else
       yield {
         at,
-        severity: SETTINGS[product].get(flagOf(product, meant)?.key ?? "")?.decidesPool ? "error" : "warning",
+        severity,
         message: t`${name} has no flag \`${written}\`. Did you mean \`-${meant}\`?`,
         ...wrongFlagFix(wrong, product, meant, texts),
       };
@@ -107,6 +114,7 @@ function messageOf({ kind, assignment, meant, opposite = "" }: WrongName, produc
 
   switch (kind) {
     case "misspelt":
+    case "similar":
     case "foreignKey":
       return t`${product} has no setting \`${written}\`. Did you mean ${choices(nameOf)}?`;
     case "misplaced":

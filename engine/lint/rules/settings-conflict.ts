@@ -10,6 +10,7 @@ import { missingTlsFile } from "../model/tls.ts";
 import type { Rule, RuleReport } from "../rule.ts";
 import { blockOf } from "../settings/setting.ts";
 import { SETTINGS } from "../settings/table.ts";
+import { droppedGrpcTls, droppedReport } from "../settings/versions.ts";
 import { effective, numberSetting } from "../sources/settings.ts";
 
 export const settingsConflict: Rule = {
@@ -23,6 +24,8 @@ export const settingsConflict: Rule = {
     yield* exclusions(agent);
     yield* unmetNeeds(agent, fleet);
     yield* missingTlsFiles(agent);
+    yield* curvesOfOldTls(agent);
+    yield* missingGrpcTlsPort(agent);
     yield* missingRole(agent, fleet);
     yield* sharedPorts(agent);
     yield* repeatedBlocks(agent);
@@ -76,6 +79,8 @@ const NEEDED_BY: ByProduct<Readonly<Record<string, readonly string[]>>> = {
       "auto_encrypt.allow_tls",
       "primary_gateways",
       "connect.enable_mesh_gateway_wan_federation",
+      // Before 2.1, no agent starts with it.
+      "feature_gates.bootstrap",
     ],
   },
 };
@@ -120,6 +125,28 @@ function* missingTlsFiles(agent: Agent): Iterable<RuleReport> {
     at: keyLocation(missing.neededBy),
     message: t`\`${missing.neededBy.key}\` can't work without \`${missing.name}\`, and no file of this agent sets that. Add it.`,
   };
+}
+
+/** Source: consul agent/config/builder.go, buildTLSConfig. Before 2.1, no agent starts with curves. */
+function* curvesOfOldTls(agent: Agent): Iterable<RuleReport> {
+  for (const block of ["tls.defaults", "tls.grpc", "tls.https", "tls.internal_rpc"]) {
+    const curves = agent.settings.history(`${block}.tls_ecdh_curves`).at(-1);
+    const version =
+      agent.settings.scalar(`${block}.tls_min_version`) ??
+      agent.settings.scalar("tls.defaults.tls_min_version");
+    if (curves === undefined || version === undefined || !/^TLSv1_[01]$/.test(String(known(version))))
+      continue;
+    yield {
+      at: keyLocation(curves),
+      message: t`Consul won't start, because \`tls_ecdh_curves\` needs a \`tls_min_version\` of "TLSv1_2" or later.`,
+      related: [{ at: version.at, message: t`an older one is set here` }],
+    };
+  }
+}
+
+function missingGrpcTlsPort(agent: Agent): RuleReport[] {
+  const rest = t`with a certificate and \`ports.grpc\` alone. Use \`ports.grpc_tls\`, or set that to -1 for gRPC without TLS.`;
+  return droppedGrpcTls(agent).map((dropped) => droppedReport(agent, dropped, rest));
 }
 
 /** A config that says nothing about its cluster is usually the common part of several agents. */

@@ -1,4 +1,4 @@
-/** The settings of Consul 1.8 to 2.0, with Enterprise. Source of names and types: consul agent/config/config.go. */
+/** The settings of Consul 1.8 to 2.1, with Enterprise. Source of names and types: consul agent/config/config.go. */
 import { inBlock, type SettingTable } from "./setting.ts";
 
 const GOSSIP: SettingTable = {
@@ -18,6 +18,12 @@ const TLS: SettingTable = {
   cert_file: "text",
   key_file: "text",
   tls_cipher_suites: "text",
+  tls_ecdh_curves: {
+    type: "text",
+    values: ["X25519MLKEM768", "X25519", "P-256", "P-384", "P-521"],
+    hasCommas: true,
+    isExtended: true,
+  },
   tls_min_version: { type: "text", values: TLS_VERSIONS },
   verify_incoming: "boolean",
 };
@@ -187,7 +193,8 @@ export const CONSUL_ROWS: SettingTable = {
   encrypt_verify_incoming: { type: "boolean", decidesPool: true, identifies: "alone" },
   encrypt_verify_outgoing: { type: "boolean", decidesPool: true, identifies: "alone" },
   experiments: "list",
-  "feature_gates.bootstrap": "free",
+  "feature_gates.bootstrap.api-gateway-upstream-routing": "boolean",
+  "feature_gates.bootstrap.localized-dns": "boolean",
   federation_state_anti_entropy_sync_interval: "duration",
   ...inBlock("gossip_lan", GOSSIP),
   ...inBlock("gossip_wan", GOSSIP),
@@ -206,7 +213,7 @@ export const CONSUL_ROWS: SettingTable = {
   license_path: "text",
   "limits.grpc_max_conns_per_client": "number",
   "limits.http_max_conns_per_client": "number",
-  "limits.http_max_request_body_size": "number",
+  "limits.http_max_request_body_size": { type: "number", range: [1, Infinity] },
   "limits.https_handshake_timeout": "duration",
   "limits.kv_max_value_size": "number",
   "limits.request_limits.mode": { type: "text", values: ["disabled", "permissive", "enforcing"] },
@@ -216,6 +223,7 @@ export const CONSUL_ROWS: SettingTable = {
   "limits.rpc_handshake_timeout": "duration",
   "limits.rpc_max_burst": "number",
   "limits.rpc_max_conns_per_client": "number",
+  "limits.rpc_max_header_bytes": "number",
   "limits.rpc_rate": "number",
   "limits.txn_max_req_len": "number",
   "locality.region": "text",

@@ -5,19 +5,24 @@ import type { Agent, GossipProduct } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import { blockOf, nameOf, shapeOf } from "./setting.ts";
 import { areOpposites, meantName } from "./spelling.ts";
+import { refusesUnknownName } from "./strictness.ts";
 import { acceptedSettings, SETTINGS } from "./table.ts";
+import { valueProblem } from "./values.ts";
 
 /**
  *     misspelt    `datacentre`                     meant: datacenter
+ *     similar     `advertise`                      meant: advertise_addr, advertise_addr_wan, …
  *     misplaced   `probe_interval` at the top      meant: gossip_lan.probe_interval, gossip_wan.probe_interval
  *     removed     `retry_join_ec2`                 meant: retry_join
  *     foreignKey  Serf's `encrypt_key` in Consul   meant: encrypt
  *     opposite    `enable_compression`             meant: nothing, but there is `disable_compression`
  *     unknown     resembles nothing
+ *
+ * A misspelt name has one or two letters wrong. A similar, opposite or unknown one may be newer than the table.
  */
 export interface WrongName {
   readonly assignment: Assignment;
-  readonly kind: "misspelt" | "misplaced" | "removed" | "foreignKey" | "opposite" | "unknown";
+  readonly kind: "misspelt" | "similar" | "misplaced" | "removed" | "foreignKey" | "opposite" | "unknown";
   /** The paths that it may stand for, the likeliest first. */
   readonly meant: readonly string[];
   /** The setting that means the opposite. */
@@ -45,9 +50,10 @@ function wrongNames(product: GossipProduct, assignments: readonly Assignment[]):
 
     const guessed = guesses[product][node.kind === "object" ? "block" : "value"](key);
     // After a missing brace, all settings of that block seem to be in the wrong place.
-    if (assignment.document.isBroken === true && guessed.kind !== "misspelt") continue;
+    if (assignment.document.isBroken === true && !["misspelt", "similar"].includes(guessed.kind)) continue;
 
-    found.push({ assignment, ...guessed, ...likeliest(guessed, assignments) });
+    const { kind, meant } = likeliest(guessed, assignments);
+    found.push({ assignment, ...guessed, kind, meant: takingValue(product, assignment, meant) });
   }
 
   // Roles and modules have names of their own beside the agent's, so there only the pool's settings are looked for.
@@ -69,6 +75,12 @@ function likeliest({ kind, meant }: Guess, assignments: readonly Assignment[]): 
   return { kind: lacking.length > 0 ? kind : "unknown", meant: lacking };
 }
 
+/** The paths that take the value, if any does: `grpc = 8502` belongs in `ports`, and `grpc = "::1"` in `addresses`. */
+function takingValue(product: GossipProduct, wrong: Assignment, paths: readonly string[]): readonly string[] {
+  const taking = paths.filter((key) => valueProblem(product, { ...wrong, key }) === undefined);
+  return taking.length > 0 ? taking : paths;
+}
+
 function outermost(path: string): string {
   return path.split(".")[0] ?? "";
 }
@@ -83,8 +95,10 @@ export function ruleOfName(
   wrong: WrongName,
 ): "setting-misspelt" | "setting-ineffective" | "gossip-key-invalid" {
   if (wrong.kind === "foreignKey") return "gossip-key-invalid";
-  const isUnread = product === "nomad" && wrong.kind === "misplaced" && decidesPool(product, wrong);
-  return isUnread ? "setting-ineffective" : "setting-misspelt";
+  const isLost = product === "nomad" && wrong.kind === "misplaced" && decidesPool(product, wrong);
+  return isLost && !refusesUnknownName(product, wrong.assignment.key)
+    ? "setting-ineffective"
+    : "setting-misspelt";
 }
 
 /**
@@ -183,13 +197,14 @@ function guess(product: GossipProduct, key: string, isBlock: boolean): Guess {
   if (opposite !== undefined) return { kind: "opposite", meant: [], opposite };
 
   const current = siblings.filter((path) => SETTINGS[product].get(path)?.replacedBy === undefined);
+  const misspelt = meantName(name, siblings.map(nameOf), 2);
   const closest =
-    meantName(name, siblings.map(nameOf), 2) ??
-    (name.length > SHORT_NAME ? meantName(name, current.map(nameOf), 3) : undefined);
+    misspelt ?? (name.length > SHORT_NAME ? meantName(name, current.map(nameOf), 3) : undefined);
   const similar = siblings.filter((path) =>
     closest === undefined ? nameOf(path).startsWith(`${name}_`) : nameOf(path) === closest,
   );
-  return { kind: similar.length > 0 ? "misspelt" : "unknown", meant: similar };
+  if (similar.length === 0) return { kind: "unknown", meant: [] };
+  return { kind: misspelt === undefined ? "similar" : "misspelt", meant: similar };
 }
 
 /** Names up to this length, and replaced ones, need a closer match, because many unrelated words resemble them. */

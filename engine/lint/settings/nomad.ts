@@ -1,4 +1,4 @@
-/** The settings of Nomad 1.3 to 2.0, with Enterprise. Source of names and types: nomad command/agent/config.go. */
+/** The settings of Nomad 1.3 to 2.1, with Enterprise. Source of names and types: nomad command/agent/config.go. */
 import { inBlock, type SettingTable } from "./setting.ts";
 
 const SERVER_JOIN: SettingTable = {
@@ -181,6 +181,8 @@ export const NOMAD_ROWS: SettingTable = {
   "eventlog.enabled": "boolean",
   "eventlog.level": "text",
   http_api_response_headers: "free",
+  http_disable_http2: "boolean",
+  http_disable_websocket_origin_check: "boolean",
   keyring: "free",
   leave_on_interrupt: "boolean",
   leave_on_terminate: "boolean",
@@ -289,14 +291,19 @@ export const NOMAD_ROWS: SettingTable = {
   "server.raft_trailing_logs": "number",
   "server.redundancy_zone": "text",
   "server.rejoin_after_leave": { type: "boolean", identifies: "alone" },
-  "server.retry_interval": { type: "duration", replacedBy: "server.server_join.retry_interval" },
+  "server.retry_interval": {
+    type: "duration",
+    replacedBy: "server.server_join.retry_interval",
+    lastVersion: "2.0",
+  },
   "server.retry_join": {
     type: "joins",
     decidesPool: true,
     replacedBy: "server.server_join.retry_join",
+    lastVersion: "2.0",
     identifies: "alone",
   },
-  "server.retry_max": { type: "number", replacedBy: "server.server_join.retry_max" },
+  "server.retry_max": { type: "number", replacedBy: "server.server_join.retry_max", lastVersion: "2.0" },
   "server.root_key_gc_interval": "duration",
   "server.root_key_gc_threshold": "duration",
   "server.root_key_rotation_threshold": "duration",
@@ -310,6 +317,7 @@ export const NOMAD_ROWS: SettingTable = {
     type: "joins",
     decidesPool: true,
     replacedBy: "server.server_join.start_join",
+    lastVersion: "2.0",
     identifies: "alone",
   },
   "server.start_timeout": "duration",

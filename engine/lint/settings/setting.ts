@@ -37,6 +37,8 @@ export interface Setting {
   /** New versions add values, so an unfamiliar one may be right. */
   readonly isExtended?: true;
   readonly ignoresCase?: true;
+  /** The text has several of the `values`, with commas between them. */
+  readonly hasCommas?: true;
   readonly range?: readonly [min: number, max: number];
   /** Supported versions before this one accept more than the `range`. */
   readonly rangeSince?: string;
@@ -96,8 +98,10 @@ export function shapeOf({ type }: Setting): Shape {
 export interface ValueProblem {
   /** Completes “The setting needs …”. */
   readonly needs: string;
-  /** Whether an agent of some version, such as a newer one than the table's, may accept the value. */
-  readonly dependsOnVersion?: boolean;
+  /** A version that is newer than the table may accept the value. */
+  readonly isExtended?: boolean;
+  /** Versions before this one accept the value. */
+  readonly since?: string;
   /** The value that was probably meant. */
   readonly repair?: string | number | boolean | readonly string[] | undefined;
 }

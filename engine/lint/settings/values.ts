@@ -172,25 +172,34 @@ function numberProblem({ type, range, rangeSince }: Setting, value: number): Val
   const [min, max] = range;
   if (min <= value && value <= max) return undefined;
 
-  const needs = min === max ? t`the value ${String(min)}` : t`a number from ${String(min)} to ${String(max)}`;
+  const needs = rangeText(min, max);
   return rangeSince === undefined
     ? { needs }
-    : { needs: t`${needs} from version ${rangeSince} on`, dependsOnVersion: true };
+    : { needs: t`${needs} from version ${rangeSince} on`, since: rangeSince };
+}
+
+function rangeText(min: number, max: number): string {
+  if (min === max) return t`the value ${String(min)}`;
+  return max === Infinity
+    ? t`a number of at least ${String(min)}`
+    : t`a number from ${String(min)} to ${String(max)}`;
 }
 
 function choiceProblem(
-  { values = [], ignoresCase, isExtended }: Setting,
+  { values = [], ignoresCase, hasCommas, isExtended }: Setting,
   text: string,
 ): ValueProblem | undefined {
-  if (values.includes(ignoresCase ? text.toLowerCase() : text)) return undefined;
+  const words = hasCommas ? text.split(",").map((word) => word.trim()) : [text];
+  if (words.every((word) => values.includes(ignoresCase ? word.toLowerCase() : word))) return undefined;
 
   // `WARNING` is a slip, and `LOGLEVEL` a placeholder.
   const repair = closestName(text, values) ?? values.find((value) => value.startsWith(text.toLowerCase()));
   if (repair === undefined && isPlaceholderAddress(text)) return undefined;
+  const choices = series(values.map((value) => `"${value}"`));
   return {
-    needs: t`one of ${series(values.map((value) => `"${value}"`))}`,
+    needs: hasCommas ? t`some of ${choices}, with commas between them` : t`one of ${choices}`,
     repair,
-    dependsOnVersion: isExtended === true,
+    isExtended: isExtended === true,
   };
 }
 

@@ -10,7 +10,7 @@ import type { Location } from "../model/source.ts";
 import { parseHcl1 } from "../parse/hcl1.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { flagOf, meantFlag, type Flag } from "../settings/flags.ts";
-import { hasKnownFlags, programOf, type GossipProgram } from "./programs.ts";
+import { hasKnownFlags, programOf, versionOf, type GossipProgram } from "./programs.ts";
 import { isStray, onlyLaunch, STRAY_WORD } from "./strayWord.ts";
 
 export interface Word {
@@ -26,6 +26,8 @@ export interface Word {
 /** The settings in a command line. */
 export interface CommandLine extends GossipProgram {
   readonly kind: "agent" | "join";
+  /** The release, if the tag of the image shows that. */
+  readonly version?: string | undefined;
   /**
    * Consul merges list flags before its files and scalar flags after them; see `inOrder` in `model/draft.ts`.
    */
@@ -72,7 +74,8 @@ export function readCommandLine(
     if (product === undefined || product === "memberlist") continue;
     const isRun = !mayBeProse && onlyLaunch(words.slice(0, at).map((word) => word.text));
     const read = readVerb(product, words.slice(at + 1), words, isRun);
-    if (read !== undefined) return hasKnownFlags(text) ? read : unjudged(read);
+    if (read !== undefined)
+      return { ...(hasKnownFlags(text) ? read : unjudged(read)), version: versionOf(text) };
   }
 
   const ring = readRing(words, image);

@@ -6,7 +6,7 @@ import type { SourceText, Location } from "../model/source.ts";
 import { entryOf, itemsOf, stringOf, type ConfigNode, type StringNode } from "../parse/tree.ts";
 import { readCommandLine, unjudged, wordAssignment, type CommandLine, type Word } from "./commandLine.ts";
 import { embeddedAssignments, embeddedSource } from "./embedded.ts";
-import { hasKnownFlags, programOf } from "./programs.ts";
+import { hasKnownFlags, programOf, versionOf } from "./programs.ts";
 import { FOLDED, readShell } from "./shell.ts";
 
 export interface Variable {
@@ -38,6 +38,7 @@ export function startedBy(container: {
   const line = commands
     .flatMap((words) => readCommandLine(words, { image: program, mayBeCustomImage }) ?? [])
     .map((each) => (isJudged ? each : unjudged(each)))
+    .map((each) => (each.product === program?.product ? { ...each, version: versionOf(image) } : each))
     .find(({ kind }) => kind === "agent");
   // A custom image may contain config files, such as one that sets the datacenter.
   const mayHideSettings =

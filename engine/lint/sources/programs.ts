@@ -11,6 +11,7 @@ const AGENTS: ReadonlyMap<string, GossipProduct> = new Map([
   ["consul", "consul"],
   ["consul-enterprise", "consul"],
   ["nomad", "nomad"],
+  ["nomad-enterprise", "nomad"],
   ["serf", "serf"],
 ]);
 
@@ -42,7 +43,17 @@ export function programOf(name: string): GossipProgram | undefined {
  * own, and the table doesn't go back to Consul's and Nomad's versions before 1.0.
  */
 export function hasKnownFlags(name: string): boolean {
-  if (/(?:consul|nomad):v?0\./.test(name)) return false;
+  return !/(?:consul|nomad):v?0\./.test(name) && isOfMaker(name);
+}
+
+/** `2.1` for `hashicorp/nomad:2.1.1-ent`. Another maker's tags may count its own builds. */
+export function versionOf(image: string): string | undefined {
+  return isOfMaker(image)
+    ? /(?:consul|nomad)(?:-enterprise)?:v?(\d+\.\d+)[^/]*$/.exec(image)?.[1]
+    : undefined;
+}
+
+function isOfMaker(name: string): boolean {
   const owner = name.split("/").at(-2);
   return owner === undefined || /^[/.~$%{]/.test(name) || ["hashicorp", "library", "bin"].includes(owner);
 }

@@ -47,7 +47,7 @@ type OfProduct = Partial<Agent> & Pick<Agent, "cluster" | "joins" | "ports" | "a
 /** All agents have their fields in one order, which keeps the rules' loops over them fast. */
 function agentOf(draft: AgentDraft, site: string, own: OfProduct): Agent {
   const { id, product, system, files, home, nameScope, host, mounts } = draft;
-  const { namespace, isPart, isInstalledWithoutLabel = false } = draft;
+  const { version, namespace, isPart, isInstalledWithoutLabel = false } = draft;
   const { isClosed = draft.isClosed, isDev = false, hasKeyElsewhere = false, cluster, isServer } = own;
   const { serverSetting, segment, partition, nodeName, nodeId, bootstrap, bootstrapExpect, primary } = own;
   const { joins, key, ports, addresses, settings } = own;
@@ -55,7 +55,7 @@ function agentOf(draft: AgentDraft, site: string, own: OfProduct): Agent {
   return {
     id, product, system, files, home, isClosed, isDev, site, nameScope, host, cluster, isServer, serverSetting, segment,
     partition, nodeName, nodeId, bootstrap, bootstrapExpect, primary, joins, key, hasKeyElsewhere, ports, addresses,
-    mounts, settings, namespace, isInstalledWithoutLabel, isPart,
+    mounts, settings, namespace, isInstalledWithoutLabel, isPart, version,
   };
 }
 

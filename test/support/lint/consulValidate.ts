@@ -3,13 +3,12 @@
  * test/bench/consul-validate.md. Every file is validated as one agent; a second file adds what it lacks to start.
  */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
+import { writeFileSync } from "node:fs";
 import { RULES } from "../../../engine/lint/rules/index.ts";
 import type { Rule } from "../../../engine/lint/rule.ts";
 import { findAgent } from "../agents/agents.ts";
 import { examplesOf } from "../../engine/lint/ruleExamples.ts";
+import { consulValidate } from "./askConsul.ts";
 
 const TARGET = "test/bench/consul-validate.md";
 
@@ -45,27 +44,9 @@ function isConsulFile(name: string, text: string): boolean {
 }
 
 function validate(name: string, text: string, program: string): Answer {
-  const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-validate-"));
-  try {
-    mkdirSync(path.join(folder, "consul.d"));
-    writeFileSync(path.join(folder, "consul.d", path.basename(name)), text);
-    writeFileSync(path.join(folder, "consul.d", `zz-rest.json`), JSON.stringify(missing(text)));
-    const run = spawnSync(program, ["validate", path.join(folder, "consul.d")], { encoding: "utf8" });
-    const lines = `${run.stdout}\n${run.stderr}`.replaceAll(`${folder}/consul.d/`, "").split("\n");
-    const remarks = lines
-      .map((line) => line.trim())
-      .filter((line) => line !== "" && !/is valid!$/.test(line));
-    if (run.status !== 0) return { kind: "refused", text: remarks.join(" ") };
-    return remarks.length === 0 ? { kind: "accepted" } : { kind: "remarked", text: remarks.join(" ") };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-}
-
-/** What every agent needs and an example leaves out. */
-function missing(text: string): Record<string, string> {
-  const rest = { data_dir: "/tmp/consul", bind_addr: "127.0.0.1" };
-  return Object.fromEntries(Object.entries(rest).filter(([key]) => !text.includes(key)));
+  const { isAccepted, remarks } = consulValidate([program], new Map([[name, text]]));
+  if (!isAccepted) return { kind: "refused", text: remarks };
+  return remarks === "" ? { kind: "accepted" } : { kind: "remarked", text: remarks };
 }
 
 function table(rows: readonly { rule: Rule; answer: Answer }[], version: string): string {

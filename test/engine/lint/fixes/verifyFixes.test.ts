@@ -156,3 +156,22 @@ it.each([`${SERVER}acl {\n  enabled = true\n`, `${SERVER.replace("8300", "8302")
     expect(titles(text, false)).toEqual([]);
   },
 );
+
+it.each([
+  ["grpc = 8502", ["Move it into ports"]],
+  ['grpc = "127.0.0.1"', ["Move it into addresses"]],
+  ["grpc = true", []],
+  ['cert_file = "a.pem"\nkey_file = "a.key"\ngrpc = 8502', []],
+  ['log_levl = "info"', ["Change it to log_level"]],
+  ['log_levl = "loud"', []],
+  ["bootstrap_expct = 3", []],
+  ['retry_joinn = ["10.1.0.9:8302"]', []],
+])("offers no fix that brings an error: %s", (line, titles) => {
+  const session = createSession([["consul.hcl", `datacenter = "osl"\ndata_dir = "/d"\n${line}\n`]], {
+    rules: RULES,
+  });
+  const found = session.findings().filter(({ severity }) => severity === "error");
+  expect(found).toHaveLength(1);
+  const proven = new FixVerifier(session, (_, findings) => findings).each(found.flatMap(alternativesOf));
+  expect([...proven].map(({ fix }) => fix.title)).toEqual(titles);
+});

@@ -147,11 +147,11 @@ it("JSON in a variable of a Compose file stays whole", () => {
     environment:
       CONSUL_LOCAL_CONFIG: ${variable}
 `;
-  const plain = (more: string): string => `'{${more}"datacenter":"dc2","server":true}'`;
-  const files = { "a.yaml": compose(plain("")) };
-  expect(fixed("GM401", files, "a.yaml")).toBe(compose(plain('"encrypt": "<output of consul keygen>", ')));
-  const escaped = compose(JSON.stringify('{"datacenter":"dc2","server":true}'));
-  expect(fixed("GM401", { "a.yaml": escaped }, "a.yaml")).toBeUndefined();
+  const config = (name: string): string => `{"${name}":"dc2","server":true}`;
+  const plain = (name: string): string => compose(`'${config(name)}'`);
+  expect(fixed("GM308", { "a.yaml": plain("datacentre") }, "a.yaml")).toBe(plain("datacenter"));
+  const misplaced = compose(JSON.stringify('{"datacenter":"dc2","probe_interval":"2s"}'));
+  expect(fixed("GM308", { "a.yaml": misplaced }, "a.yaml")).toBeUndefined();
 });
 
 it("a name is lower-cased in its own quotes", () => {
@@ -269,9 +269,11 @@ it("braces for the agent are written only where no template engine reads them fi
   expect(fixed("GM605", { "a.hcl.j2": text }, "a.hcl.j2")).toBeUndefined();
 });
 
-it("a name to fill in is one word for a shell, and refused by the agent", () => {
-  const text = "consul agent -data-dir=/x -retry-join=10.1.0.9\n";
-  expect(fixed("GM103", { "a.sh": text }, "a.sh")).toBe(
-    "consul agent -data-dir=/x -datacenter=@name@ -retry-join=10.1.0.9\n",
+it("no fix writes a placeholder, with which the agent wouldn't start", () => {
+  const text = 'data_dir = "/x"\nserver = true\nretry_join = ["10.1.0.9"]\n';
+  const findings = [text, `datacenter = "osl"\n${text}`].flatMap((each) =>
+    createSession([["a.hcl", each]], { rules: RULES }).findings(),
   );
+  expect(findings.map(({ code }) => code)).toEqual(expect.arrayContaining(["GM103", "GM401"]));
+  expect(findings.flatMap(alternativesOf).flatMap(({ fix }) => fix ?? [])).toEqual([]);
 });

@@ -44,9 +44,13 @@ it.each([
   expect(applyFixes(fixes, () => text).texts.get(path)).toBe(text.replace(`-${wrong}`, `-${right}`));
 });
 
-it.each(["-frobnicate", "-dc=moor", "-config-dri"])("%s is a warning without a fix", (flag) => {
+it.each([
+  ["-frobnicate", "warning"],
+  ["-dc=moor", "error"],
+  ["-config-dri", "error"],
+])("%s has the severity %s, and no fix", (flag, expected) => {
   const { found } = lint("run.sh", `consul agent -server ${flag}\n`);
-  expect(found.map(({ severity, fix }) => [severity, fix])).toEqual([["warning", undefined]]);
+  expect(found.map(({ severity, fix }) => [severity, fix])).toEqual([[expected, undefined]]);
 });
 
 it.each([

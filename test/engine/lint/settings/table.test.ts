@@ -63,7 +63,7 @@ describe("a misplaced setting", () => {
     const found = lintFleet(Object.entries({ "consul.d/consul.hcl": CONSUL, "consul.d/more.hcl": before }), {
       rules,
     });
-    expect(found.map(({ severity }) => severity)).toEqual(["warning"]);
+    expect(found.map(({ severity }) => severity)).toEqual(["error"]);
     expect([
       ...applyFixes(
         found.flatMap(({ fix }) => fix ?? []),

@@ -170,7 +170,7 @@ it.each<[string, Files, ...string[]]>([
   [
     "a join that Nomad 2.1 removes",
     { "a.hcl": nomad("", `retry_join = ${THREE}`) },
-    "information setting-ineffective a.hcl:3",
+    "information setting-misspelt a.hcl:3",
   ],
   [
     "a secret without its key",
