@@ -1,10 +1,9 @@
 /**
- * The linter behind an editor: reads the workspace, keeps a session of it, and reports changed findings. Open
+ * The linter behind an editor: reads the workspace, keeps a session of it, and reports changed findings. Unsaved
  * documents take the place of their files. Each round of linting waits as long as the last one took, so that
  * typing doesn't pile up work.
  */
 import path from "node:path";
-import { readFile, stat } from "node:fs/promises";
 import { pageTitle, paragraph } from "../base/document.ts";
 import { toMarkdown } from "../base/markdown.ts";
 import { unreachable } from "../base/assert.ts";
@@ -37,7 +36,6 @@ import type {
   LintQuestions,
   RehearsalPage,
   LintReply,
-  LintRoot,
   LintStart,
 } from "../lint/editor/lintProtocol.ts";
 import { settingHover } from "../lint/editor/settingHover.ts";
@@ -57,27 +55,35 @@ import { rehearseUnmix } from "../simulate/rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalMarkdown } from "../simulate/rehearse/unmix/report.ts";
 import { AS_ASKED, retryLoopsOf } from "../simulate/rehearse/unmix/selection.ts";
 import type { MergedPool } from "../view/separation/mergedPool.ts";
-import { decodeConfig, discover, FILE_BYTES_MAX } from "../io/files/workspaceFiles.ts";
+import { globPathOf, nearestConfig } from "../io/files/workspaceFiles.ts";
 import { RULE_NAMES } from "../io/files/rulePages.ts";
+import { WorkspaceTexts } from "./workspaceTexts.ts";
 
 /** Longest pause between an edit and its findings, ms. */
 const PAUSE_MS_MAX = 250;
+/** How long changes on disk are collected before they are read, ms. A checkout makes many. */
+const READ_PAUSE_MS = 50;
 /** How long after a round Git is asked whether `HEAD` has moved, ms. */
 const BASE_PAUSE_MS = 2_000;
 const NOTHING: LintStart = { roots: [], configFile: "", baseline: "", files: [], isTrusted: false };
 
 export class LintService implements LintQuestions {
+  /** The texts that are linted. */
   private readonly texts = new Map<string, string>();
-  /** Open documents, including ignored ones: the settings may change while they are open. */
+  private saved = new WorkspaceTexts([]);
+  /** Unsaved documents, including ignored ones: the settings may change while they are open. */
   private readonly documents = new Map<string, { readonly text: string; readonly version: number }>();
-  /** Files and folders that may configure an agent, and could not be read from disk. */
-  private readonly unreadable = new Set<string>();
+  /** Files and folders that have changed since they were read. */
+  private readonly changed = new Set<string>();
+  private readTimer: NodeJS.Timeout | undefined;
   private start = NOTHING;
+  private configSource: SourceText | undefined;
   private config: LintConfig = DEFAULT_CONFIG;
   private refine = createRefiner(DEFAULT_CONFIG, RULE_NAMES);
   private isIgnored = compileIgnore(DEFAULT_CONFIG);
   private isChosen: (name: string) => boolean = () => true;
   private configFindings: readonly LintFinding[] = [];
+  private baselineSource: string | undefined;
   private baseline: readonly BaselineEntry[] = [];
   private session = this.openSession();
   private livePools: readonly LivePool[] = [];
@@ -98,7 +104,7 @@ export class LintService implements LintQuestions {
   }
 
   hover(name: string, line: number, column: number) {
-    return this.enqueue(() => {
+    return this.whenRead(() => {
       const { fleet, sourceOf } = this.session;
       const offset = sourceOf(name)?.offset(line + 1, column + 1);
       return offset === undefined ? undefined : settingHover(fleet, name, offset, sourceOf);
@@ -106,27 +112,27 @@ export class LintService implements LintQuestions {
   }
 
   completions(name: string, text: string, offset: number) {
-    return this.enqueue(() => completionsAt(this.session.fleet, name, text, offset));
+    return this.whenRead(() => completionsAt(this.session.fleet, name, text, offset));
   }
 
   fixes(name: string, wanted?: readonly FindingKey[]) {
-    return this.enqueue(() => this.proveFixes(name, wanted));
+    return this.whenRead(() => this.proveFixes(name, wanted));
   }
 
   baselineText(add?: FindingStart) {
-    return this.enqueue(() => this.createBaseline(add));
+    return this.whenRead(() => this.createBaseline(add));
   }
 
   rehearse() {
-    return this.enqueue(() => this.rehearseWorkspace());
+    return this.whenRead(() => this.rehearseWorkspace());
   }
 
   rehearseUnmix(journal: string) {
-    return this.enqueue(() => rehearseRunbook(journal, this.session.fleet));
+    return this.whenRead(() => rehearseRunbook(journal, this.session.fleet));
   }
 
   isolation(lanes: readonly [string, string]) {
-    return this.enqueue(() => {
+    return this.whenRead(() => {
       const { fleet } = this.session;
       const [one, other] = lanes.map((id) => fleet.lanes.find((lane) => lane.id === id));
       return one === undefined || other === undefined ? undefined : rosterOfLanes(fleet, [one], [other]);
@@ -134,14 +140,22 @@ export class LintService implements LintQuestions {
   }
 
   joinLines(pool: MergedPool) {
-    return this.enqueue(() => {
+    return this.whenRead(() => {
       this.session.update();
       return joinLines(this.session.fleet, pool, this.session.sourceOf);
     });
   }
 
   compare(pools: readonly LivePool[]) {
-    return this.enqueue(() => liveMarkdown(this.session.fleet, pools, Date.now()));
+    return this.whenRead(() => liveMarkdown(this.session.fleet, pools, Date.now()));
+  }
+
+  /** Does the work after the changes on disk have been read. */
+  private whenRead<Answer>(work: () => Answer): Promise<Answer | undefined> {
+    return this.enqueue(async () => {
+      await this.readChanges();
+      return work();
+    });
   }
 
   /** Never rejects: an error becomes a `trouble` reply. */
@@ -159,12 +173,18 @@ export class LintService implements LintQuestions {
       case "start":
         return this.begin(command.start);
       case "text":
-        return this.setText(command.path, command.text, command.version);
+        this.documents.set(command.path, command);
+        return this.update([command.path]);
       case "read":
-        return this.setText(command.path, await this.textOnDisk(command.path), undefined);
-      case "gone":
-        this.unreadable.delete(command.path);
-        return this.setText(command.path, undefined, undefined);
+        this.changed.add(command.path);
+        if (!this.documents.delete(command.path)) return this.scheduleRead();
+        await this.readChanges();
+        return this.update([command.path]);
+      case "changed":
+        this.changed.add(command.path);
+        return this.scheduleRead();
+      case "files":
+        return this.update(this.saved.replace(command.path, command.texts));
       case "live":
         this.livePools = command.pools;
         return this.scheduleRound();
@@ -176,20 +196,58 @@ export class LintService implements LintQuestions {
   private async begin(start: LintStart): Promise<void> {
     this.start = start;
     this.isChosen = start.files.length === 0 ? () => true : compileGlobs(start.files);
-    const openConfig = this.documents.get(start.configFile);
-    this.texts.clear();
-    this.unreadable.clear();
-    this.readConfig(openConfig?.text ?? (await this.textOnDisk(start.configFile)) ?? "");
-    await this.readBaseline();
-    this.readWorkspace();
-    await this.readBase();
+    this.saved = new WorkspaceTexts(start.roots);
+    this.setConfig(this.findConfig());
+    this.readBaseline();
+    if (start.baseline !== "" && this.baseline.length === 0)
+      this.reply({
+        kind: "trouble",
+        message: t`The baseline ${start.baseline} is not there, empty, or not readable.`,
+      });
+
+    this.readSaved([""]);
     this.restart();
+    await this.readBase();
+  }
+
+  private scheduleRead(): void {
+    const read = (): void => {
+      this.readTimer = undefined;
+      void this.enqueue(() => this.readChanges());
+    };
+    this.readTimer ??= setTimeout(read, READ_PAUSE_MS);
+  }
+
+  private async readChanges(): Promise<void> {
+    const changed = [...this.changed];
+    if (changed.length === 0) return;
+    this.changed.clear();
+
+    // The baseline and lanekeeper.yaml may be in a folder that has moved, or that the walk leaves out.
+    this.readBaseline();
+    this.readConfig();
+    const names = this.readSaved(changed);
+    this.update(names);
+    // After a checkout, the new files must be compared with the new commit.
+    if (names.length > 0) await this.readBase();
+  }
+
+  /** Returns the files that were or are at these paths. */
+  private readSaved(changed: readonly string[]): string[] {
+    const before = new Set(this.saved.unreadable.keys());
+    const names = this.saved.read(changed, (name) =>
+      name.endsWith("/") ? this.isIgnored(name) : !this.isWanted(name),
+    );
+    for (const [name, reason] of this.saved.unreadable)
+      if (!before.has(name)) this.reply({ kind: "trouble", message: t`${name} was not checked: ${reason}.` });
+    if (before.size + this.saved.unreadable.size > 0) this.scheduleRound();
+    return names;
   }
 
   /** Reads the texts of `HEAD` again, and returns whether they have changed. */
   private async readBase(): Promise<boolean> {
     const { texts, failure } = await this.head.read(this.start.isTrusted ? this.texts : new Map(), (name) =>
-      this.fileOf(name),
+      this.saved.fileOf(name),
     );
     if (failure !== undefined && failure !== this.baseFailure)
       this.reply({ kind: "trouble", message: t`Changes since HEAD aren't checked: ${hideSecrets(failure)}` });
@@ -209,74 +267,45 @@ export class LintService implements LintQuestions {
     this.baseTimer = setTimeout(() => void this.enqueue(look), BASE_PAUSE_MS).unref();
   }
 
-  private readWorkspace(): void {
-    for (const root of this.start.roots) this.readRoot(root);
-    for (const [name, { text }] of this.documents)
-      if (this.isWanted(name) && isRecognizedByContent(name, text)) this.texts.set(name, text);
-  }
-
-  private readRoot({ folder, prefix }: LintRoot): void {
-    if (folder === undefined) return;
-    const isLeftOut = (name: string): boolean =>
-      name.endsWith("/") ? this.isIgnored(prefix + name) : !this.isWanted(prefix + name);
-    const { texts, unreadable } = discover([folder], isLeftOut);
-    for (const [name, text] of texts) this.texts.set(prefix + name, text);
-    for (const { path: name, reason } of unreadable) {
-      this.unreadable.add(prefix + name);
-      this.reply({ kind: "trouble", message: t`${prefix + name} was not checked: ${reason}.` });
-    }
-  }
-
   private isWanted(name: string): boolean {
     return (mayMatter(name) || dependsOnContent(name)) && !this.isIgnored(name) && this.isChosen(name);
   }
 
-  private setText(name: string, text: string | undefined, version: number | undefined): void {
-    if (text === undefined || version === undefined) this.documents.delete(name);
-    else this.documents.set(name, { text, version });
+  /** Gives the session the present text of these files, and takes out those that are gone. */
+  private update(names: readonly string[]): void {
+    if (names.includes(this.start.baseline)) this.readBaseline();
+    if (names.includes(this.configSource?.path ?? "")) this.readConfig();
 
-    if (name === this.start.configFile) {
-      const { ignore } = this.config;
-      this.readConfig(text ?? "");
-      if (!areSame(ignore, this.config.ignore)) this.readWorkspace();
-      return this.restart();
+    for (const name of new Set(names)) {
+      const text = this.documents.get(name)?.text ?? this.saved.texts.get(name);
+      if (text !== undefined && this.isWanted(name) && isRecognizedByContent(name, text)) {
+        this.texts.set(name, text);
+        this.session.open(name, text);
+        this.scheduleRound();
+      } else if (this.texts.delete(name)) {
+        this.session.close(name);
+        this.scheduleRound();
+      }
     }
-    if (name === this.start.baseline) {
-      this.setBaseline(text);
-      return this.scheduleRound();
-    }
-    if (!this.isWanted(name)) {
-      this.texts.delete(name);
-      return;
-    }
-
-    if (text === undefined || !isRecognizedByContent(name, text)) {
-      // Most edits of program code concern no agent, and need no round.
-      if (!this.texts.delete(name) && dependsOnContent(name)) return;
-      this.session.close(name);
-    } else {
-      this.texts.set(name, text);
-      this.session.open(name, text);
-    }
-    this.scheduleRound();
   }
 
   /** A new session with the present settings and texts. */
   private restart(): void {
     this.session = this.openSession();
-    for (const [name, text] of this.texts) if (this.isWanted(name)) this.session.open(name, text);
+    this.texts.clear();
+    this.update([...this.saved.texts.keys(), ...this.documents.keys()]);
     this.scheduleRound();
   }
 
   private openSession(): FleetSession {
-    const rootName = path.basename(this.start.roots.find(({ prefix }) => prefix === "")?.folder ?? "");
+    const rootName = path.basename(this.singleFolder() ?? "");
     return new FleetSession({ rules: RULES, settings: this.config.settings, rootName });
   }
 
   private scheduleRound(): void {
     const run = (): void => {
       this.timer = undefined;
-      void this.enqueue(() => this.runRound());
+      void this.whenRead(() => this.runRound());
     };
     this.timer ??= setTimeout(run, Math.min(PAUSE_MS_MAX, this.lastRoundMs));
   }
@@ -290,7 +319,7 @@ export class LintService implements LintQuestions {
     const live = fleet.lanes.flatMap((lane) => liveLane(lane, this.livePools, Date.now()) ?? []);
     const gaps = [
       ...gapsOf(this.session.coverage()).map(({ at, what }) => ({ path: at.path, reason: what })),
-      ...[...this.unreadable.keys()].map((file) => ({ path: file, reason: t`it can't be read` })),
+      ...[...this.saved.unreadable.keys()].map((file) => ({ path: file, reason: t`it can't be read` })),
     ];
     const summary = fleetSummary(fleet, findings, sourceOf, live, known, gaps);
     this.reply({ kind: "fleet", fleet: summary });
@@ -335,14 +364,17 @@ export class LintService implements LintQuestions {
     const asked = here.filter(({ rule, line, column }) =>
       wanted.some((key) => key.rule === rule && key.line === line && key.column === column),
     );
-    // Restoring the committed value needs no proof. Any finding on the changed line can offer that fix.
+    // Any finding on a changed line can offer to restore the committed value.
     const changed = all.filter((finding) => finding.path === name && isAboutChange(finding));
     const restoring = changed.flatMap(({ line, choices = [] }) => {
       const finding = asked.find((each) => each.line === line);
       return finding === undefined ? [] : choices.map((fix) => ({ ...finding, fix }));
     });
     const others = asked.filter((finding) => !isAboutChange(finding));
-    return [...restoring, ...proof.each(others.flatMap(alternativesOf).filter(isFixable))];
+    return [
+      ...restoring.filter((finding) => proof.bringsNoError(finding)),
+      ...proof.each(others.flatMap(alternativesOf).filter(isFixable)),
+    ];
   }
 
   private createBaseline(add: FindingStart | undefined): string {
@@ -355,13 +387,13 @@ export class LintService implements LintQuestions {
   }
 
   private rehearseWorkspace(): RehearsalPage {
-    const texts = new Map([...this.texts].filter(([name]) => this.isWanted(name)));
+    const { texts } = this;
     const rehearsals = rehearseWithFixes(
       texts,
       { rules: RULES, settings: this.config.settings },
       this.refine,
     );
-    const missing = [...this.unreadable].filter((name) => !texts.has(name));
+    const missing = [...this.saved.unreadable.keys()].filter((name) => !texts.has(name));
     const caveat = missing.length === 0 ? "" : t`Not read, and so not rehearsed: ${missing.join(", ")}.`;
     return {
       markdown: rehearsalMarkdown(rehearsals, caveat),
@@ -369,49 +401,57 @@ export class LintService implements LintQuestions {
     };
   }
 
-  private readConfig(text: string): void {
-    const source = new SourceText(this.start.configFile, text);
+  /** Starts anew if `lanekeeper.yaml` has changed. */
+  private readConfig(): void {
+    const source = this.findConfig();
+    const { configSource: before, config } = this;
+    if (source.path === before?.path && source.saved === before.saved) return;
+    this.setConfig(source);
+    if (source.path !== before?.path || !areSame(config.ignore, this.config.ignore)) this.readSaved([""]);
+    this.restart();
+  }
+
+  /** The file of the editor's setting. If a single folder lacks it, the one that `lanekeeper lint` would take there. */
+  private findConfig(): SourceText {
+    const { configFile } = this.start;
+    const folder = this.singleFolder();
+    const nearest = folder && this.textOf(configFile) === undefined && nearestConfig(folder);
+    const name = nearest ? path.relative(folder, nearest).replaceAll(path.sep, "/") : configFile;
+    return new SourceText(name, this.textOf(name) ?? "");
+  }
+
+  private setConfig(source: SourceText): void {
     const { config, problems } = readConfig(parseYaml(source.text), RULE_NAMES);
-    this.texts.set(source.path, text);
+    const folder = this.singleFolder();
+    const globPath =
+      folder === undefined || source.path === this.start.configFile
+        ? (name: string) => name
+        : globPathOf(path.resolve(folder, source.path, ".."), folder);
+    const ignores = compileIgnore(config);
+
+    this.configSource = source;
     this.config = config;
-    this.refine = createRefiner(config, RULE_NAMES);
-    this.isIgnored = compileIgnore(config);
+    this.refine = createRefiner(config, RULE_NAMES, globPath);
+    this.isIgnored = (name) => ignores(globPath(name));
     const rule = { ...SYNTAX, severity: "warning" } as const;
     this.configFindings = problems.map(({ message, span }) => findingAt(source, rule, span, message));
   }
 
-  private async readBaseline(): Promise<void> {
-    const { baseline } = this.start;
-    this.setBaseline(baseline === "" ? undefined : await this.textOnDisk(baseline));
-    if (baseline !== "" && this.baseline.length === 0) {
-      this.reply({
-        kind: "trouble",
-        message: t`The baseline ${baseline} is not there, empty, or not readable.`,
-      });
-    }
-  }
-
-  private setBaseline(text: string | undefined): void {
+  private readBaseline(): void {
+    const text = this.textOf(this.start.baseline);
+    if (text === this.baselineSource) return;
+    this.baselineSource = text;
     const entries = text === undefined ? undefined : readBaseline(text);
     this.baseline = entries?.ok === true ? entries.value : [];
+    this.scheduleRound();
   }
 
-  private fileOf(name: string): string | undefined {
-    const root = this.start.roots.find(({ prefix }) => name.startsWith(prefix));
-    if (name === "" || root?.folder === undefined) return undefined;
-    return path.resolve(root.folder, name.slice(root.prefix.length));
+  private textOf(name: string): string | undefined {
+    return this.documents.get(name)?.text ?? this.saved.readFile(name);
   }
 
-  private async textOnDisk(name: string): Promise<string | undefined> {
-    const file = this.fileOf(name);
-    if (file === undefined) return undefined;
-    const stats = await stat(file).catch(() => undefined);
-    // A large file without an ending is a program or a log.
-    if (stats?.isFile() !== true || (stats.size > FILE_BYTES_MAX && dependsOnContent(name))) return undefined;
-    const text = await readFile(file).then(decodeConfig, () => undefined);
-    if (text === undefined) this.unreadable.add(name);
-    else this.unreadable.delete(name);
-    return text;
+  private singleFolder(): string | undefined {
+    return this.start.roots.find(({ prefix }) => prefix === "")?.folder;
   }
 }
 

@@ -17,6 +17,16 @@ export function isLintedName(path: string): boolean {
   return mayBeRead && !folders.some((folder) => FOLDERS_IGNORED.includes(folder));
 }
 
+/**
+ * What to read again after an event for this path; undefined for nothing. The name can't decide, because VS Code sends one
+ * event for a whole folder, and `consul.d` looks like a file. If Git's `HEAD` has moved, it is the whole repository.
+ */
+export function changedPath(path: string): string | undefined {
+  const changed = path.replace(/(?:^|\/)\.git\/(?:logs\/)?HEAD$/, "");
+  const folders = changed.split("/").slice(0, -1);
+  return folders.some((folder) => FOLDERS_IGNORED.includes(folder)) ? undefined : changed;
+}
+
 /** The path prefix of each workspace folder. A single folder needs none, and duplicate names get a number. */
 export function folderPrefixes(names: readonly string[]): string[] {
   if (names.length === 1) return [""];

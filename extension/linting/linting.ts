@@ -1,6 +1,6 @@
 /**
  * Keeps the linter's findings for diagnostics, quick fixes, lenses and the Agent Configs view. The linter
- * runs in a thread, which reads files itself; open documents are sent to it.
+ * runs in a thread, which reads files itself; documents with unsaved edits are sent to it.
  */
 import * as vscode from "vscode";
 import {
@@ -23,7 +23,7 @@ import type { Log } from "../workbench/log.ts";
 import { readLintSettings } from "../workbench/settings.ts";
 import { showWarning } from "../workbench/showMessage.ts";
 import { Thread } from "../thread.ts";
-import { folderPrefixes, isLintedName, nameInFolder, SEARCHED } from "./fileNames.ts";
+import { changedPath, folderPrefixes, isLintedName, nameInFolder, SEARCHED } from "./fileNames.ts";
 
 /** Longer texts aren't agent configs. */
 const TEXT_LENGTH_MAX = 2_097_152;
@@ -46,6 +46,8 @@ export class Linting implements vscode.Disposable {
   private readonly subscriptions: vscode.Disposable[] = [];
   private thread: LintWorker | undefined;
   private crashes = 0;
+  /** Reads of a virtual workspace run one after another, so that an older text can't replace a newer one. */
+  private virtualReads = Promise.resolve();
   private settings = readLintSettings();
   /** The current state of the attached pools; empty while the setting is off. */
   private livePools: readonly LivePool[] = [];
@@ -58,16 +60,16 @@ export class Linting implements vscode.Disposable {
     const watcher = vscode.workspace.createFileSystemWatcher("**/*");
     this.subscriptions.push(
       watcher,
-      watcher.onDidCreate((uri) => this.fileChanged(uri, "read")),
-      watcher.onDidChange((uri) => this.fileChanged(uri, "read")),
-      watcher.onDidDelete((uri) => this.fileChanged(uri, "gone")),
+      watcher.onDidCreate((uri) => this.fileChanged(uri)),
+      watcher.onDidChange((uri) => this.fileChanged(uri)),
+      watcher.onDidDelete((uri) => this.fileChanged(uri)),
       vscode.workspace.onDidOpenTextDocument((document) => this.take(document)),
-      // A document that is not dirty after a change was changed on disk, such as by Git.
+      // A document that is not dirty after a change was reverted, or changed on disk.
       vscode.workspace.onDidChangeTextDocument(
         ({ document }) => (this.settings.run === "onType" || !document.isDirty) && this.take(document),
       ),
       vscode.workspace.onDidSaveTextDocument((document) => this.take(document)),
-      vscode.workspace.onDidCloseTextDocument(({ uri }) => this.sendPath(uri, "read")),
+      vscode.workspace.onDidCloseTextDocument(({ uri }) => this.useSaved(uri)),
       vscode.workspace.onDidChangeWorkspaceFolders(() => {
         // The paths of all files depend on the folders.
         this.stop();
@@ -126,7 +128,6 @@ export class Linting implements vscode.Disposable {
     const document = vscode.workspace.textDocuments.find((one) => one.uri.toString() === uri);
     if (document === undefined) return true;
     const version = this.files.get(path)?.version;
-    // A document that was just opened has the text of its file.
     return version === undefined ? !document.isDirty : version === document.version;
   }
 
@@ -174,7 +175,8 @@ export class Linting implements vscode.Disposable {
   private take(document: vscode.TextDocument): boolean {
     const config = configOf(document);
     if (config === undefined || this.thread === undefined) return false;
-    this.thread.send({ kind: "text", ...config, version: document.version });
+    if (document.isDirty) this.thread.send({ kind: "text", ...config, version: document.version });
+    else this.useSaved(document.uri);
     return true;
   }
 
@@ -218,17 +220,8 @@ export class Linting implements vscode.Disposable {
         isTrusted: vscode.workspace.isTrusted,
       },
     });
-    if (roots.some(({ folder }) => folder === undefined)) void this.sendVirtualFiles(thread);
-  }
-
-  private async sendVirtualFiles(thread: LintWorker): Promise<void> {
-    const uris = await vscode.workspace.findFiles(SEARCHED, "**/node_modules/**", VIRTUAL_FILES_MAX);
-    if (uris.length === VIRTUAL_FILES_MAX)
-      void showWarning(
-        t`Lanekeeper lints only ${VIRTUAL_FILES_MAX} files of a virtual workspace. Clone it to lint all.`,
-      );
-
-    for (const uri of uris.filter(({ scheme }) => scheme !== "file")) await sendVirtualFile(thread, uri);
+    for (const { uri } of vscode.workspace.workspaceFolders ?? [])
+      if (uri.scheme !== "file") this.fileChanged(uri);
   }
 
   private handle(reply: LintReply): void {
@@ -261,27 +254,53 @@ export class Linting implements vscode.Disposable {
     if (this.crashes <= CRASHES_MAX) this.begin();
   }
 
-  private fileChanged(uri: vscode.Uri, kind: "read" | "gone"): void {
-    const isOpen = vscode.workspace.textDocuments.some((one) => one.uri.toString() === uri.toString());
-    // VS Code has separate events for changes to open documents, so only their deletion matters here.
-    if (kind === "gone" || !isOpen) this.sendPath(uri, kind);
+  /** A file or folder was created, changed or deleted. */
+  private fileChanged(uri: vscode.Uri): void {
+    const { thread } = this;
+    const path = pathOf(uri);
+    const changed = path === undefined ? undefined : changedPath(path);
+    if (changed === undefined || thread === undefined) return;
+    if (uri.scheme === "file") return thread.send({ kind: "changed", path: changed });
+
+    this.virtualReads = this.virtualReads
+      .then(async () => thread.send({ kind: "files", path: changed, texts: await readVirtual(changed) }))
+      .catch((cause: unknown) => this.log.warn(`${changed} was not checked: ${String(cause)}`));
   }
 
-  private sendPath(uri: vscode.Uri, kind: "read" | "gone"): void {
+  /** The document has no unsaved edits any more. */
+  private useSaved(uri: vscode.Uri): void {
     const path = pathOf(uri);
-    if (path === undefined || this.thread === undefined || !isLintedName(path)) return;
-    if (kind === "read" && uri.scheme !== "file") void sendVirtualFile(this.thread, uri);
-    else this.thread.send({ kind, path });
+    if (path === undefined || !isLintedName(path)) return;
+    if (uri.scheme !== "file") this.fileChanged(uri);
+    this.thread?.send({ kind: "read", path });
   }
 }
 
-/** The thread reads only from disk, so files of virtual workspaces are read here. */
-async function sendVirtualFile(thread: LintWorker, uri: vscode.Uri): Promise<void> {
-  const path = pathOf(uri);
-  const bytes = await vscode.workspace.fs.readFile(uri).then(undefined, () => undefined);
-  if (path === undefined || !isLintedName(path)) return;
-  if (bytes === undefined) thread.send({ kind: "gone", path });
-  else thread.send({ kind: "text", path, text: decodeText(bytes), version: undefined });
+/** The thread reads only from disk, so the files at or below a path of a virtual workspace are read here. */
+async function readVirtual(path: string): Promise<Map<string, string>> {
+  const texts = new Map<string, string>();
+  for (const uri of await virtualFilesAt(path)) {
+    const name = pathOf(uri);
+    if (name === undefined || !isLintedName(name)) continue;
+    const bytes = await vscode.workspace.fs.readFile(uri).then(undefined, () => undefined);
+    if (bytes !== undefined) texts.set(name, decodeText(bytes));
+  }
+  return texts;
+}
+
+async function virtualFilesAt(path: string): Promise<vscode.Uri[]> {
+  const uri = uriOf(path);
+  const stats = uri && (await vscode.workspace.fs.stat(uri).then(undefined, () => undefined));
+  if (uri === undefined || stats === undefined) return [];
+  if ((stats.type & vscode.FileType.Directory) === 0) return [uri];
+
+  const pattern = new vscode.RelativePattern(uri, SEARCHED);
+  const uris = await vscode.workspace.findFiles(pattern, "**/node_modules/**", VIRTUAL_FILES_MAX);
+  if (uris.length === VIRTUAL_FILES_MAX)
+    void showWarning(
+      t`Lanekeeper lints only ${VIRTUAL_FILES_MAX} files of a virtual workspace. Clone it to lint all.`,
+    );
+  return uris;
 }
 
 /** `onCrash` is called at most once, with the reason, if the thread ends by itself. */

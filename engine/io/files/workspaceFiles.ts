@@ -4,6 +4,7 @@ import {
   openSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   readSync,
   realpathSync,
   statSync,
@@ -18,7 +19,7 @@ import { isRecognizedByContent, dependsOnContent, mayMatter } from "../../lint/s
 import { decoderFor, decodeText, NOT_TEXT } from "./decodeText.ts";
 
 /** Larger than any agent's config, and small enough to read a thousand of them. */
-export const FILE_BYTES_MAX = 2 * 1_048_576;
+const FILE_BYTES_MAX = 2 * 1_048_576;
 const FILES_MAX = 50_000;
 const DEPTH_MAX = 40;
 /** How much of a larger file is searched for signs of an agent's config. */
@@ -41,6 +42,8 @@ export interface Workspace {
   readonly unreadable: readonly UnreadPath[];
   /** Files that were not read and configure no agent. */
   readonly skipped: readonly UnreadPath[];
+  /** The symbolic links in the folders that were read, and the paths that they point to. */
+  readonly links: readonly string[];
 }
 
 export interface UnreadPath {
@@ -59,8 +62,8 @@ export function discover(
   for (const given of paths) walk.visit(path.resolve(given), 0, true);
   walk.followLinks();
   const texts = new Map([...walk.texts].sort(([a], [b]) => (a < b ? -1 : 1)));
-  const { named, unreadable, skipped } = walk;
-  return { root, texts, named, unreadable, skipped };
+  const { named, unreadable, skipped, links } = walk;
+  return { root, texts, named, unreadable, skipped, links };
 }
 
 /** The first folder among the places; for files alone, the current folder. */
@@ -69,9 +72,24 @@ export function rootOf(paths: readonly string[]): string {
 }
 
 /** The folder and its parents, up to the root of its repository or of the file system. */
-export function foldersAbove(folder: string): string[] {
+function foldersAbove(folder: string): string[] {
   const above = path.dirname(folder);
   return above === folder || isRepository(folder) ? [folder] : [folder, ...foldersAbove(above)];
+}
+
+const CONFIG_NAMES = ["lanekeeper.yaml", "lanekeeper.yml"];
+
+/** The linter's own config: the nearest from this folder upwards, but none above the root of a repository. */
+export function nearestConfig(folder: string): string | undefined {
+  return foldersAbove(folder)
+    .flatMap((above) => CONFIG_NAMES.map((name) => path.join(above, name)))
+    .find((file) => statOf(file)?.isFile());
+}
+
+/** Globs are relative to the folder of lanekeeper.yaml, file names to the linted folder. */
+export function globPathOf(configFolder: string, root: string): (name: string) => string {
+  const prefix = path.relative(configFolder, root).split(path.sep).join("/");
+  return (name) => path.posix.join(prefix, name);
 }
 
 /** The root of the folder's repository. A caller with many folders passes `known`, so that each parent is checked once. */
@@ -98,6 +116,7 @@ class Walk {
   readonly named = new Set<string>();
   readonly unreadable: UnreadPath[] = [];
   readonly skipped: UnreadPath[] = [];
+  readonly links: string[] = [];
   /** The real paths of the folders that were read. */
   private readonly visited = new Set<string>();
   private readonly folderLinks: { readonly link: string; readonly depth: number }[] = [];
@@ -153,6 +172,8 @@ class Walk {
     for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
       const file = path.join(folder, entry.name);
       const name = prefix + entry.name;
+      if (entry.isSymbolicLink())
+        this.links.push(name, this.relative(path.resolve(folder, readlinkSync(file))));
       const isFolderLink = entry.isSymbolicLink() && isFolder(file);
       const isWanted =
         isFolderLink || entry.isDirectory()

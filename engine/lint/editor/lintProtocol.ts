@@ -26,7 +26,7 @@ export interface EditorJoinLine extends JoinLine, FindingLocation {
 /** All findings of a file; an empty list clears it. */
 export interface FileFindings {
   readonly path: string;
-  /** Version of the open document that was linted; undefined for a file on disk. */
+  /** Version of the unsaved document that was linted; undefined for a saved file. */
   readonly version: number | undefined;
   readonly findings: readonly Omit<LintFinding, "fix" | "choices">[];
 }
@@ -124,16 +124,14 @@ export interface LintStart {
 export type LintCommand =
   /** Starts linting, or restarts it with new settings. */
   | { readonly kind: "start"; readonly start: LintStart }
-  /** The text of an open document. It replaces the file on disk until the next `read`. */
-  | {
-      readonly kind: "text";
-      readonly path: string;
-      readonly text: string;
-      readonly version: number | undefined;
-    }
-  /** Reads the file from disk again: it is new or changed, or its document was closed. */
+  /** The text of a document with unsaved edits. It replaces the saved file until the next `read`. */
+  | { readonly kind: "text"; readonly path: string; readonly text: string; readonly version: number }
+  /** The saved file counts again: its document was saved, reverted or closed. */
   | { readonly kind: "read"; readonly path: string }
-  | { readonly kind: "gone"; readonly path: string }
+  /** A file or folder on disk was created, changed or deleted. `""` is the whole workspace. */
+  | { readonly kind: "changed"; readonly path: string }
+  /** For a root that isn't on disk: all files that are now at or below the path. */
+  | { readonly kind: "files"; readonly path: string; readonly texts: ReadonlyMap<string, string> }
   /** The attached pools. The linter compares files with them until the next such message. */
   | { readonly kind: "live"; readonly pools: readonly LivePool[] };
 

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -7,6 +7,7 @@ import type { FileFindings, FleetSummary, LintReply } from "../../../engine/lint
 import type { LivePool } from "../../../engine/lint/live/comparison.ts";
 import { eventually } from "../../support/agents/agents.ts";
 import { commit, COPIED, STAGING, TERRAFORM } from "../../support/lint/repository.ts";
+import { itOnUnix } from "../../support/system.ts";
 import { agentIn } from "../../../engine/diagnose/evidence/member.ts";
 
 let folder: string;
@@ -138,9 +139,82 @@ it("findings carry the version of the document that they are about", async () =>
 });
 
 it("a file that is gone takes its findings, and those about it, along", async () => {
-  void service.handle({ kind: "gone", path: "dc1/a.hcl" });
+  rmSync(path.join(folder, "dc1"), { recursive: true });
+  void service.handle({ kind: "changed", path: "dc1" });
   await nextRound();
   expect(rulesOf("dc2/b.hcl")).not.toContain("lan-join-other-datacenter");
+});
+
+itOnUnix("follows a change through links, also by way of an ignored folder", async () => {
+  write("lanekeeper.yaml", "ignore: [vendor/]\n");
+  write("shared.orig", 'retry_join = ["10.3.0.2"]\n');
+  mkdirSync(path.join(folder, "vendor"));
+  symlinkSync("../shared.orig", path.join(folder, "vendor/c.hcl"));
+  symlinkSync("vendor/c.hcl", path.join(folder, "c.hcl"));
+  await start();
+  write("shared.orig", 'retry_join = ["10.3.0.2:8302"]\n');
+  await service.handle({ kind: "changed", path: "shared.orig" });
+  await nextRound();
+  expect(rulesOf("c.hcl")).toEqual(["lan-join-wan-port"]);
+});
+
+it("takes the lanekeeper.yaml of a folder above, as the command does", async () => {
+  write("lanekeeper.yaml", "overrides: [{ files: [dc2/b.hcl], rules: { lan-join-wan-port: off } }]\n");
+  for (const name of ["b", "c"]) write(`dc2/${name}.hcl`, 'retry_join = ["10.2.0.2:8302"]\n');
+  const roots = [{ folder: path.join(folder, "dc2"), prefix: "" }];
+  await service.handle({
+    kind: "start",
+    start: { roots, configFile: "lanekeeper.yaml", baseline: "", files: [], isTrusted: false },
+  });
+  await nextRound();
+  expect(["b.hcl", "c.hcl"].map(rulesOf)).toEqual([[], ["lan-join-wan-port"]]);
+});
+
+it("doesn't offer a committed value that would be an error", async () => {
+  const site = (name: string, seed: string): string => `datacenter = "${name}"\nretry_join = ["${seed}"]\n`;
+  commit(folder, { "alpha.hcl": site("alpha", "10.7.1.9"), "omega.hcl": site("omega", "10.7.2.9:8302") });
+  write("omega.hcl", site("omega", "10.7.1.9"));
+  await start();
+  expect(rulesOf("omega.hcl")).toEqual(["lan-join-shared-seed"]);
+  const fixes = await service.fixes("omega.hcl", shown().get("omega.hcl")?.findings);
+  expect(fixes?.map(({ fix }) => fix.title)).not.toContain("Restore the committed value");
+});
+
+it("unsaved edits count although their file changes on disk", async () => {
+  await service.handle({ kind: "text", path: "dc2/b.hcl", text: 'datacenter = "dc2"\n', version: 2 });
+  await service.handle({ kind: "changed", path: "dc2" });
+  await nextRound();
+  expect(rulesOf("dc2/b.hcl")).toEqual([]);
+});
+
+it("follows the folders of a workspace that isn't on disk", async () => {
+  const roots = [{ folder: undefined, prefix: "" }];
+  await service.handle({
+    kind: "start",
+    start: { roots, configFile: "lanekeeper.yaml", baseline: "", files: [], isTrusted: false },
+  });
+  const send = async (changed: string, texts: Record<string, string>): Promise<void> => {
+    await service.handle({ kind: "files", path: changed, texts: new Map(Object.entries(texts)) });
+    await nextRound();
+  };
+  const text = 'retry_join = ["10.1.0.2:8302"]\n';
+  await send("", { "old/a.hcl": text, "older/a.hcl": text });
+  await send("old", {});
+  expect(["old/a.hcl", "older/a.hcl"].map(rulesOf)).toEqual([[], ["lan-join-wan-port"]]);
+  await send("lanekeeper.yaml", { "lanekeeper.yaml": "ignore: [older/]\n" });
+  expect(rulesOf("older/a.hcl")).toEqual([]);
+});
+
+it("keeps the folders of one workspace apart", async () => {
+  const roots = ["dc1", "dc2"].map((name) => ({ folder: path.join(folder, name), prefix: `${name}/` }));
+  await service.handle({
+    kind: "start",
+    start: { roots, configFile: "dc1/lanekeeper.yaml", baseline: "", files: [], isTrusted: false },
+  });
+  write("dc1/more/c.hcl", 'retry_join = ["10.1.0.2:8302"]\n');
+  await service.handle({ kind: "changed", path: "dc1" });
+  await eventually("the new finding", () => Promise.resolve(rulesOf("dc1/more/c.hcl").length > 0), 10_000);
+  expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");
 });
 
 it("lanekeeper.yaml has the last word, also while it is edited", async () => {

@@ -4,6 +4,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { mayMatter as isRead } from "../../../engine/lint/session.ts";
 import {
+  changedPath,
   folderPrefixes,
   isLintedName,
   nameInFolder,
@@ -27,6 +28,16 @@ it("no file in a folder of installed packages is sent", () => {
   expect(["dc1/agent.hcl", "bin/start-consul"].map(isLintedName)).toEqual([true, true]);
   expect(isLintedName("web/node_modules/a/package.json")).toBe(false);
   expect(isLintedName("src/main.css")).toBe(false);
+});
+
+it.each([
+  ["etc/consul.d", "etc/consul.d"],
+  ["web/node_modules/a/package.json", undefined],
+  [".git/index", undefined],
+  [".git/HEAD", ""],
+  ["infra/.git/logs/HEAD", "infra"],
+])("after an event for %s, %j is read again", (event, changed) => {
+  expect(changedPath(event)).toBe(changed);
 });
 
 it.each([

@@ -14,10 +14,10 @@ import { RULES } from "../../../lint/rules/index.ts";
 import { createSession, type SessionOptions } from "../../../lint/session.ts";
 import {
   discover,
-  foldersAbove,
+  globPathOf,
+  nearestConfig,
   readConfigText,
   rootOf,
-  statOf,
   type Workspace,
 } from "../../../io/files/workspaceFiles.ts";
 import { isPiped, withPipedInput } from "./pipedInput.ts";
@@ -84,7 +84,7 @@ export async function prepareRun(
   const baseline = loadBaseline(args.baseline);
   if (!baseline.ok) return baseline;
 
-  const globPath = globPathOf(config.value, root);
+  const globPath = globPathOf(config.value.folder, root);
   const ignoresPath = compileIgnore(config.value.config);
   const isIgnored = (name: string): boolean => ignoresPath(globPath(name));
   const found = discover(places, isIgnored);
@@ -118,12 +118,6 @@ export function unreadPathsText({ skipped, unreadable }: Workspace): string {
     .join("");
 }
 
-/** Globs are relative to the folder of lanekeeper.yaml, file names to the linted folder. */
-function globPathOf({ folder }: ConfigFile, root: string): (name: string) => string {
-  const prefix = path.relative(folder, root).split(path.sep).join("/");
-  return (name) => path.posix.join(prefix, name);
-}
-
 function loadBaseline(file: string | undefined): Result<readonly BaselineEntry[], string> {
   if (file === undefined) return ok([]);
   const text = readConfigText(file);
@@ -131,8 +125,6 @@ function loadBaseline(file: string | undefined): Result<readonly BaselineEntry[]
   const entries = readBaseline(text.value);
   return entries.ok ? entries : fail(`${file}: ${entries.error}`);
 }
-
-const NAMES = ["lanekeeper.yaml", "lanekeeper.yml"];
 
 interface ConfigFile {
   readonly config: LintConfig;
@@ -155,13 +147,6 @@ function loadConfig(named: string | undefined, root: string): Result<ConfigFile,
   return lines.length === 0
     ? ok({ config, folder: path.dirname(path.resolve(file)) })
     : fail(lines.join("\n"));
-}
-
-/** Configs above the root of a repository don't count. */
-function nearestConfig(root: string): string | undefined {
-  return foldersAbove(root)
-    .flatMap((folder) => NAMES.map((name) => path.join(folder, name)))
-    .find((file) => statOf(file)?.isFile());
 }
 
 /** How many DNS lookups run at once; more would only fill the resolver's queue. */
