@@ -3,7 +3,7 @@
  * both see the same files. A change may be of a file or of a folder, and the walk then covers only that part.
  */
 import path from "node:path";
-import { discover, readConfigText } from "../io/files/workspaceFiles.ts";
+import { discover, readConfigText, statOf } from "../io/files/workspaceFiles.ts";
 import type { LintRoot } from "../lint/editor/lintProtocol.ts";
 import { folderOf } from "../lint/fileNames.ts";
 
@@ -60,8 +60,9 @@ export class WorkspaceTexts {
   readFile(name: string): string | undefined {
     const file = this.fileOf(name);
     if (file === undefined) return this.texts.get(name);
-    const text = readConfigText(file);
-    return text.ok ? text.value : undefined;
+    // Reading a pipe would never end.
+    const text = statOf(file)?.isFile() === true ? readConfigText(file) : undefined;
+    return text?.ok === true ? text.value : undefined;
   }
 
   /** The path on disk, if there is one. */

@@ -131,12 +131,13 @@ async function printedByLint(): Promise<{ findings: LintFinding[]; unreadable: s
 itOnUnix.each(seedsOf(5))("random file operations, seed %i", async (seed) => {
   const random = new SeededRandom(seed);
   const byName = operationsOf(random);
-  const operations = Object.entries(byName);
-  commit(root, {
-    ...TERRAFORM,
-    "fra/consul.hcl": 'datacenter = "fra"\nbind_addr = "10.1.0.1"\nserver = true\n',
-  });
-  byName["moveIn"]?.();
+  // Changes of folders are drawn twice as often.
+  const operations = [...Object.keys(byName), "moveIn", "move"];
+  const wrongJoins = ["ams", "prod", "consul.d", "prod/v1.2", "old (copy)"].map(
+    (folder, index) =>
+      [`${folder}/consul.hcl`, `datacenter = "dc${index}"\nretry_join = ["10.1.0.${index}:8302"]\n`] as const,
+  );
+  commit(root, { ...TERRAFORM, ...Object.fromEntries(wrongJoins) });
   byName["moveIn"]?.();
   byName["commit"]?.();
 
@@ -158,8 +159,8 @@ itOnUnix.each(seedsOf(5))("random file operations, seed %i", async (seed) => {
   const seen = new Set<string>();
   for (let step = 0; step < STEPS; step += 1) {
     const before = snapshot();
-    const [name, operate] = operations[random.below(operations.length)] ?? [];
-    operate?.();
+    const name = operations[random.below(operations.length)] ?? "";
+    byName[name]?.();
     const events = eventsBetween(before, snapshot());
     history.push(`${name}: ${events.join(", ")}`);
     for (const changed of events.flatMap((event) => changedPath(event) ?? []))

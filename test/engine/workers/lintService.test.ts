@@ -3,7 +3,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { LintService } from "../../../engine/workers/lintService.ts";
-import type { FileFindings, FleetSummary, LintReply } from "../../../engine/lint/editor/lintProtocol.ts";
+import type {
+  FileFindings,
+  FleetSummary,
+  LintReply,
+  LintStart,
+} from "../../../engine/lint/editor/lintProtocol.ts";
 import type { LivePool } from "../../../engine/lint/live/comparison.ts";
 import { eventually } from "../../support/agents/agents.ts";
 import { commit, COPIED, STAGING, TERRAFORM } from "../../support/lint/repository.ts";
@@ -16,8 +21,10 @@ let service: LintService;
 
 beforeEach(async () => {
   folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-service-"));
-  replies = [];
-  service = new LintService((reply) => replies.push(structuredClone(reply)));
+  // The service of an earlier test may still answer.
+  const own: LintReply[] = [];
+  replies = own;
+  service = new LintService((reply) => own.push(structuredClone(reply)));
   write(
     "dc1/a.hcl",
     'datacenter = "dc1"\nserver = true\nbind_addr = "10.1.0.1"\nretry_join = ["10.1.0.2"]\n',
@@ -36,17 +43,17 @@ function write(name: string, text: string | Buffer): void {
   writeFileSync(path.join(folder, name), text);
 }
 
-async function start(baseline = "", isTrusted = true): Promise<void> {
+async function start(more: Partial<LintStart> = {}): Promise<void> {
+  const before = rounds();
   const roots = [{ folder, prefix: "" }];
   await service.handle({
     kind: "start",
-    start: { roots, configFile: "lanekeeper.yaml", baseline, files: [], isTrusted },
+    start: { roots, configFile: "lanekeeper.yaml", baseline: "", files: [], isTrusted: true, ...more },
   });
-  await nextRound();
+  await nextRound(before);
 }
 
-async function nextRound(): Promise<void> {
-  const before = rounds();
+async function nextRound(before = rounds()): Promise<void> {
   await eventually("a round of linting", () => Promise.resolve(rounds() > before), 10_000);
 }
 
@@ -79,7 +86,7 @@ it("knows the open folder by its name when a unit file refers to it", async () =
 it("compares an edit with HEAD only in a trusted workspace, and until it is committed", async () => {
   commit(folder, TERRAFORM);
   await service.handle({ kind: "text", path: STAGING, text: COPIED, version: 2 });
-  await start("", false);
+  await start({ isTrusted: false });
   expect(rulesOf(STAGING)).toEqual([]);
   await start();
   expect(rulesOf(STAGING)).toEqual(["value-copied-from-other-environment"]);
@@ -162,11 +169,7 @@ it("takes the lanekeeper.yaml of a folder above, as the command does", async () 
   write("lanekeeper.yaml", "overrides: [{ files: [dc2/b.hcl], rules: { lan-join-wan-port: off } }]\n");
   for (const name of ["b", "c"]) write(`dc2/${name}.hcl`, 'retry_join = ["10.2.0.2:8302"]\n');
   const roots = [{ folder: path.join(folder, "dc2"), prefix: "" }];
-  await service.handle({
-    kind: "start",
-    start: { roots, configFile: "lanekeeper.yaml", baseline: "", files: [], isTrusted: false },
-  });
-  await nextRound();
+  await start({ roots });
   expect(["b.hcl", "c.hcl"].map(rulesOf)).toEqual([[], ["lan-join-wan-port"]]);
 });
 
@@ -189,10 +192,7 @@ it("unsaved edits count although their file changes on disk", async () => {
 
 it("follows the folders of a workspace that isn't on disk", async () => {
   const roots = [{ folder: undefined, prefix: "" }];
-  await service.handle({
-    kind: "start",
-    start: { roots, configFile: "lanekeeper.yaml", baseline: "", files: [], isTrusted: false },
-  });
+  await start({ roots });
   const send = async (changed: string, texts: Record<string, string>): Promise<void> => {
     await service.handle({ kind: "files", path: changed, texts: new Map(Object.entries(texts)) });
     await nextRound();
@@ -207,10 +207,7 @@ it("follows the folders of a workspace that isn't on disk", async () => {
 
 it("keeps the folders of one workspace apart", async () => {
   const roots = ["dc1", "dc2"].map((name) => ({ folder: path.join(folder, name), prefix: `${name}/` }));
-  await service.handle({
-    kind: "start",
-    start: { roots, configFile: "dc1/lanekeeper.yaml", baseline: "", files: [], isTrusted: false },
-  });
+  await start({ roots, configFile: "dc1/lanekeeper.yaml" });
   write("dc1/more/c.hcl", 'retry_join = ["10.1.0.2:8302"]\n');
   await service.handle({ kind: "changed", path: "dc1" });
   await eventually("the new finding", () => Promise.resolve(rulesOf("dc1/more/c.hcl").length > 0), 10_000);
@@ -230,7 +227,7 @@ it("lanekeeper.yaml has the last word, also while it is edited", async () => {
 
 it("a baseline hides what it knows, and nothing else", async () => {
   write("known.json", (await service.baselineText()) ?? "");
-  await start("known.json");
+  await start({ baseline: "known.json" });
   expect(
     [...shown().values()].flatMap(({ findings }) => findings.filter(({ severity }) => severity === "error")),
   ).toEqual([]);
@@ -243,7 +240,7 @@ it("a baseline hides what it knows, and nothing else", async () => {
 it("reads a baseline that PowerShell has saved", async () => {
   write("known.json", Buffer.from(`\ufeff${await service.baselineText()}`, "utf16le"));
   expect(rulesOf("dc2/b.hcl")).not.toEqual([]);
-  await start("known.json");
+  await start({ baseline: "known.json" });
   expect(rulesOf("dc2/b.hcl")).toEqual([]);
 });
 
@@ -290,7 +287,7 @@ it("a finding about a live pool can be silenced by a comment, lanekeeper.yaml an
   const [finding] = shown().get("dc1/a.hcl")?.findings ?? [];
   expect(finding?.rule).toBe(rule);
   write("known.json", (await service.baselineText(finding)) ?? "");
-  await start("known.json");
+  await start({ baseline: "known.json" });
   expect(rulesOf("dc1/a.hcl")).toEqual([]);
   expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");
 });
