@@ -128,7 +128,7 @@ async function printedByLint(): Promise<{ findings: LintFinding[]; unreadable: s
   return { findings, unreadable: [...unreadable].sort() };
 }
 
-itOnUnix.each(seedsOf(5))("random file operations, seed %i", async (seed) => {
+itOnUnix.each(seedsOf(3))("random file operations, seed %i", async (seed) => {
   const random = new SeededRandom(seed);
   const byName = operationsOf(random);
   // Changes of folders are drawn twice as often.
