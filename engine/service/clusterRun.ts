@@ -64,6 +64,7 @@ export class ClusterRun {
     clusters: [] as JudgedCluster[],
   };
   private readonly followed = new WeakSet<LocalSession>();
+  private readonly metered = new Set<string>();
   private readonly warned = new Set<string>();
   private timer: NodeJS.Timeout | undefined;
 
@@ -129,7 +130,15 @@ export class ClusterRun {
   async end(): Promise<void> {
     clearInterval(this.timer);
     this.alerts.end();
+    if (this.request.access.named !== undefined) this.request.names?.remove(this.request.access.named.name);
     await this.cluster.end();
+  }
+
+  /** For an entry that has changed or is gone, whose pools would otherwise keep their last values. */
+  removeMetrics(): void {
+    const wans = this.latest().map(({ main, parts }) => this.wording.wanNameOf([main, ...parts]));
+    const names = [...this.request.pools.map(({ name }) => name), ...wans, ...this.metered];
+    for (const name of names) this.request.outputs.metrics?.remove(name);
   }
 
   /** Each cluster with its report, even before its first answer. Readings age, so a report lasts for one round at most. */
@@ -223,13 +232,12 @@ export class ClusterRun {
     if (!this.isShown(session)) return;
 
     const { main, parts } = this.clusterOf(session);
-    const meter = this.request.outputs.metrics?.follow(
-      this.wording.nameOf(session, [main, ...parts]),
-      () => ({
-        view: this.viewOf(session),
-        report: this.reportOf(this.clusterOf(session)),
-      }),
-    );
+    const name = this.wording.nameOf(session, [main, ...parts]);
+    this.metered.add(name);
+    const meter = this.request.outputs.metrics?.follow(name, () => ({
+      view: this.viewOf(session),
+      report: this.reportOf(this.clusterOf(session)),
+    }));
     if (meter !== undefined) session.subscribe(meter);
 
     // A merge is told at once, and before the command that separates it.

@@ -9,7 +9,7 @@ import { isMerge } from "../view/kinds/findingKinds.ts";
 import type { Outputs } from "./alerts/outputs.ts";
 import { ClusterRun, type RunOptions } from "./clusterRun.ts";
 import { incidentLink } from "./http/pageAddress.ts";
-import { oneCluster, type ClusterArguments, type NamedCluster } from "./watch/namedClusters.ts";
+import type { ClusterArguments, NamedCluster } from "./watch/namedClusters.ts";
 import type { Attacher } from "./watch/poolConnection.ts";
 import { requestedPools, type RequestedPool } from "./watch/requestedPools.ts";
 
@@ -26,12 +26,16 @@ interface Reachable extends ClusterArguments<RunOptions> {
   readonly access: ClusterAccess;
 }
 
-/** How often a bad entry is read again. */
-const RETRY_MS = 30_000;
+/** How often the files that a bad entry names are read again. */
+const RETRY_MS = 5_000;
+/** `connect` may save an entry before its token file exists, and prints the command that writes it. This leaves time for that. */
+const NEW_ENTRY_MS = 60_000;
 
 export class ServedCluster {
   /** Undefined until each address has answered or failed. */
   run: ClusterRun | undefined;
+  /** Why the entry can't be used. */
+  fault: string | undefined;
   private readonly ended = new AbortController();
   private starting: Promise<void> | undefined;
 
@@ -57,9 +61,9 @@ export class ServedCluster {
     private readonly context: ServiceContext,
   ) {}
 
-  /** Watches the cluster of an entry. `typed` are the command's own options. */
-  start(given: NamedCluster<RunOptions>["given"], typed: RunOptions): void {
-    this.starting = this.openEntry(given, typed);
+  /** Watches the cluster of an entry. `typed` are the command's own options. `isNew`: the entry has just been saved. */
+  start(given: NamedCluster<RunOptions>["given"], typed: RunOptions, isNew: boolean): void {
+    this.starting = this.openEntry(given, typed, Date.now() + (isNew ? NEW_ENTRY_MS : 0));
   }
 
   async end(): Promise<void> {
@@ -69,34 +73,31 @@ export class ServedCluster {
     await this.close();
   }
 
-  /** A bad entry is watched like an address that refuses, so it gets its row and its alert. It is read again and again. */
-  private async openEntry(given: NamedCluster<RunOptions>["given"], typed: RunOptions): Promise<void> {
-    const { name } = this;
+  /** From `alertAtMs` on, a bad entry is watched like an address that refuses, so that it alerts. */
+  private async openEntry(
+    given: NamedCluster<RunOptions>["given"],
+    typed: RunOptions,
+    alertAtMs: number,
+  ): Promise<void> {
     const { signal } = this.ended;
-    let reachable = await reach(given);
+    while (!signal.aborted) {
+      const reachable = await reach(given);
+      if (reachable.ok || reachable.error !== this.fault) await this.close();
+      this.fault = reachable.ok ? undefined : reachable.error;
+      if (reachable.ok) return void (await this.open(reachable.value));
 
-    while (!reachable.ok && !signal.aborted) {
-      const problem = { kind: "refused", message: `${reachable.error}.`, advice: "" } as const;
-      const options = { ...typed, clusterName: typed.clusterName ?? name };
-      await this.open({ addresses: [name], options, access: nowhere(name) }, () =>
-        Promise.resolve(fail(problem)),
-      );
-
-      const fault = reachable.error;
-      while (!reachable.ok && reachable.error === fault && !signal.aborted) {
-        await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
-        reachable = await reach(await this.readEntry(typed));
-      }
-      await this.close();
+      if (this.run === undefined && Date.now() >= alertAtMs) await this.openRefusing(reachable.error, typed);
+      await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
     }
-    if (reachable.ok && !signal.aborted) await this.open(reachable.value);
   }
 
-  private async readEntry(typed: RunOptions): Promise<NamedCluster<RunOptions>["given"]> {
-    const given = await oneCluster([this.name], { ...typed, all: false });
-    return given.ok && given.value.options.named === undefined
-      ? fail(t`${this.name} has no entry any more`)
-      : given;
+  private async openRefusing(fault: string, typed: RunOptions): Promise<void> {
+    const { name } = this;
+    const problem = { kind: "refused", message: `${fault}.`, advice: "" } as const;
+    const options = { ...typed, clusterName: typed.clusterName ?? name };
+    await this.open({ addresses: [name], options, access: nowhere(name) }, () =>
+      Promise.resolve(fail(problem)),
+    );
   }
 
   private async open({ addresses, options, access }: Reachable, attach?: Attacher): Promise<ClusterRun> {
@@ -118,6 +119,7 @@ export class ServedCluster {
   private async close(): Promise<void> {
     const { run } = this;
     this.run = undefined;
+    run?.removeMetrics();
     await run?.end();
   }
 

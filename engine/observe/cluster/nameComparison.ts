@@ -19,6 +19,11 @@ export class NameComparison {
     this.pools.set(name, poolOf);
   }
 
+  remove(name: string): void {
+    this.pools.delete(name);
+    this.foundAtMs = -Infinity;
+  }
+
   findingsOf(name: string, nowMs: number): readonly FindingRow[] {
     // In one order, whichever has answered first, so that a restart finds the same merge.
     const pools = [...this.pools.keys()].sort().flatMap((each) => {

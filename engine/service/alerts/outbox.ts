@@ -178,6 +178,10 @@ export class Outbox {
     this.enqueue([...missed, ...(this.receiver.kind === "chat" ? ends.slice(0, 1) : ends)]);
   }
 
+  get isEmpty(): boolean {
+    return this.entries.length === 0;
+  }
+
   get undelivered(): Undelivered[] {
     const { receiver, outage } = this;
     const now = this.options.clock.now();

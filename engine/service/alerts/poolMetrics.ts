@@ -49,6 +49,10 @@ export class PoolMetrics {
     if (!this.pools.has(name)) this.follow(name, () => ({ view: undefined, report: makeReport({}) }));
   }
 
+  remove(name: string): void {
+    this.pools.delete(name);
+  }
+
   /** Returns the pool's counters, which need its updates. They outlast a session. */
   follow(name: string, read: () => CurrentPool): PoolMeter {
     const counters = this.pools.get(name)?.counters ?? new PoolMeter();

@@ -97,10 +97,6 @@ function acceptedIn({ monitor }: ClusterRun["cluster"]): AcceptedBy[] {
   });
 }
 
-export function waitingRow(name: string): ClusterRow {
-  return unreadRow(name, t`no answer yet`);
-}
-
 /** Names the pool after the datacenter of the agent that answered: `dc1 LAN`. */
 export function shownInfo(view: PoolView): PoolInfo {
   const { datacenters, kind, plane } = preflightReport(view);

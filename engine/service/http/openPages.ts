@@ -1,6 +1,6 @@
 /** The pages that are open in browsers. Each asks for its updates once a second. Nothing is made for a page that doesn't. */
 import { t, textOf } from "../../base/message.ts";
-import { worstFirst, type ClusterRow } from "../../incidents/clusterRows.ts";
+import { unreadRow, worstFirst, type ClusterRow } from "../../incidents/clusterRows.ts";
 import type { PageName } from "../../../webview/browser/contract.ts";
 import { answerRequest, encodePush } from "../../../webview/channel.ts";
 import type { FromExtension, PostedPush, Push } from "../../../webview/protocol.ts";
@@ -11,7 +11,7 @@ import { HealthChecks } from "./healthChecks.ts";
 import { pageHandlers } from "./pageHandlers.ts";
 import type { Pages } from "./pageServer.ts";
 import type { ServedCluster } from "../servedCluster.ts";
-import { ClusterOnPage, waitingRow } from "./clusterOnPage.ts";
+import { ClusterOnPage } from "./clusterOnPage.ts";
 import type { Visitor } from "./visitor.ts";
 
 /** Within this time, all pages share what is made of a cluster. */
@@ -23,7 +23,7 @@ const PAGES_MAX = 200;
 export class OpenPages implements Pages {
   /** The one that has asked last is last. */
   private readonly feeds = new Map<string, { readonly feed: ClusterFeed; readonly askedAtMs: number }>();
-  private readonly shown = new Map<ServedCluster, ClusterOnPage>();
+  private readonly shown = new WeakMap<ServedCluster, ClusterOnPage>();
   private readonly checks: HealthChecks;
   private rows = { atMs: -Infinity, all: [] as ClusterRow[] };
 
@@ -62,7 +62,8 @@ export class OpenPages implements Pages {
   private currentRows(): ClusterRow[] {
     if (!isFresh(this.rows)) {
       const rows = this.served.map(
-        ({ name }) => this.shownOf({ cluster: name })?.row(name) ?? waitingRow(name),
+        ({ name, fault }) =>
+          this.shownOf({ cluster: name })?.row(name) ?? unreadRow(name, fault ?? t`no answer yet`),
       );
       this.rows = { atMs: Date.now(), all: worstFirst(rows) };
     }

@@ -2,11 +2,13 @@
  * Finds a cluster's folder in the state folder. A cluster is kept under its name, or else under its first address. Each
  * folder lists the addresses through which its cluster was read, so that a command finds it by any of them.
  */
-import { readdirSync, rmSync } from "node:fs";
+import { readdirSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";
 import { isLoopback } from "../../base/address.ts";
 import { withPort } from "../../base/hostPort.ts";
+import { t } from "../../base/message.ts";
 import { formatVia } from "../../base/via.ts";
+import { reasonOf } from "../../io/files/fileReason.ts";
 import { FolderStore, hashOf, usualStateFolder } from "../../io/files/stateFolder.ts";
 import { ownAddresses } from "../../io/network/transport/addresses.ts";
 import { LISTED_MS } from "../../view/members/timings.ts";
@@ -101,6 +103,27 @@ export function findStoredEntry(
   const earlier = findStoredCluster(root, undefined, places, reach);
   const isFree = earlier.index !== undefined && (reach === "anyMember" || earlier.index.name === undefined);
   return isFree ? earlier : own;
+}
+
+/** Gives a cluster's memory, history and alerts its new name. No watch of this process may have the folder open. */
+export function renameStored(root: string, from: string, to: string): void {
+  const { folder, index } = findStoredCluster(root, from, []);
+  const taken = findStoredCluster(root, to, []).index;
+  // Another service on this state folder has been quicker.
+  if (index === undefined || (taken !== undefined && Date.now() - taken.readAtMs < RUNNING_MS)) return;
+  // A cluster that once had the new name keeps its history.
+  if (taken !== undefined) renameStored(root, to, `${to}.until-${taken.readAtMs}`);
+
+  try {
+    const renamed = findStoredCluster(root, to, []).folder;
+    renameSync(folder, renamed);
+    new FolderStore<{ index: ClusterIndex }>(renamed, { mayWrite: () => true, warn }).write("index", {
+      ...index,
+      name: to,
+    });
+  } catch (error) {
+    warn(t`cannot rename ${folder}: ${reasonOf(error)}. Its history stays under the name ${from}.`);
+  }
 }
 
 /** The names of the clusters that are kept, and the first address of each that has no name. */

@@ -47,9 +47,10 @@ const UNTYPED: Readonly<Record<string, unknown>> = { plane: "lan", environment: 
 export async function namedClusters<Options extends NameOptions>(
   words: readonly string[],
   options: Options,
+  readFile = readClustersFile,
 ): Promise<Result<NamedCluster<Options>[], string>> {
   if (options.all === true && words.length > 0) return fail(t`give names or --all, but not both`);
-  const found = await findNames(words, options);
+  const found = await findNames(words, options, readFile);
   if (!found.ok) return found;
 
   const { file, names } = found.value;
@@ -102,12 +103,13 @@ export async function clusterNames({ clustersFile }: NameOptions): Promise<strin
 async function findNames(
   words: readonly string[],
   { clustersFile, all = false, via }: NameOptions,
+  readFile: typeof readClustersFile,
 ): Promise<Result<{ file: ClustersFile; names: string[] }, string>> {
   const candidates = [...new Set(words.filter(isClusterName))];
   const none = ok({ file: { path: "", entries: new Map() }, names: [] });
   if (candidates.length === 0 && !all) return none;
 
-  const read = await readClustersFile(clustersFile);
+  const read = await readFile(clustersFile);
   if (!read.ok) return !all && candidates.every((word) => existsSync(word)) ? none : read;
   const file = read.value;
   const known = [...file.entries.keys()];

@@ -17,8 +17,8 @@ import {
   type PageAddress,
 } from "../../../service/http/pageAddress.ts";
 import { ServedCluster, type ServiceContext } from "../../../service/servedCluster.ts";
-import { Service, type ServiceClusters, type ServiceOptions } from "../../../service/service.ts";
-import { namedClusters } from "../../../service/watch/namedClusters.ts";
+import { ServedEntries, type EntryOptions } from "../../../service/servedEntries.ts";
+import { runService, servedAlone, type Served } from "../../../service/service.ts";
 import { entryAddresses } from "../../../view/pool/testClusterInfo.ts";
 import { runningAgents } from "../../../view/testCluster/testCluster.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
@@ -26,7 +26,7 @@ import { exitWith, type CommandProblem } from "../../terminal.ts";
 import { IncidentPrinter } from "../observe/incidentPrinter.ts";
 import { sendTestAlert } from "../observe/webhookTest.ts";
 
-export interface DashboardOptions extends ServiceOptions, AddressOptions {
+export interface DashboardOptions extends EntryOptions, AddressOptions {
   /** Name of a test cluster that runs here; the dashboard shows its first pool. */
   readonly cluster?: string | true;
 }
@@ -68,7 +68,7 @@ export async function runDashboard(
     warn(whereAlertsGo(outputs.value.webhooks));
     const own = (login = new Login(path.resolve(options.stateDir ?? usualStateFolder())));
     const pages = { address, login, onListening: (port: number) => announce(address, port, own) };
-    const served = await new Service(options, context).run(clusters.value, pages, stopped);
+    const served = await runService(clusters.value, pages, context, stopped);
     return served.ok ? 0 : exitWith(2, served.error);
   } finally {
     login?.end();
@@ -80,22 +80,23 @@ async function clustersOf(
   words: readonly string[],
   options: DashboardOptions,
   context: ServiceContext,
-): Promise<Result<ServiceClusters, CommandProblem>> {
+): Promise<Result<Served, CommandProblem>> {
+  const atAddresses = async (addresses: readonly string[], given: DashboardOptions) => {
+    const cluster = await ServedCluster.atAddresses(addresses, given, context);
+    return cluster.ok ? ok(servedAlone(cluster.value)) : cluster;
+  };
+
   if (options.cluster !== undefined) {
     const addresses = await addressesOfTestCluster(options.cluster === true ? "test" : options.cluster);
     if (!addresses.ok) return fail({ code: 1, text: addresses.error });
     // In a test cluster of ours, all members may be asked.
-    return ServedCluster.atAddresses(
-      addresses.value,
-      { ...options, cidr: ["127.0.0.0/8"], federation: true },
-      context,
-    );
+    return atAddresses(addresses.value, { ...options, cidr: ["127.0.0.0/8"], federation: true });
   }
 
-  const named = await namedClusters(words, options);
+  const entries = new ServedEntries(words, options, context);
+  const named = await entries.read();
   if (!named.ok) return fail({ code: 2, text: named.error });
-  if (named.value.length === 0)
-    return ServedCluster.atAddresses(words, await withDefaultPool(words, options), context);
+  if (named.value.length === 0) return atAddresses(words, await withDefaultPool(words, options));
 
   const isForOne = (options.clusterName ?? options.accept) !== undefined;
   if (isForOne && (named.value.length > 1 || options.all === true))
@@ -103,7 +104,7 @@ async function clustersOf(
       code: 2,
       text: t`--cluster-name and --accept are for one cluster. With several, use \`lanekeeper accept NAME\``,
     });
-  return named;
+  return ok({ clusters: entries.clusters, watch: (signal) => entries.follow(named.value, signal) });
 }
 
 /** What isn't a terminal may be a log that others read. */
