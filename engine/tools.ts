@@ -71,3 +71,4 @@ export { portsOfScope, previewRules, requestedSides } from "./remediate/firewall
 export { recoveryPage } from "./remediate/runbook/lostQuorum/lostQuorum.ts";
 export { isClusterRunning } from "./io/clusterControl.ts";
 export { findConsul } from "./simulate/testCluster/real/consul.ts";
+export { SharedAcceptances } from "./service/state/sharedAcceptances.ts";

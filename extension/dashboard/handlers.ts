@@ -71,8 +71,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     ...sheetHandlers(services, poolId),
     ...timeHandlers(panel),
     snapshot: () => Promise.resolve(panel.sendFirstSnapshot()),
-    accept: ({ conditions, isAccepted }) =>
-      Promise.resolve(services.statuses.accept(poolId, conditions, isAccepted)),
+    accept: ({ conditions, isAccepted }) => services.statuses.accept(poolId, conditions, isAccepted),
     includeRanges: ({ ranges }) => run(INCLUDE_MEMBERS, { poolId, ranges }),
     openPool: ({ pool, ...target }) => run(COMMANDS.openDashboard, { poolId: pool, ...target }),
     chooseRuleSides: ({ pool = poolId, datacenters }) =>

@@ -3,8 +3,8 @@
  * one of a workspace. Their secrets are read from the entry's files at each attach, and are never stored. No VS Code here.
  */
 import { existsSync, unwatchFile, watchFile } from "node:fs";
-import { givenId, usualClustersFile, type AttachRequest } from "../../engine/index.ts";
-import { loadTools } from "../tools.ts";
+import { givenId, usualClustersFile, type AttachRequest, type Decision } from "../../engine/index.ts";
+import { loadTools, type Tools } from "../tools.ts";
 import { poolId, seedText, type EntryAccess, type KnownApi, type KnownPool } from "./pool.ts";
 
 export interface BadEntry {
@@ -13,6 +13,8 @@ export interface BadEntry {
   readonly fault: string;
 }
 
+type Acceptances = InstanceType<Tools["SharedAcceptances"]>;
+
 const WATCH_MS = 2_000;
 
 export class NamedPools {
@@ -20,6 +22,7 @@ export class NamedPools {
   /** For each good entry, its first URL and its first gossip address. */
   clusters: readonly (readonly KnownPool[])[] = [];
   faults: readonly BadEntry[] = [];
+  private shared = new Map<string, Acceptances>();
 
   get pools(): KnownPool[] {
     return this.clusters.flat();
@@ -28,6 +31,19 @@ export class NamedPools {
   /** The entry's pool that this one is, or is read along with. */
   get(id: string): KnownPool | undefined {
     return this.pools.find((pool) => pool.id === givenId(id));
+  }
+
+  /** Those in the state folder, which the entry shares with `lanekeeper accept` and its watchers. */
+  acceptancesOf(name: string | undefined): Acceptances | undefined {
+    return this.shared.get(name ?? "");
+  }
+
+  /** What the state folder has accepted for the entries of these pools. */
+  acceptances(observed: readonly KnownPool[]): Decision[] {
+    const firsts = new Map(observed.toReversed().map(({ entry, id }) => [entry, givenId(id)]));
+    return [...firsts].flatMap(([entry, pool]) =>
+      (this.acceptancesOf(entry)?.active() ?? []).map((decision) => ({ ...decision, pool })),
+    );
   }
 
   /** Reads the file now, and again whenever it changes, until the result is called. Without one, the tools aren't loaded. */
@@ -44,17 +60,22 @@ export class NamedPools {
 
   /** Reads no secret, and contacts nobody. */
   async read(): Promise<void> {
-    const { readClustersFile, entryRequests, withoutFiles } = await loadTools();
+    const { readClustersFile, entryRequests, withoutFiles, SharedAcceptances } = await loadTools();
     const file = await readClustersFile();
     const clusters: KnownPool[][] = [];
+    const shared: typeof this.shared = new Map();
     const faults: BadEntry[] = file.ok ? [] : [{ name: "clusters.yaml", fault: file.error }];
 
     for (const [name, entry] of file.ok ? file.value.entries : []) {
       const requests = entry.ok ? await entryRequests(name, withoutFiles(entry.value)) : entry;
-      if (requests.ok) clusters.push(requests.value.map((request) => poolOf(name, request)));
-      else faults.push({ name, fault: requests.error });
+      if (!requests.ok) {
+        faults.push({ name, fault: requests.error });
+        continue;
+      }
+      clusters.push(requests.value.map((request) => poolOf(name, request)));
+      shared.set(name, new SharedAcceptances(name, requests.value));
     }
-    Object.assign(this, { clusters, faults });
+    Object.assign(this, { clusters, faults, shared });
   }
 
   /** Undefined for a pool of no entry. Throws if the entry or one of its files can't be read. */
@@ -92,6 +113,7 @@ function poolOf(name: string, request: AttachRequest): KnownPool {
     ...location,
     id: `named/${name}/${poolId(location)}`,
     name,
+    entry: name,
     kind,
     confirmedCidrs,
     ...(environment !== "unknown" && { environment }),

@@ -12,13 +12,16 @@ import {
   type ClusterEvent,
   type MonitoredCluster,
   type Choice,
+  isAnswering,
   isApiOf,
+  showSamePool,
   isGiven,
   givenId,
   givenIn,
   testClusterOf,
   type PoolStatus,
 } from "../../engine/index.ts";
+import { ownDatacenter } from "../../engine/view/members/datacenters.ts";
 import { federationName } from "../../engine/view/cluster/clusterDatacenters.ts";
 import type { EarlierPings } from "../../engine/view/report/inputs.ts";
 import type { Report } from "../../engine/view/report/report.ts";
@@ -91,18 +94,20 @@ export class PoolStatuses implements vscode.Disposable {
     if (this.monitor.pings.delete(poolId)) this.renew();
   }
 
-  /** Accepts conditions for the cluster that has this pool, or takes that back. */
-  accept(poolId: string, texts: readonly string[], isAccepted: boolean): void {
-    const statements = texts.map((text) => {
+  /** Accepts conditions for the cluster that has this pool, or takes that back. A named cluster shares them with its watchers. */
+  async accept(poolId: string, texts: readonly string[], isAccepted: boolean): Promise<void> {
+    const choices = texts.map((text) => {
       const condition = parseCondition(text);
       if (!condition.ok) throw new Error(condition.error);
       return { kind: "condition", condition: condition.value } as const;
     });
-    const named = givenIn(this.requireCluster(poolId));
-    const topics = statements.map(decisionKey);
+    const cluster = this.requireCluster(poolId);
+    const shared = this.sessions.namedPools.acceptancesOf(entryOf(cluster));
+    const keys = choices.map(decisionKey);
 
-    this.monitor.revoke(named, (each) => topics.includes(decisionKey(each)));
-    this.say(named, isAccepted ? statements : []);
+    await (isAccepted ? shared?.add(choices, cluster.report.survey) : shared?.remove(keys));
+    this.monitor.revoke(givenIn(cluster), (each) => keys.includes(decisionKey(each)));
+    this.say(givenIn(cluster), isAccepted && shared === undefined ? choices : []);
   }
 
   /** Records that the two sides of a doubtful merge are one pool, or takes that back. */
@@ -157,6 +162,7 @@ export class PoolStatuses implements vscode.Disposable {
       this.storeAliases(cluster);
       this.storeName(cluster);
     }
+    this.storeApart();
     const events = this.sessions.watch.follow(this.clusters);
     if (this.sessions.isClosing) this.monitor.memory.journals.flush();
     else this.monitor.save();
@@ -180,11 +186,29 @@ export class PoolStatuses implements vscode.Disposable {
     return cluster;
   }
 
-  /** Stores the APIs that were observed by themselves, and have proved to be of this cluster. */
+  /** Stores the addresses that were observed by themselves, and have proved to be of the main pool. */
   private storeAliases({ main, parts }: JudgedCluster): void {
-    for (const { pool, view } of parts)
-      if (isGiven(pool) && view && main.view && isApiOf(main.view, view))
+    for (const { pool, view } of parts) {
+      if (!isGiven(pool) || view === undefined || main.view === undefined) continue;
+      const isSecondAddress =
+        pool.api === undefined &&
+        pool.plane === main.pool.plane &&
+        ownDatacenter(view) === ownDatacenter(main.view);
+      if (isSecondAddress ? showSamePool(main.view, view) : isApiOf(main.view, view))
         void this.sessions.stored.add(main.pool.id, pool.id);
+    }
+  }
+
+  /** Pools that only look merged may be one, so they aren't noted. */
+  private storeApart(): void {
+    const read = this.clusters.filter(
+      ({ main, compared = [] }) => testClusterOf(main) === undefined && compared.length === 0,
+    );
+    const idsOf = ({ main, parts }: JudgedCluster): string[] =>
+      [main, ...parts].flatMap(({ pool, view }) =>
+        isGiven(pool) && view && isAnswering(view) ? pool.id : [],
+      );
+    void this.sessions.stored.noteApart(read.map(idsOf));
   }
 
   private storeName({ main, whole }: JudgedCluster): void {
@@ -195,6 +219,7 @@ export class PoolStatuses implements vscode.Disposable {
   private nameOf({ main, parts }: JudgedCluster): string {
     return (
       (parts.length > 0 ? testClusterOf(main) : undefined) ??
+      entryOf({ main, parts }) ??
       this.sessions.stored.nameOf(givenIn({ main, parts }).pool)
     );
   }
@@ -205,4 +230,9 @@ export class PoolStatuses implements vscode.Disposable {
     const name = hasNamesake ? `${own} (${seedText(cluster.main.pool)})` : own;
     return this.sessions.watch.statusesOf(cluster, ({ pool }) => ({ name, address: seedText(pool) }));
   }
+}
+
+/** The name in `clusters.yaml` under which the cluster is observed, if any. */
+function entryOf({ main, parts }: Pick<JudgedCluster, "main" | "parts">): string | undefined {
+  return [main, ...parts].find(({ pool }) => pool.entry !== undefined)?.pool.entry;
 }

@@ -108,6 +108,7 @@ export class Sessions implements vscode.Disposable {
     private readonly log: Log,
   ) {
     this.memory = new Memory(new WorkspaceStore(memento));
+    this.memory.decisions.elsewhere = () => this.namedPools.acceptances(this.list().map(({ pool }) => pool));
     this.stored = new StoredClusters(memento, () =>
       this.namedPools.clusters.map((pools) => pools.map(({ id }) => id)),
     );
@@ -304,6 +305,8 @@ export class Sessions implements vscode.Disposable {
       readsOtherDatacenters: true,
       hintsFor: ({ main }) => (main.pool.api === undefined ? { network: msg`run ${CLI.checkPool}` } : {}),
       areStoredAsOne: this.stored.areOne,
+      // A merge that 0.6.0 has left open has no stored pair, but an incident on each side.
+      wereApart: (a, b) => this.stored.wereApart(a, b) || [a, b].every((id) => this.hasOpenMerge(id)),
       aliasesOf: (poolId) => this.stored.aliasesOf(poolId),
       isStored: (poolId) => this.ownPools().some(({ id }) => id === poolId),
       raftReaders: () => this.runbooks?.raftSessions() ?? [],
@@ -312,6 +315,10 @@ export class Sessions implements vscode.Disposable {
           .filter(({ poolId }) => aliases.includes(poolId) || aliases.includes(givenId(poolId)))
           .flatMap(({ merge }) => merge ?? []),
     };
+  }
+
+  private hasOpenMerge(poolId: string): boolean {
+    return this.memory.journals.trackingOf([poolId]).open.some(({ topic }) => topic === "merge");
   }
 
   private startWorker(pool: KnownPool, request: AttachRequest): PoolSession {
@@ -398,8 +405,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   async forget(id: string): Promise<void> {
-    await this.stored.set([id]);
-    await this.stored.setFederation(id, undefined);
+    await this.stored.forget(id);
     this.memory.forget(id);
     await this.memento.update(
       KNOWN_POOLS,

@@ -7,6 +7,7 @@ import { isObserver } from "../../view/members/role.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/cluster/sameCluster.ts";
 import { isReadFromMemory, type PoolView } from "../../view/pool/poolView.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
+import { areFederated } from "./nameComparison.ts";
 import { PeerGroups } from "./peerGroups.ts";
 import { PoolComparison } from "./poolComparison.ts";
 import {
@@ -67,12 +68,9 @@ export class ClusterFinder {
       if (view === undefined || isReadFromMemory(view)) return [];
       return { name: pool.name, ...this.host.describe?.(main, view), view };
     });
-    // In Kubernetes, the pods show whether two pools are one.
-    const inKubernetes = mains.filter(isInKubernetes).map(({ view }) => view);
-    const found = this.comparison.update(
-      real,
-      nowMs,
-      (...pair) => !pair.every(({ view }) => inKubernetes.includes(view)),
+    const sessionOf = new Map(mains.map((main) => [main.view, main]));
+    const found = this.comparison.update(real, nowMs, (a, b) =>
+      mustStayApart(sessionOf.get(a.view), sessionOf.get(b.view)),
     );
 
     return mains.map((main, at) => {
@@ -87,7 +85,8 @@ export class ClusterFinder {
     if (main === undefined || testClusterOf(main) !== testClusterOf(session)) return false;
     if (testClusterOf(session) !== undefined) return true;
     if (isInKubernetes(main) && isInKubernetes(session)) return false;
-    if (this.mayBeOtherSide(session, main)) return false;
+    if (pools.some((other) => areTwoNames(session, other)) || this.mayBeOtherSide(session, main))
+      return false;
     if (pools.some((other) => this.isStoredWith(session, other) || this.peers.areOne(session, other)))
       return true;
     if (session.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
@@ -134,6 +133,23 @@ export class ClusterFinder {
     if (this.host.givenAs !== undefined) homes.add(pool.id);
     return true;
   }
+}
+
+/** Whether two entries of `clusters.yaml` are for one datacenter. If their pools are one, they have merged. */
+function areTwoNames(a: Session, b: Session): boolean {
+  if (![a, b].every(({ pool }) => pool.entry !== undefined && isGiven(pool)) || a.pool.entry === b.pool.entry)
+    return false;
+  return (
+    a.view === undefined ||
+    b.view === undefined ||
+    (showSamePool(a.view, b.view) && !areFederated(a.view, b.view))
+  );
+}
+
+/** Whether it is a merge if these pools list each other. In Kubernetes, the pods show that. */
+function mustStayApart(a: Session | undefined, b: Session | undefined): boolean {
+  if (a?.view === undefined || b?.view === undefined || [a, b].every(isInKubernetes)) return false;
+  return a.pool.entry === undefined || b.pool.entry === undefined || !areFederated(a.view, b.view);
 }
 
 function idsFor({ observation }: Session, all: WeakMap<object, Set<string>>): Set<string> {

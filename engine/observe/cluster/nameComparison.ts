@@ -40,7 +40,7 @@ export class NameComparison {
 }
 
 /** Nomad's regions share one pool, and so do Consul's datacenters in the WAN. Each of them may have a name. */
-function areFederated(...views: readonly [PoolView, PoolView]): boolean {
+export function areFederated(...views: readonly [PoolView, PoolView]): boolean {
   const isShared = views.every(({ info }) => info.plane === "wan" || PRODUCTS[info.kind].onlyServersGossip);
   return isShared && ownDatacenter(views[0]) !== ownDatacenter(views[1]);
 }

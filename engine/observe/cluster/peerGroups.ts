@@ -1,11 +1,11 @@
 /**
  * Decides which addresses are of one cluster, where no ID does: the peers of a product without Raft, and the gossip
- * addresses of one command. A source's first answer decides for good: members that part later are a split, and clusters
+ * addresses that the user gave. A source's first answer decides for good: members that part later are a split, and clusters
  * that meet later are a merge.
  */
-import { runningPeers, unnamedPeers } from "../../view/members/namedPeers.ts";
+import { runningPeers } from "../../view/members/namedPeers.ts";
 import { looksMerged } from "../../view/members/poolFacts.ts";
-import { isRingView, productIn } from "../../view/members/ringRoles.ts";
+import { productIn } from "../../view/members/ringRoles.ts";
 import { showSamePool } from "../../view/cluster/sameCluster.ts";
 import { isGiven, mayBeOne, type Session, type SessionHost } from "./session.ts";
 
@@ -22,7 +22,7 @@ export class PeerGroups {
   update(all: readonly Session[]): void {
     const answered = all.filter(
       (session) =>
-        session.view !== undefined && (session.view.named !== undefined || this.isTypedGossip(session)),
+        session.view !== undefined && (session.view.named !== undefined || this.isGivenGossip(session)),
     );
     for (const session of answered)
       if (!this.firsts.has(session.observation))
@@ -34,13 +34,13 @@ export class PeerGroups {
       groups.size === 1 && (givenAs === "oneCluster" || (givenAs === "oneCommand" && answered.length > 1));
     const hasRaft = answered.some(({ view }) => view?.named === undefined);
     for (const silent of all.filter(({ view }) => view === undefined)) {
-      const isAlike = !hasRaft || this.isTypedGossip(silent);
+      const isAlike = !hasRaft || this.isGivenGossip(silent);
       this.presumed.set(silent.observation, isOneCluster && isAlike ? [...groups][0] : undefined);
     }
   }
 
-  private isTypedGossip({ pool }: Session): boolean {
-    return this.host.givenAs !== undefined && pool.api === undefined && isGiven(pool);
+  private isGivenGossip({ pool, role }: Session): boolean {
+    return pool.api === undefined && pool.testCluster === undefined && role !== "followed" && isGiven(pool);
   }
 
   areOne(a: Session, b: Session): boolean {
@@ -58,7 +58,7 @@ export class PeerGroups {
   private groupFor(session: Session, answered: readonly Session[]): Observation {
     const { observation, view } = session;
     const peer = answered.find(
-      (other) => this.firsts.has(other.observation) && this.arePeers(session, other, answered),
+      (other) => this.firsts.has(other.observation) && this.arePeers(session, other),
     );
     if (peer !== undefined) return this.groupOf(peer);
 
@@ -67,20 +67,14 @@ export class PeerGroups {
     return (isAlone ? this.presumed.get(observation) : undefined) ?? observation;
   }
 
-  private arePeers(a: Session, b: Session, answered: readonly Session[]): boolean {
+  private arePeers(a: Session, b: Session): boolean {
     if (a.view === undefined || b.view === undefined || !mayBeOne(a.pool, b.pool)) return false;
     if (this.host.givenAs === "oneCluster" && a.view.named !== undefined)
       return showSamePool(a.view, b.view) || productIn(a.view) === productIn(b.view);
     if (!showSamePool(a.view, b.view) || looksMerged(a.view)) return false;
     if (a.pool.api !== undefined || b.pool.api !== undefined) return true;
 
-    if (this.host.givenAs !== undefined) {
-      const isInDoubt = looksMerged(b.view) || a.view.census?.leftOfTwoSets !== undefined;
-      return !isInDoubt && this.host.wereApart?.(a.pool.id, b.pool.id) !== true;
-    }
-
-    // In the editor, two pools that prove to be one have merged. But nobody adds all members as pools of their own.
-    const views = answered.flatMap(({ view }) => view ?? []);
-    return unnamedPeers(views).length === 0 && (views.length > 2 || isRingView(a.view));
+    const isInDoubt = looksMerged(b.view) || a.view.census?.leftOfTwoSets !== undefined;
+    return !isInDoubt && this.host.wereApart?.(a.pool.id, b.pool.id) !== true;
   }
 }

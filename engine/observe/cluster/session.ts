@@ -29,6 +29,8 @@ export interface PoolAddress {
   readonly confirmedCidrs: readonly string[];
   /** If absent, the pool is observed through its gossip port. */
   readonly api?: Pick<ApiAccess, "kind">;
+  /** The name of its entry in `clusters.yaml`, where one watch may have several. */
+  readonly entry?: string;
   /** What its connections go through. */
   readonly via?: Via;
   /** The declared environment. A production pool is never joined. */
@@ -99,9 +101,9 @@ export interface SessionHost<Own extends Session> {
   readonly compareFurther?: PoolComparer;
   /** What comparing this cluster with those of other watches has shown. */
   readonly comparedElsewhere?: () => readonly FindingRow[];
-  /** Whether an earlier watcher knew these as two clusters. */
+  /** Whether these have been seen as two clusters before. */
   readonly wereApart?: (a: string, b: string) => boolean;
-  /** Whether both are stored as ways into one cluster. */
+  /** Whether both are stored as addresses of one cluster. */
   readonly areStoredAsOne?: (a: string, b: string) => boolean;
 }
 

@@ -4,6 +4,8 @@ import { decisionKey, type Decision } from "./decision.ts";
 import type { Store } from "./store.ts";
 
 export class Decisions {
+  /** Decisions that another store has, such as a named cluster's state folder. They lapse here like any other. */
+  elsewhere = (): readonly Decision[] => [];
   private lapsed: readonly string[];
 
   /** `unsaved` are decisions that aren't stored: those of the command's options, and those about a test cluster. */
@@ -15,7 +17,7 @@ export class Decisions {
   }
 
   active(nowMs: number): Decision[] {
-    return activeDecisions([...this.stored(), ...this.unsaved], this.lapsed, nowMs);
+    return activeDecisions(this.all(), this.lapsed, nowMs);
   }
 
   /** The groups of this pool that are meant to be one. */
@@ -48,7 +50,7 @@ export class Decisions {
    */
   prune(observed: readonly string[]): void {
     this.unsaved = this.unsaved.filter(({ pool }) => pool === undefined || observed.includes(pool));
-    const keys = [...this.stored(), ...this.unsaved].map(keyOf);
+    const keys = this.all().map(keyOf);
     if (!this.lapsed.every((key) => keys.includes(key)))
       this.setLapsed(this.lapsed.filter((key) => keys.includes(key)));
   }
@@ -60,6 +62,10 @@ export class Decisions {
   private setLapsed(keys: readonly string[]): void {
     this.lapsed = keys;
     this.store.write("lapsed", keys);
+  }
+
+  private all(): Decision[] {
+    return [...this.stored(), ...this.elsewhere(), ...this.unsaved];
   }
 
   private stored(): readonly Decision[] {

@@ -1,6 +1,5 @@
 /** What the pages show of one cluster at one moment. It is the report that the alerts have. */
 import { assert } from "../../base/assert.ts";
-import { t } from "../../base/message.ts";
 import { poolTitle, PRODUCTS } from "../../base/products.ts";
 import { clusterRow, unreadRow, type ClusterRow } from "../../incidents/clusterRows.ts";
 import { leadOf } from "../../incidents/lead.ts";

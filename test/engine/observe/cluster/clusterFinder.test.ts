@@ -62,14 +62,14 @@ it("an API of another cluster keeps its row when the two merge", () => {
   expect([rows(sessions, finder).length, rows(sessions).length]).toEqual([2, 1]);
 });
 
-it("ways that are stored as one cluster are one row while one has no answer, or its agent restarts", () => {
+it("addresses that are stored as one cluster are one row while one has no answer, or its agent restarts", () => {
   const finder = new ClusterFinder({ areStoredAsOne: () => true });
   const waiting = idleSession({ ...KNOWN_POOL, id: "waiting" });
   expect(rows([waiting, observing(API)], finder)).toEqual(["api/east-s2 + waiting"]);
   expect(rows([observing(poolOf("lan", { east: "east-s1" })), observing(API)], finder)).toHaveLength(1);
 });
 
-it("a stored way that now leads into another cluster has its own row", () => {
+it("a stored address that now leads into another cluster has its own row", () => {
   expect(
     rows([observing(EAST), observing(namesakeOf(API))], new ClusterFinder({ areStoredAsOne: () => true })),
   ).toHaveLength(2);
@@ -95,3 +95,32 @@ it.each([
     expect(rows(views.map((view) => observing(view)))).toHaveLength(count);
   },
 );
+
+it.each<[string, Partial<KnownPool>, Partial<KnownPool>, number]>([
+  ["two addresses", {}, {}, 1],
+  ["an address and a name", {}, { entry: "prod" }, 1],
+  ["two names", { entry: "prod" }, { entry: "staging" }, 2],
+])("%s of one pool are a merge only if both are names", (_, first, second, count) => {
+  const other = askedAt(EAST, "east-s2", "shadow");
+  const sessions = [observing(askedAt(EAST, "east-s1", "shadow"), first), observing(other, second)];
+  const clusters = new ClusterFinder().find(sessions, EAST.atMs);
+  expect(clusters.map(({ compared = [] }) => compared.length)).toEqual(Array(count).fill(count - 1));
+});
+
+it("names for two regions of one Nomad are no merge", () => {
+  const servers = [nomadServer(1, "east"), nomadServer(2, "west")];
+  const sessions = [servers, servers.toReversed()].map((each, at) =>
+    observing(nomadView(each), { id: `${at}`, entry: `${at}` }),
+  );
+  expect(new ClusterFinder().find(sessions, EAST.atMs).flatMap(({ compared = [] }) => compared)).toEqual([]);
+});
+
+it("two pools in Kubernetes keep their rows in every host, and their pods decide whether they have merged", () => {
+  const api = { kind: "kubernetes", context: "prod", target: "loki" } as const;
+  const sessions = [askedAt(EAST, "east-s1", "api"), API].map((view) => observing(view, { api }));
+  for (const finder of [
+    new ClusterFinder(),
+    new ClusterFinder({ givenAs: "oneCluster", areStoredAsOne: () => true }),
+  ])
+    expect(finder.find(sessions, EAST.atMs).map(({ compared }) => compared)).toEqual([[], []]);
+});

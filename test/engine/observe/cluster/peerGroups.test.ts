@@ -15,23 +15,23 @@ function gossipAt(host: string, view: PoolView): Session {
 }
 
 it.each([
-  { scene: "one pool", first: FRA, second: FRA, areSpares: true },
-  { scene: "two pools", first: FRA, second: AMS, areSpares: false },
-  { scene: "a pool that looks merged", first: MERGED, second: MERGED, areSpares: false },
-  { scene: "one pool that is remembered as two", first: FRA, second: FRA, wereApart: true, areSpares: false },
+  { scene: "one pool", first: FRA, second: FRA, areOne: true },
+  { scene: "two pools", first: FRA, second: AMS, areOne: false },
+  { scene: "a pool that looks merged", first: MERGED, second: MERGED, areOne: false },
+  { scene: "one pool that is remembered as two", first: FRA, second: FRA, wereApart: true, areOne: false },
 ])(
-  "two gossip addresses of $scene are spares: $areSpares",
-  ({ first, second, wereApart = false, areSpares }) => {
+  "two gossip addresses of $scene are one cluster: $areOne",
+  ({ first, second, wereApart = false, areOne }) => {
     const [a, b] = [gossipAt("10.1.0.1", first), gossipAt("10.1.0.2", second)];
-    const groups = new PeerGroups({ givenAs: "oneCommand", wereApart: () => wereApart });
+    const groups = new PeerGroups({ wereApart: () => wereApart });
     groups.update([a, b]);
-    expect(groups.areOne(a, b)).toBe(areSpares);
+    expect(groups.areOne(a, b)).toBe(areOne);
   },
 );
 
-it("two pools that meet later don't become spares", () => {
+it("two pools that meet later don't become one cluster", () => {
   const [a, b] = [gossipAt("10.1.0.1", FRA), gossipAt("10.1.0.2", AMS)];
-  const groups = new PeerGroups({ givenAs: "oneCommand" });
+  const groups = new PeerGroups({});
   groups.update([a, b]);
   groups.update([a, { ...b, view: FRA }]);
   expect(groups.areOne(a, b)).toBe(false);
