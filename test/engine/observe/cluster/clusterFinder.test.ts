@@ -101,8 +101,11 @@ it.each<[string, Partial<KnownPool>, Partial<KnownPool>, number]>([
   ["an address and a name", {}, { entry: "prod" }, 1],
   ["two names", { entry: "prod" }, { entry: "staging" }, 2],
 ])("%s of one pool are a merge only if both are names", (_, first, second, count) => {
-  const other = askedAt(EAST, "east-s2", "shadow");
-  const sessions = [observing(askedAt(EAST, "east-s1", "shadow"), first), observing(other, second)];
+  const other = askedAt(EAST, "east-s2");
+  const sessions = [
+    observing(askedAt(EAST, "east-s1", "shadow"), first),
+    observing({ ...other, info: { ...other.info, id: "second" } }, second),
+  ];
   const clusters = new ClusterFinder().find(sessions, EAST.atMs);
   expect(clusters.map(({ compared = [] }) => compared.length)).toEqual(Array(count).fill(count - 1));
 });
