@@ -1,16 +1,14 @@
 /** What a browser may accept: a problem that the report offers for that, with a name and a reason, and for a limited time. */
-import { mkdir } from "node:fs/promises";
-import path from "node:path";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
-import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { acceptArgument, type Decision } from "../../observe/monitor/decision.ts";
 import { Decisions } from "../../observe/monitor/decisions.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { conditionText } from "../../view/report/background.ts";
 import { ACCEPTED_MS_MAX, type Params } from "../../../webview/protocol.ts";
+import { whileLocked } from "../state/sharedAcceptances.ts";
 import type { WatchedCluster } from "../watch/watchedCluster.ts";
 import { warn } from "../../io/log.ts";
 import type { ClusterOnPage } from "./clusterOnPage.ts";
@@ -24,14 +22,14 @@ export async function acceptInBrowser(
 ): Promise<void> {
   const { main, report } = judged;
   const by = visitorText(visitor, name);
-  const isNamed = (answer: Decision): boolean =>
-    answer.kind === "condition" && conditions.includes(acceptArgument(answer));
+  const isMeant = (decision: Decision): boolean =>
+    decision.kind === "condition" && conditions.includes(acceptArgument(decision));
   if (!isAccepted) {
-    const held = cluster.monitor.memory.decisions.active(Date.now()).filter(isNamed);
+    const held = cluster.monitor.memory.decisions.active(Date.now()).filter(isMeant);
     if (held.length === 0) return;
-    await changeDecisions(cluster, (answers) => answers.remove(isNamed));
+    await changeDecisions(cluster, (decisions) => decisions.remove(isMeant));
     // Those of `--accept` are in no file.
-    cluster.monitor.memory.decisions.remove(isNamed);
+    cluster.monitor.memory.decisions.remove(isMeant);
     return alerts.announce(judged, {
       conditions: held.map(acceptArgument),
       by: by ?? t`a browser at ${visitor.ip}`,
@@ -64,26 +62,20 @@ export async function acceptInBrowser(
     untilMs,
     ...(clusterId && { clusterId }),
   } as const;
-  await changeDecisions(cluster, (answers, isKept) => {
-    for (const condition of chosen) answers.add({ ...about, condition }, isKept);
+  await changeDecisions(cluster, (decisions, isStored) => {
+    for (const condition of chosen) decisions.add({ ...about, condition }, isStored);
   });
   alerts.announce(judged, { conditions, by, why, untilMs });
 }
 
-/** Writes as `lanekeeper accept` does. Where nothing can be kept, the change lasts for this run. */
+/** Writes as `lanekeeper accept` does. Where nothing can be stored, the change lasts for this run. */
 async function changeDecisions(
   { state, monitor }: WatchedCluster,
-  change: (answers: Decisions, isKept: boolean) => void,
+  change: (decisions: Decisions, isStored: boolean) => void,
 ): Promise<void> {
   if (state?.acceptCommand) {
-    const { folder } = state.store;
-    // In its first second, a watcher has written nothing yet. If this fails, so does the lock.
-    await mkdir(folder, { recursive: true, mode: 0o700 }).catch(() => undefined);
-    const store = new FolderStore<StoredParts>(folder, { mayWrite: () => true, warn });
-    const locked = await withLock(path.join(folder, "answers.lock"), () =>
-      change(new Decisions(store), true),
-    );
-    if (locked.ok && store.failure === undefined) return;
+    const store = new FolderStore<StoredParts>(state.store.folder, { mayWrite: () => true, warn });
+    if ((await whileLocked(store, () => change(new Decisions(store), true))).ok) return;
   }
   change(monitor.memory.decisions, false);
 }

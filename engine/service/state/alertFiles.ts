@@ -14,10 +14,10 @@ export class AlertFiles implements AlertStores {
     [];
   private isReleased = false;
 
-  /** Nothing is written until `isKept`. `suffix` ends the names of the files, if others share the folder. */
+  /** Nothing is written until `isStored`. `suffix` ends the names of the files, if others share the folder. */
   constructor(
     private readonly folder: string,
-    private readonly isKept: () => boolean,
+    private readonly isStored: () => boolean,
     private readonly suffix = "",
   ) {}
 
@@ -29,7 +29,7 @@ export class AlertFiles implements AlertStores {
   storeOf({ id, name }: Pick<Receiver, "id" | "name">): AlertStore {
     const part = `pages-${id}${this.suffix}`;
     const lock = new WriterLock(this.folder, `${part}.writer`);
-    const mayWrite = (): boolean => this.isKept() && (this.isReleased ? !lock.isAnothers() : lock.hold());
+    const mayWrite = (): boolean => this.isStored() && (this.isReleased ? !lock.isAnothers() : lock.hold());
     const open = () =>
       new FolderStore<Record<string, StoredAlerts>>(this.folder, { mayWrite, warn: warnOnce });
     const file = { store: open(), lock };
@@ -37,7 +37,7 @@ export class AlertFiles implements AlertStores {
 
     return {
       isSender: () => {
-        if (!this.isKept() || mayWrite()) return true;
+        if (!this.isStored() || mayWrite()) return true;
         warnOnce(
           t`another watcher of the same state folder sends to ${name}. This one takes over when that one ends.`,
         );

@@ -18,7 +18,7 @@ import { durationText } from "../../view/text/formatting.ts";
 import { AlertFiles } from "./alertFiles.ts";
 import { HistoryFolder } from "./historyFolder.ts";
 import {
-  areKeptApart,
+  areStoredApart,
   clustersFolder,
   isDevAgent,
   isLasting,
@@ -44,7 +44,7 @@ export interface StateOptions {
 
 /** How often the time of the last reading is noted. */
 const INDEX_MS = 15_000;
-const WAYS_MAX = 50;
+const ADDRESSES_MAX = 50;
 
 export class ClusterFolder {
   readonly store: FolderStore<StoredParts & { index: ClusterIndex }>;
@@ -53,7 +53,7 @@ export class ClusterFolder {
   private readonly lock: WriterLock | undefined;
   private readonly earlier: ClusterIndex | undefined;
   /** False until an address has shown that it is worth remembering. */
-  private isKept: boolean;
+  private isStored: boolean;
   /** For a single check: what it takes from a watcher's memory, and how old that is. */
   readonly taken: Message | undefined;
 
@@ -68,13 +68,13 @@ export class ClusterFolder {
     const root = clustersFolder(options.stateDir);
     if (role === "watcher") removeExpired(root);
     const reach = role === "check" ? "anyMember" : "watched";
-    const kept =
+    const stored =
       options.named === undefined
         ? findStoredCluster(root, options.clusterName, requests.map(placeOf), reach)
         : findStoredEntry(root, options.clusterName ?? options.named.name, requests.flatMap(placesOf), reach);
-    return role === "check" && (kept.index ?? options.named) === undefined
+    return role === "check" && (stored.index ?? options.named) === undefined
       ? undefined
-      : new ClusterFolder(requests, role, options, kept);
+      : new ClusterFolder(requests, role, options, stored);
   }
 
   private constructor(
@@ -84,16 +84,16 @@ export class ClusterFolder {
     { folder, index }: StoredCluster,
   ) {
     this.earlier = index;
-    this.isKept = (index ?? options.clusterName) !== undefined;
+    this.isStored = (index ?? options.clusterName) !== undefined;
     this.lock = role === "watcher" ? new WriterLock(folder) : undefined;
     this.store = new FolderStore(folder, {
       mayWrite: () => this.isWriter(),
       warn: warnOnce,
       shared: ["answers"],
     });
-    this.alerts = new AlertFiles(folder, () => this.isKept);
+    this.alerts = new AlertFiles(folder, () => this.isStored);
     this.history = new HistoryFolder(folder, this.store);
-    this.taken = role === "check" ? this.whatIsKept() : undefined;
+    this.taken = role === "check" ? this.describeMemory() : undefined;
   }
 
   /** The ids under which earlier watchers knew this pool's cluster. A name takes them all along to a new address. */
@@ -103,8 +103,8 @@ export class ClusterFolder {
 
     const clusters = this.earlier?.ways ?? [];
     const memberPlaces = this.isWatcher ? undefined : this.earlier?.memberPlaces;
-    const isAt = (each: AttachRequest) => (ways: readonly StoredAddress[]) =>
-      ways.some(
+    const isAt = (each: AttachRequest) => (addresses: readonly StoredAddress[]) =>
+      addresses.some(
         (address) => isAddressOf(address, each) || memberPlaces?.[address.poolId]?.includes(placeOf(each)),
       );
     const isMoved =
@@ -117,7 +117,7 @@ export class ClusterFolder {
     return (
       a !== undefined &&
       b !== undefined &&
-      areKeptApart(clustersFolder(this.options.stateDir), placeOf(a), placeOf(b))
+      areStoredApart(clustersFolder(this.options.stateDir), placeOf(a), placeOf(b))
     );
   }
 
@@ -125,30 +125,35 @@ export class ClusterFolder {
   save(clusters: readonly (readonly LocalSession[])[]): void {
     const sessions = clusters.flat();
     const [first] = sessions;
-    const isWorthKeeping =
-      this.options.clusterName !== undefined || (first && this.placeToKeep(first)) !== undefined;
-    this.isKept = isWorthKeeping && !sessions.some(({ view }) => view && isDevAgent(view));
+    const isWorthStoring =
+      this.options.clusterName !== undefined || (first && this.placeToStore(first)) !== undefined;
+    this.isStored = isWorthStoring && !sessions.some(({ view }) => view && isDevAgent(view));
 
     const before = this.store.read("index");
     const isRead = sessions.some(({ view }) => view && isAnswering(view));
-    const ways = this.addressesToStore(clusters);
+    const addresses = this.addressesToStore(clusters);
     const isDue = isRead && Date.now() - (before?.readAtMs ?? 0) >= INDEX_MS;
-    if (isDue || JSON.stringify(ways) !== JSON.stringify(before?.ways)) {
+    if (isDue || JSON.stringify(addresses) !== JSON.stringify(before?.ways)) {
       const readAtMs = isRead ? Date.now() : (before?.readAtMs ?? Date.now());
       const name = this.options.clusterName ?? this.earlier?.name;
-      this.store.write("index", { name, ways, memberPlaces: this.memberPlaces(sessions, ways), readAtMs });
+      this.store.write("index", {
+        name,
+        ways: addresses,
+        memberPlaces: this.memberPlaces(sessions, addresses),
+        readAtMs,
+      });
     }
     this.flush();
   }
 
-  /** Adds to the history, after the stories were stored. */
+  /** Adds to the history, after the journals were stored. */
   log(events: readonly PoolEvent[]): void {
     if (this.isWriter()) this.history.add(events, Date.now());
   }
 
-  /** For the Timeline. Null if nothing is kept of this cluster. */
+  /** For the Timeline. Null if nothing is stored of this cluster. */
   historyToShow(): Result<ClusterHistory | null, string> {
-    return this.isKept ? this.history.read(HISTORY_MS, Date.now(), EVENTS_SHOWN_MAX) : ok(null);
+    return this.isStored ? this.history.read(HISTORY_MS, Date.now(), EVENTS_SHOWN_MAX) : ok(null);
   }
 
   end(): void {
@@ -164,27 +169,27 @@ export class ClusterFolder {
   get acceptCommand(): string {
     const { clusterName = this.earlier?.name, stateDir, clustersFile } = this.options;
     const [first] = this.requests;
-    if (!this.isKept || first === undefined) return "";
+    if (!this.isStored || first === undefined) return "";
 
     const folder = stateDir === undefined ? [] : ["--state-dir", path.resolve(stateDir)];
-    // Until a watcher has kept the name, only its file knows it.
+    // Until a watcher has stored the name, only its file knows it.
     const isUnknown = clustersFile !== undefined && this.earlier === undefined && !this.isWatcher;
     const file = isUnknown ? ["--clusters-file", path.resolve(clustersFile)] : [];
     const words = [...folder, ...file, clusterName ?? placeOf(first)];
     return ["lanekeeper accept", ...words.map(quoteIfNeeded)].join(" ");
   }
 
-  private whatIsKept(): Message | undefined {
+  private describeMemory(): Message | undefined {
     const { store, earlier } = this;
     if (earlier === undefined) return undefined;
 
     const trackings = Object.values(store.read("stories") ?? {}).map(({ tracking }) => tracking);
-    const answers = activeDecisions(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());
+    const decisions = activeDecisions(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());
     const parts = [
       store.read("clusters")?.length ? msg`the cluster's ID` : [],
       trackings.some(({ merges = [] }) => merges.length > 0) ? msg`a merge` : [],
       store.read("pools")?.length ? msg`members` : [],
-      answers.length > 0 ? msg`your answers (${listed([...new Set(answers.map(acceptArgument))])})` : [],
+      decisions.length > 0 ? msg`your answers (${listed([...new Set(decisions.map(acceptArgument))])})` : [],
     ].flat();
     const age = durationText(Date.now() - earlier.readAtMs);
     if (parts.length === 0) return undefined;
@@ -194,7 +199,7 @@ export class ClusterFolder {
   }
 
   private isWriter(): boolean {
-    if (!this.isKept || this.lock === undefined) return false;
+    if (!this.isStored || this.lock === undefined) return false;
     const isHeld = this.lock.hold();
     if (!isHeld)
       warnOnce(
@@ -219,7 +224,10 @@ export class ClusterFolder {
     const earlier = this.earlier?.ways ?? [];
     const inherited = this.requests.flatMap(({ poolId }) => this.aliasesOf(poolId));
     const current = clusters.map((sessions) => {
-      const ways = sessions.map((session) => ({ poolId: session.pool.id, place: this.placeToKeep(session) }));
+      const addresses = sessions.map((session) => ({
+        poolId: session.pool.id,
+        place: this.placeToStore(session),
+      }));
       // A watcher of fewer addresses leaves the others in the list.
       const alike = earlier.filter((each) =>
         each.some((address) => sessions.some(({ request }) => isAddressOf(address, request))),
@@ -227,21 +235,24 @@ export class ClusterFolder {
       const unused = alike
         .flat()
         .filter((address) => !this.requests.some((request) => isAddressOf(address, request)));
-      return [...ways, ...unused].slice(0, WAYS_MAX);
+      return [...addresses, ...unused].slice(0, ADDRESSES_MAX);
     });
-    return [...current, ...earlier.filter((ways) => !ways.some(({ poolId }) => inherited.includes(poolId)))];
+    return [
+      ...current,
+      ...earlier.filter((addresses) => !addresses.some(({ poolId }) => inherited.includes(poolId))),
+    ];
   }
 
   /** While a pool is in doubt, its members may be another cluster's, so it keeps those that it had before. */
   private memberPlaces(
     sessions: readonly LocalSession[],
-    ways: ClusterIndex["ways"],
+    addresses: ClusterIndex["ways"],
   ): Record<string, readonly string[]> {
     const before = this.store.read("index")?.memberPlaces;
-    const stories = Object.values(this.store.read("stories") ?? {});
-    const isMerged = stories.some(({ tracking }) => tracking.merges?.length);
+    const journals = Object.values(this.store.read("stories") ?? {});
+    const isMerged = journals.some(({ tracking }) => tracking.merges?.length);
 
-    const entries = ways.flat().map(({ poolId, place }) => {
+    const entries = addresses.flat().map(({ poolId, place }) => {
       const { request, view } = sessions.find(({ pool }) => pool.id === poolId) ?? {};
       const isTrusted =
         place !== undefined && view && isAnswering(view) && !isMerged && !view.findings.some(hasTwoSides);
@@ -253,14 +264,14 @@ export class ClusterFolder {
     return Object.fromEntries(entries);
   }
 
-  private placeToKeep({ request, view, movedTo }: LocalSession): string | undefined {
+  private placeToStore({ request, view, movedTo }: LocalSession): string | undefined {
     const place = placeOf(request);
     // A watch moves only from a listed server's own address, and its view is then another server's.
     if (movedTo !== undefined) return place;
 
-    const wasKept = this.earlier?.ways.flat().some((address) => address.place === place) === true;
+    const wasStored = this.earlier?.ways.flat().some((address) => address.place === place) === true;
     const isUnread = view?.reporters[0]?.member === undefined;
-    return isLasting(request, view) || (isUnread && wasKept) ? place : undefined;
+    return isLasting(request, view) || (isUnread && wasStored) ? place : undefined;
   }
 }
 

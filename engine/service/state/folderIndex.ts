@@ -1,5 +1,5 @@
 /**
- * Finds a cluster's folder in the state folder. A cluster is kept under its name, or else under its first address. Each
+ * Finds a cluster's folder in the state folder. A cluster is stored under its name, or else under its first address. Each
  * folder lists the addresses through which its cluster was read, so that a command finds it by any of them.
  */
 import { readdirSync, renameSync, rmSync } from "node:fs";
@@ -25,7 +25,7 @@ export interface StoredAddress {
 
 export interface ClusterIndex {
   readonly name?: string | undefined;
-  /** One list for each cluster. A command may watch several. */
+  /** The addresses through which each cluster was read. A command may watch several clusters. */
   readonly ways: readonly (readonly StoredAddress[])[];
   /** By pool id: where the other members of that pool answer in the same way. */
   readonly memberPlaces?: Readonly<Record<string, readonly string[]>>;
@@ -48,12 +48,12 @@ export function clustersFolder(stateDir: string | undefined): string {
 }
 
 /** Whether watchers have known these places as two clusters, neither of which had a member at the other's. */
-export function areKeptApart(root: string, a: string, b: string): boolean {
+export function areStoredApart(root: string, a: string, b: string): boolean {
   const clusters = allIn(root)
     .filter(({ index }) => !isExpired(index))
     .flatMap(({ index }) =>
-      index.ways.map((ways) =>
-        ways.flatMap(({ poolId, place }) => [place, ...(index.memberPlaces?.[poolId] ?? [])]),
+      index.ways.map((addresses) =>
+        addresses.flatMap(({ poolId, place }) => [place, ...(index.memberPlaces?.[poolId] ?? [])]),
       ),
     );
   const hasOnly = (own: string, other: string): boolean =>
@@ -126,10 +126,10 @@ export function renameStored(root: string, from: string, to: string): void {
   }
 }
 
-/** The names of the clusters that are kept, and the first address of each that has no name. */
+/** The names of the clusters that are stored, and the first address of each that has no name. */
 export function storedNames(root: string, isWanted = (_folder: string) => true): string[] {
-  const kept = allIn(root).filter(({ folder, index }) => !isExpired(index) && isWanted(folder));
-  return kept.flatMap(({ index }) => index.name ?? index.ways[0]?.[0]?.place ?? []);
+  const stored = allIn(root).filter(({ folder, index }) => !isExpired(index) && isWanted(folder));
+  return stored.flatMap(({ index }) => index.name ?? index.ways[0]?.[0]?.place ?? []);
 }
 
 export function removeExpired(root: string): void {
@@ -151,7 +151,7 @@ export function placeOf({ api, seed, via }: Pick<AttachRequest, "api" | "seed" |
   return via === undefined ? address : `${address}@${formatVia(via)}`;
 }
 
-/** With those of its spares. */
+/** With those of its fallback addresses. */
 export function placesOf(request: AttachRequest): string[] {
   return (request.fallbacks?.addresses ?? [request]).map((address) => placeOf({ ...request, ...address }));
 }
@@ -202,7 +202,7 @@ export function warnOnce(text: string, topic = text): void {
   warned.add(topic);
 }
 
-/** The latest first. Of two watchers that run, the one with a name comes first, since it has the answers. */
+/** The latest first. Of two watchers that run, the one with a name comes first, since it has the decisions. */
 function allIn(root: string): { folder: string; index: ClusterIndex }[] {
   const isNamedNow = ({ name, readAtMs }: ClusterIndex): number =>
     Number(name !== undefined && Date.now() - readAtMs < RUNNING_MS);

@@ -11,16 +11,16 @@ import type { PoolEvent } from "../../view/pool/event.ts";
 import { warnOnce } from "./folderIndex.ts";
 
 const MB = 1_000_000;
-/** More than a story has. */
+/** More than a journal has. */
 const LAST_ENTRIES = 1_000;
 
 export class HistoryFolder {
   private readonly folder: string;
   private readonly entries: RollingLog<JournalEntry>;
   private readonly events: RollingLog<PoolEvent>;
-  /** The stories whose ended entries are in the log, and the keys of those entries. */
+  /** The journals whose ended entries are in the log, and the keys of those entries. */
   private logged:
-    | { readonly stories: StoredParts["stories"]; readonly keys: ReadonlySet<string> }
+    | { readonly journals: StoredParts["stories"]; readonly keys: ReadonlySet<string> }
     | undefined;
   /** Why the latest write failed. */
   failure: string | undefined;
@@ -34,13 +34,13 @@ export class HistoryFolder {
     this.events = new RollingLog(this.folder, "events", { keptMs: HISTORY_MS, bytesMax: 56 * MB });
   }
 
-  /** Logs these events, and the entries of the stored stories that have ended. Entries that fail are tried again. */
+  /** Logs these events, and the entries of the stored journals that have ended. Entries that fail are tried again. */
   add(events: readonly PoolEvent[], nowMs: number): void {
-    const stories = this.store.read("stories") ?? {};
-    if (Object.values(stories).every(({ readAtMs }) => readAtMs === undefined)) return;
+    const journals = this.store.read("stories") ?? {};
+    if (Object.values(journals).every(({ readAtMs }) => readAtMs === undefined)) return;
     try {
       if (events.length > 0 || this.logged === undefined) this.events.add(events, nowMs);
-      if (stories !== this.logged?.stories) this.addEnded(stories, nowMs);
+      if (journals !== this.logged?.journals) this.addEnded(journals, nowMs);
       this.failure = undefined;
     } catch (error) {
       this.failure = reasonOf(error);
@@ -72,11 +72,11 @@ export class HistoryFolder {
     }
   }
 
-  private addEnded(stories: StoredParts["stories"], nowMs: number): void {
+  private addEnded(journals: StoredParts["stories"], nowMs: number): void {
     const known = this.logged?.keys ?? new Set(this.entries.read(0, LAST_ENTRIES).values.map(entryKey));
-    const ended = Object.values(stories).flatMap(({ entries }) => entries.filter((each) => !isOpen(each)));
+    const ended = Object.values(journals).flatMap(({ entries }) => entries.filter((each) => !isOpen(each)));
     const fresh = ended.filter((entry) => !known.has(entryKey(entry)));
     if (fresh.length > 0 || this.logged === undefined) this.entries.add(fresh, nowMs);
-    this.logged = { stories, keys: new Set(ended.map(entryKey)) };
+    this.logged = { journals, keys: new Set(ended.map(entryKey)) };
   }
 }

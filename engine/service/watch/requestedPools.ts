@@ -1,4 +1,4 @@
-/** The pools that a watcher was given, with their names in titles, metrics and alarms. */
+/** The pools that a watcher was given, with their names in titles, metrics and alerts. */
 import { apiOf, type ApiFlags } from "../../io/network/access/apiAccess.ts";
 import { withoutLogin } from "../../protocol/products/apiUrl.ts";
 
