@@ -1,6 +1,13 @@
 /** The commands for pools and members. From the palette they get no argument, and ask the user instead. */
 import * as vscode from "vscode";
-import { givenId, escapeControlChars, isGiven, keyFingerprint, memberRow } from "../../engine/index.ts";
+import {
+  givenId,
+  escapeControlChars,
+  isGiven,
+  keyFingerprint,
+  memberRow,
+  usualClustersFile,
+} from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, pageOf, PAGES, type Page } from "../../webview/protocol.ts";
 import { PAGE_TITLES } from "../../webview/words.ts";
@@ -8,7 +15,7 @@ import { COMMANDS, VIEWS } from "../contributions.ts";
 import type { DashboardTarget } from "../dashboard/dashboardPanel.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { NeedsFirst, onCommand } from "../workbench/log.ts";
-import { askText, chooseOne, showStatusMessage } from "../workbench/quickInput.ts";
+import { askInNotification, askText, chooseOne, showStatusMessage } from "../workbench/quickInput.ts";
 import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import type { PoolsView } from "../trees/views.ts";
@@ -35,7 +42,8 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
 
   onCommand(COMMANDS.forgetSecrets, async (row?: TreeRow) => {
     const pool = await chooseCluster(services, sessions.ownPools(), row);
-    for (const { id } of pool === undefined ? [] : sessions.poolsOfCluster(pool.id)) await secrets.forget(id);
+    for (const { id } of pool === undefined ? [] : sessions.poolsOfCluster(pool.id))
+      await secrets.forgetWithOriginals(id);
   });
 
   onCommand(COMMANDS.copyAddress, (row?: TreeRow, rows?: readonly TreeRow[]) =>
@@ -105,6 +113,8 @@ async function setKey(services: Services, row: TreeRow | undefined): Promise<voi
   if (pool === undefined) return;
 
   const named = { ...pool, name: sessions.stored.nameOf(pool) };
+  if (sessions.originOf(pool.id) === usualClustersFile()) return showSecretFile(pool);
+
   const stored = pool.api === undefined ? await typeKey(named, secrets) : await typeToken(named, secrets);
   if (stored === undefined) return;
 
@@ -114,6 +124,15 @@ async function setKey(services: Services, row: TreeRow | undefined): Promise<voi
     await sessions.attach(pool);
   }
   showStatusMessage(stored);
+}
+
+/** A named cluster gets no stored secret, so that it is read here as it is on the command line. */
+async function showSecretFile({ name, api }: KnownPool): Promise<void> {
+  const ofApi = api?.kind === "serfRpc" ? "auth-file" : "token-file";
+  const option = api === undefined ? "key-file" : ofApi;
+  const text = t`${name} gets its secrets from the files that clusters.yaml names. Save this one in a file, and give its path as \`${option}\` there.`;
+  if (await askInNotification(text, t`Open clusters.yaml`))
+    await vscode.commands.executeCommand("vscode.open", vscode.Uri.file(usualClustersFile()));
 }
 
 async function typeKey(pool: KnownPool, secrets: PoolSecrets): Promise<string | undefined> {

@@ -101,7 +101,7 @@ export class PoolSecrets {
     for (const field of FIELDS) await this.storage.delete(await this.entry(field, poolId));
   }
 
-  /** Also deletes the originals that `migrate` has left. Only for an id that no other workspace has, such as a runbook's. */
+  /** Also deletes the originals that `migrate` has left. A workspace that hasn't been opened since then asks for them again. */
   async forgetWithOriginals(id: string): Promise<void> {
     await this.forget(id);
     for (const field of FIELDS) await this.storage.delete(entryOf(field, SHARED, id));

@@ -67,6 +67,12 @@ describe("the secrets of workspaces that have the same address", () => {
     expect(await tokenIn(open(storage, state, "file:///a", [POOL]))).toBeUndefined();
   });
 
+  it("don't migrate once the user has had them forgotten", async () => {
+    const storage = new Secrets(BEFORE);
+    await open(storage, new Memento(), "file:///a", [POOL]).forgetWithOriginals(POOL);
+    expect(await tokenIn(open(storage, new Memento(), "file:///b", [POOL]))).toBeUndefined();
+  });
+
   it("don't migrate to one that lists the pool only later", async () => {
     const [storage, state] = [new Secrets(BEFORE), new Memento()];
     expect(await tokenIn(open(storage, state, "file:///a"))).toBeUndefined();
