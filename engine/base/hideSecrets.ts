@@ -25,7 +25,7 @@ const HARMLESS_VALUES: readonly RegExp[] = [
   /^(?:\$(?:\d|[A-Z_][A-Z0-9_]*)|%[A-Z_][A-Z0-9_]*%|<[\w .-]+>)$/,
   /^(?:\$?\$[{(]|[%#][{(]|\{[{%]|\[\[|\(\(|<%)/,
   // The beginning of a sentence about a file or folder that is called `secret`.
-  /^(?:it|there|the|a)$/,
+  /^(?:it|there|the|a|line)$/,
   // The beginning of a block or list.
   /^(?:[{[(]+|\{[\w-]+[:=].*)$/s,
 ];

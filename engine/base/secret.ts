@@ -5,6 +5,11 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { concatBytes } from "./bytes.ts";
 
+/** The token in a text as users save or paste it, such as `"7d1c…"` with the quotes that `jq .SecretID` prints. */
+export function tokenIn(text: string): string {
+  return text.trim().replace(/^(["'])(.*)\1$/, "$2");
+}
+
 /** A gossip key or token that cannot be printed by accident: as text or JSON it is always `•••`. */
 export class Secret {
   readonly #bytes: Uint8Array;

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { unescape } from "node:querystring";
 import { hideValues } from "../base/hideSecrets.ts";
+import { tokenIn } from "../base/secret.ts";
 import { splitUrls } from "../base/shell.ts";
 import { secretFiles } from "../io/files/secretFiles.ts";
 
@@ -30,7 +31,7 @@ export async function guardSecrets<T>(words: readonly string[], run: () => Promi
       [...secrets],
     );
 
-  for (const name of SECRET_VARIABLES) add(process.env[name]?.trim() ?? "");
+  for (const name of SECRET_VARIABLES) add(tokenIn(process.env[name] ?? ""));
   logins.flatMap(secretsOfLogin).forEach(add);
   mistakenForFiles(words).forEach(add);
 

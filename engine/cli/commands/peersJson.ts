@@ -1,6 +1,6 @@
 /** `lanekeeper peers-json`: prints the recovery from a lost quorum. Exit codes: 0 printed, 1 refused, 2 wrong use. */
 import type { Command } from "commander";
-import { joinMessages, t, textOf } from "../../base/message.ts";
+import { listed, t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
 import { parseClusterAccess, type ClusterAccess } from "../../io/network/access/clusterAccess.ts";
@@ -9,8 +9,7 @@ import {
   serversToRecover,
   withLeadersOf,
 } from "../../remediate/runbook/lostQuorum/lostQuorum.ts";
-import type { PoolView } from "../../view/pool/poolView.ts";
-import { withoutFallbacks } from "../../service/watch/namedClusters.ts";
+import { shownName, type PoolView } from "../../view/pool/poolView.ts";
 import { readRoster, withNamedSource, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 import {
@@ -42,18 +41,14 @@ export function addCommand(program: Command): void {
     .addOption(clustersFileOption())
     .action(async (sources: string[], options: RosterOptions) => {
       process.exitCode = await withNamedSource(await withSources(sources, options), (given) =>
-        printRecovery({ ...withoutFallbacks(given), askServers: true }),
+        printRecovery({ ...given, askServers: true }),
       );
     });
 }
 
 async function printRecovery(options: RosterOptions): Promise<number> {
   const source = await readRoster(options, readTogether);
-  const { named } = options;
-  const atSpare =
-    named &&
-    t`This command uses no spare. \`lanekeeper check-pool ${named.words}\` prints it with an address that answers.`;
-  if (!source.ok) return exitWith(2, joinMessages([source.error, atSpare ?? ""]));
+  if (!source.ok) return exitWith(2, source.error);
 
   const { roster, view } = source.value;
   // A pool of Nomad has the servers of all regions.
@@ -87,7 +82,15 @@ async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], s
     if (problem !== undefined) return fail(problemText(problem));
     if (view !== undefined) views.push(withLeadersOf(apis, view));
   }
+  if (access.named !== undefined)
+    warn(t`${access.named.name} was read through ${listed(views.map(askedIn))}`);
   return ok(views);
+}
+
+/** Such as `srv-2 at 10.1.0.5:8301`. */
+function askedIn(view: PoolView): string {
+  const { address = view.info.name, member } = view.reporters[0] ?? {};
+  return member === undefined ? address : t`${shownName(view, member)} at ${address}`;
 }
 
 /** Every running server must be read. In a test cluster they are known, so any agent stands for those of its datacenter. */

@@ -49,6 +49,7 @@ function requestsToLost(named: readonly AddressAnswer[]): AttachRequest[] {
       poolId: `${request.poolId}/${ip}`,
       seed: { host: ip, port },
       seedMember: undefined,
+      fallbacks: undefined,
       confirmedCidrs: [],
     }));
 }

@@ -44,6 +44,7 @@ async function listOf(
     poolId: `${request.poolId}/${name}`,
     seed: { host: ip, port },
     seedMember: undefined,
+    fallbacks: undefined,
     confirmedCidrs: [],
     asksServers: false,
   });

@@ -5,7 +5,7 @@ import path from "node:path";
 import { t } from "../../base/message.ts";
 import { hasLostBytes, LOST_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import type { Secret } from "../../base/secret.ts";
+import { tokenIn, type Secret } from "../../base/secret.ts";
 import { keysIn, parseKeyFile } from "../../protocol/wire/encryption.ts";
 import { readStream, requireText } from "./decodeText.ts";
 import { reasonOf } from "./fileReason.ts";
@@ -39,7 +39,8 @@ export async function readTokenFile(file: string, what = "token"): Promise<Resul
   const line = text.value.split("\n").findIndex(hasLostBytes) + 1;
   if (line > 0) return fail(t`${file}: line ${line}: ${LOST_BYTES}`);
 
-  const token = text.value.trim();
+  // A Serf auth key may be any text.
+  const token = what === "token" ? tokenIn(text.value) : text.value.trim();
   if (token === "") secretFiles.emit("empty", file);
   else secretFiles.emit("read", token);
   return ok(token);

@@ -12,7 +12,7 @@
  * The seed is the address that the user gave. A ring is a pool of Loki, Tempo, Mimir or Alertmanager. The gossip code
  * is imported on demand, so that reading an API doesn't load the SWIM engine.
  */
-import { formatAddress, parseIp, type Address } from "../../base/address.ts";
+import { formatAddress, type Address } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { withPort } from "../../base/hostPort.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -28,7 +28,7 @@ import { chooseSecret, type SecretChoice, type HttpAccess } from "./chooseSecret
 import { AddressProof } from "./api/consulNomad/addressProof.ts";
 import { ConsulAgent } from "./api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "./api/consulNomad/consulHttp.ts";
-import { strangerByList } from "./fallbackAddresses.ts";
+import { isMisfit, strangerByList, usableAddresses } from "./fallbackAddresses.ts";
 import type { FedPool } from "./poolFeed.ts";
 import type { GuestPool } from "./gossip/guestPool.ts";
 import { tlsProblem } from "./http/agentClient.ts";
@@ -92,7 +92,9 @@ export async function attachPool(
   trace?: (line: string) => void,
 ): Promise<Result<LivePool, PoolProblem>> {
   const { api, seed } = request;
-  const attached = await (api === undefined ? attachAtAnyMember(request, trace) : attachApi(request, api));
+  const attached = await (api === undefined
+    ? attachAtAnyMember(request, (each) => attachGuest(each, trace))
+    : attachApi(request, api));
   if (attached.ok && api?.kind !== "kubernetes")
     await attached.value.watchName({
       ...seed,
@@ -149,10 +151,10 @@ async function readOnceAt(ip: string, given: AttachRequest): Promise<Result<Pool
  */
 async function attachAtAnyMember(
   request: AttachRequest,
-  trace?: (line: string) => void,
+  attach: (request: AttachRequest) => Promise<Result<GuestPool, PoolProblem>>,
 ): Promise<Result<GuestPool, PoolProblem>> {
   const { memory, seed, confirmedCidrs } = request;
-  const atSeed = await attachGuest(request, trace);
+  const atSeed = await attach(request);
   if (atSeed.ok || memory === undefined) return atSeed;
   const strangers = atSeed.error.kind === "stranger" ? [atSeed.error] : [];
   if (strangers.length === 0 && !isTransient(atSeed.error)) return atSeed;
@@ -166,7 +168,7 @@ async function attachAtAnyMember(
   let keyProblem: PoolProblem | undefined;
   for (const { ip, port } of members) {
     if (ip === seed.host && port === seed.port) continue;
-    const attached = await attachGuest({ ...request, seed: { host: ip, port }, isSeedFound: true }, trace);
+    const attached = await attach({ ...request, seed: { host: ip, port }, isSeedFound: true });
     if (!attached.ok && isAboutKey(attached.error)) keyProblem ??= attached.error;
     if (!attached.ok) continue;
     attached.value.addStrangers(strangers);
@@ -544,14 +546,13 @@ export async function planMember(
   const poolRefusal = refusalOfPool(infoOf(request));
   if (poolRefusal !== undefined) return fail(poolRefusal);
 
-  const seed = await resolveSeed(request);
-  if (!seed.ok) return seed;
-  const guest = await attachGuest({ ...request, confirmedCidrs: [], asksServers: false });
+  const guest = await attachAtLivingMember(request);
   if (!guest.ok) return guest;
+  const { seed } = guest.value;
   const seen = guest.value.snapshot();
   await guest.value.detach();
 
-  const ip = access.ip ?? (await addressTowards(seed.value));
+  const ip = access.ip ?? (await addressTowards(seed));
   const identity = { name: access.name, address: { ip, port: access.port ?? (await freePort(ip)) } };
 
   const kind = preflightReport(seen).kind === "consul" ? ("consul" as const) : request.kind;
@@ -565,7 +566,7 @@ export async function planMember(
     consequences: consequencesOfJoining(identity, view),
     ifLeaveFails: unconfirmedLeave(identity.name, view),
   };
-  return ok({ identity, seed: seed.value, seen: view, queryTime: guest.value.lastQueryTime, shown });
+  return ok({ identity, seed, seen: view, queryTime: guest.value.lastQueryTime, shown });
 }
 
 /** Joins as planned. The caller must have the user's consent. */
@@ -593,12 +594,17 @@ export async function attachMember(
   return started.ok ? ok(pool) : started;
 }
 
-async function resolveSeed({ seed }: AttachRequest): Promise<Result<Address, PoolProblem>> {
-  const ips = await resolveHost(seed.host);
-  if (!ips.ok) return ips;
-  const [ip = ""] = ips.value;
-  const parsed = parseIp(ip);
-  return ok({ ip: parsed.ok ? parsed.value : ip, port: seed.port });
+/** Reads only the list: at the seed, at a remembered member, or at a fallback address. Fails with the seed's problem. */
+async function attachAtLivingMember(request: AttachRequest): Promise<Result<GuestPool, PoolProblem>> {
+  const readList = (each: AttachRequest) => attachGuest({ ...each, confirmedCidrs: [], asksServers: false });
+  const first = await attachAtAnyMember(request, readList);
+  if (first.ok || !(isTransient(first.error) || isMisfit(first.error))) return first;
+
+  for (const address of usableAddresses(request).slice(1)) {
+    const attached = await readList({ ...request, ...address });
+    if (attached.ok) return attached;
+  }
+  return first;
 }
 
 function infoOf(request: AttachRequest): PoolInfo {

@@ -20,7 +20,7 @@ import { attachPool, type LivePool } from "./attach.ts";
 import { readTlsAgain } from "./rotatedSecrets.ts";
 import { isMisfit } from "../../observe/client/connection/problems.ts";
 import { addressText, doubtAbout, usableAddresses } from "./fallbackAddresses.ts";
-import { askOnce, strangersAmong, watchStrangers } from "./strangers.ts";
+import { strangersAmong, watchStrangers, whyUnread } from "./strangers.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 
 interface Moved {
@@ -132,7 +132,7 @@ class Search {
     const problemAt = async (each: ReachableAgent) =>
       addressText(each) === addressText(address)
         ? undefined
-        : (problems.get(addressText(each)) ?? (await askOnce({ ...request, ...each })));
+        : (problems.get(addressText(each)) ?? (await whyUnread({ ...request, ...each })));
 
     reader.addStrangers(await strangersAmong(request, problemAt, true));
     watchStrangers(reader, { ...request, ...address });

@@ -1,4 +1,5 @@
 /** Reads the files of a token and of certificates again. A watcher outlives both, and opens new connections all the while. */
+import { tokenIn } from "../../base/secret.ts";
 import type { HttpLogin, TlsFiles, TlsIdentity } from "../../view/requests/poolProtocol.ts";
 import { wallMs } from "../clock.ts";
 import { readAgain, secretFiles } from "../files/secretFiles.ts";
@@ -6,7 +7,7 @@ import { tlsProblem } from "./http/agentClient.ts";
 
 /** Undefined if the file has none now. */
 export async function readTokenAgain(file: string | undefined): Promise<string | undefined> {
-  const token = (await readAgain(file))?.trim() ?? "";
+  const token = tokenIn((await readAgain(file)) ?? "");
   if (!/^[\x21-\x7e]+$/.test(token)) return undefined;
 
   secretFiles.emit("read", token);

@@ -46,13 +46,13 @@ export function watchStrangers(reader: LivePool, request: AttachRequest): void {
         : answering.length > 0 && addressText(address) === addressText(request);
 
     const problemAt = async (address: ReachableAgent) =>
-      isAnswering(address) ? undefined : askOnce({ ...request, ...address }, listed);
+      isAnswering(address) ? undefined : whyUnread({ ...request, ...address }, listed);
     return strangersAmong(request, problemAt, answering.length > 0);
   });
 }
 
 /** Why this very address doesn't give the cluster's members. `listed` are those that a running reader has. */
-export async function askOnce(
+export async function whyUnread(
   given: AttachRequest,
   listed: readonly Member[] = [],
 ): Promise<PoolProblem | undefined> {

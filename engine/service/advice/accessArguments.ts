@@ -19,7 +19,7 @@ import { ipOf, looksLikeIp } from "../../base/hostPort.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { Hints } from "../../view/report/inputs.ts";
-import { addressText } from "../../io/network/fallbackAddresses.ts";
+import { addressText, usableAddresses } from "../../io/network/fallbackAddresses.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
 import type { LocalSession } from "../watch/localSession.ts";
 
@@ -144,17 +144,18 @@ export class PoolWords {
   }
 
   /**
-   * For `peers-json`, which uses no spare, and refuses an address that is silent. It gets a gossip address and an API that
-   * answer now: in an outage of a secured cluster, only gossip may have the members, and only an API the peers.
+   * For `peers-json`: the cluster's name if its entry leads to a survivor, and else a gossip address and an API that answer
+   * now. In an outage of a secured cluster, only gossip may have the members, and only an API the peers.
    */
   answering(sessions: readonly LocalSession[]): string {
     const { access } = this;
-    if (access.kube !== undefined) return wordsOf(API, access);
+    if (access.kube !== undefined) return access.named?.words ?? wordsOf(API, access);
 
     const answering = sessions.filter(({ view }) => view !== undefined && isAnswering(view));
-    const addresses = (answering.length > 0 ? answering : sessions).map(({ movedTo, request }) =>
-      addressText(movedTo ?? request),
-    );
+    const read = answering.length > 0 ? answering : sessions;
+    if (access.named !== undefined && read.every(isAtSavedAddress)) return access.named.words;
+
+    const addresses = read.map(answeringAddress);
     const gossip = addresses.find((each) => apiOf(each) === undefined);
     const api = addresses.find((each) => apiOf(each) !== undefined);
     if (gossip === undefined) return wordsOf(API, { ...access, ...apiOf(api) });
@@ -267,6 +268,23 @@ function bestInformedAddress({ reporters }: PoolView, place: string): string {
   const most = Math.max(...known.map(({ count }) => count));
   const best = known.find(({ count }) => count === most);
   return best === known[0] ? place : (best?.address ?? place);
+}
+
+/** A guest goes on with other members by itself when its own address is silent. */
+function answeringAddress({ movedTo, request, view }: LocalSession): string {
+  const [own, ...others] = request.api === undefined ? (view?.reporters ?? []) : [];
+  const standIn = own?.problem && others.find(({ problem }) => problem === undefined);
+  // The reporter of a host name is that name's IP address.
+  const asked = looksLikeIp(request.seed.host) ? own : undefined;
+  return (standIn ?? asked)?.address ?? addressText(movedTo ?? request);
+}
+
+/** Whether a new command would find the agent that this session reads, without any memory. */
+function isAtSavedAddress(session: LocalSession): boolean {
+  const saved = usableAddresses(session.request).map(addressText);
+  const { reporters = [] } = session.view ?? {};
+  const answering = reporters.flatMap(({ address, problem }) => (problem === undefined ? address : []));
+  return [answeringAddress(session), ...answering].some((address) => saved.includes(address));
 }
 
 /** The servers of all datacenters, as the lists and Raft have them. */

@@ -115,10 +115,11 @@ async function findNames(
   const known = [...file.entries.keys()];
 
   // Behind a tunnel, only its far end knows the hosts.
-  const others = known.length === 0 || via !== undefined ? [] : candidates;
+  const others = existsSync(file.path) && via === undefined ? candidates : [];
+  const has = known.length === 0 ? t`no clusters` : listed(known, 20);
   for (const word of others.filter((each) => !known.includes(each) && !existsSync(each)))
     if (!(await resolveHost(word)).ok)
-      return fail(t`${word} isn't a named cluster or a known host. ${file.path} has ${listed(known, 20)}`);
+      return fail(t`${word} isn't a named cluster or a known host. ${file.path} has ${has}`);
 
   return ok({ file, names: all ? known : candidates.filter((word) => known.includes(word)) });
 }

@@ -67,6 +67,10 @@ export function addCommand(program: Command): void {
       ).conflicts(["failOn", "verbose", "federation"]),
     )
     .option(
+      "--server <server>",
+      "with --ok-to-stop and a named cluster: the server that you want to stop, by its name, its host or its URL",
+    )
+    .option(
       "--wait <duration>",
       "with --ok-to-stop: repeat it until it passes, at most this long, such as 5m",
       parseWait,
@@ -80,8 +84,9 @@ async function checkPool(
   addresses: string[],
   options: StopOptions & { readonly okToStop?: boolean },
 ): Promise<void> {
-  if (options.wait !== undefined && options.okToStop !== true) {
-    process.exitCode = exitWith(2, "--wait needs --ok-to-stop");
+  const stray = (["wait", "server"] as const).find((option) => options[option] !== undefined);
+  if (stray !== undefined && options.okToStop !== true) {
+    process.exitCode = exitWith(2, `--${stray} needs --ok-to-stop`);
     return;
   }
 

@@ -6,7 +6,6 @@ import { joinMessages, msg, t, textOf } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { now } from "../../../io/clock.ts";
 import { ApiPool } from "../../../io/network/api/apiPool.ts";
-import { apiOf } from "../../../io/network/access/apiAccess.ts";
 import { attachPool } from "../../../io/network/attach.ts";
 import {
   parseClusterAccess,
@@ -20,19 +19,24 @@ import type { CheckPoolOptions } from "../../input/checkCluster.ts";
 import type { LocalSession } from "../../../service/watch/localSession.ts";
 import type { LiveReadings } from "../../../view/report/inputs.ts";
 import { ClusterFolder } from "../../../service/state/clusterFolder.ts";
-import { PoolWords } from "../../../service/advice/accessArguments.ts";
-import { oneCluster, type ClusterArguments } from "../../../service/watch/namedClusters.ts";
+import { oneCluster } from "../../../service/watch/namedClusters.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchedCluster } from "../../../service/watch/watchedCluster.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { problemText } from "../../../service/advice/problemText.ts";
 import { exitWith } from "../../terminal.ts";
+import { serverToStop, whyAnotherServer } from "./serverToStop.ts";
 
 export interface StopOptions extends CheckPoolOptions {
   /** How long to keep trying, ms. */
   readonly wait?: number;
+  /** Which server of a named cluster: its name, its host, or its URL. */
+  readonly server?: string;
 }
+
+/** `member` is the name of the server that the URL must lead to. */
+type CheckOptions = StopOptions & { readonly member: string | undefined };
 
 const EXIT_CODES = { yes: 0, no: 1, unread: 2 } as const;
 const OPENINGS = { yes: msg`Yes:`, no: msg`No:`, unread: msg`Can't tell:` };
@@ -49,10 +53,10 @@ export async function runOkToStop(
   stopped: Promise<void>,
 ): Promise<number> {
   const cluster = await oneCluster(words, typed);
-  const server = cluster.ok ? serverOf(cluster.value) : cluster;
+  const server = cluster.ok ? await serverToStop(cluster.value, typed.server) : cluster;
   if (!server.ok) return exitWith(2, server.error);
 
-  const { addresses, options: given } = server.value;
+  const { addresses, options: given, member } = server.value;
   if (given.format === "json")
     return exitWith(2, t`--ok-to-stop answers with its exit code and one sentence; leave out --format`);
   if (given.accept !== undefined) warn(t`note: --accept doesn't apply to --ok-to-stop`);
@@ -70,7 +74,7 @@ export async function runOkToStop(
 
   const ending = new AbortController();
   void stopped.then(() => ending.abort());
-  const answer = await checkUntilYes(access.value, options, ending.signal);
+  const answer = await checkUntilYes(access.value, { ...options, member }, ending.signal);
   if (!answer.ok) return exitWith(2, answer.error);
 
   const { verdict } = answer.value;
@@ -80,26 +84,10 @@ export async function runOkToStop(
   return EXIT_CODES[verdict];
 }
 
-/** A name will do only if it has one URL. With several, the answer might be about another server than the one that is stopped. */
-function serverOf(given: ClusterArguments<StopOptions>): Result<ClusterArguments<StopOptions>, string> {
-  const { named } = given.options;
-  if (named === undefined) return ok(given);
-
-  const urls = given.addresses.filter((address) => apiOf(address)?.http !== undefined);
-  const [url = "URL"] = urls;
-  if (!named.fallbacks.get(url)?.length) return ok({ ...given, addresses: urls });
-
-  const { named: _named, ...options } = given.options;
-  const command = `lanekeeper check-pool ${new PoolWords(url, options).observing()} --ok-to-stop`;
-  return fail(
-    t`${named.name} has several addresses. Give the URL of the server that you want to stop, as in \`${command}\``,
-  );
-}
-
 /** Each check connects anew, so that nothing that the server said before its restart counts. */
 async function checkUntilYes(
   access: ClusterAccess,
-  options: StopOptions,
+  options: CheckOptions,
   signal: AbortSignal,
 ): Promise<Result<StopAnswer, string>> {
   const deadline = now() + (options.wait ?? 0);
@@ -121,7 +109,7 @@ async function checkUntilYes(
 /** Fails if the URL isn't a server's, since waiting can't change that. */
 async function checkOnce(
   access: ClusterAccess,
-  options: StopOptions,
+  options: CheckOptions,
   signal: AbortSignal,
 ): Promise<Result<StopAnswer, string>> {
   // Only its own Raft is read, and the WAN list for merges. No request goes to another datacenter or region.
@@ -147,7 +135,9 @@ async function checkOnce(
     if (!isServer.ok) return ok(withoutAnswer(url, isServer.error));
     if (!isServer.value) return fail(t`${url} isn't a server. ${GIVE_SERVER}`);
 
-    return ok(await settledAnswer(cluster, session, signal));
+    const answer = await settledAnswer(cluster, session, signal);
+    const another = whyAnotherServer(session.view, options.member, answer.verdict === "yes");
+    return another === undefined ? ok(answer) : fail(another);
   } finally {
     await cluster.end();
   }

@@ -4,6 +4,7 @@ import path from "node:path";
 import { t } from "../../../base/message.ts";
 import { hasRaft, raftProductOf } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { tokenIn } from "../../../base/secret.ts";
 import { formatVia } from "../../../base/via.ts";
 import { decodeText } from "../../../io/files/decodeText.ts";
 import { readAgain } from "../../../io/files/secretFiles.ts";
@@ -80,7 +81,7 @@ export async function draftOf(
 async function fileFor(token: Uint8Array, stem: string): Promise<string> {
   for (let count = 1; ; count += 1) {
     const file = count === 1 ? `${stem}.token` : `${stem}-${count}.token`;
-    if (!existsSync(file) || (await readAgain(file))?.trim() === decodeText(token)) return file;
+    if (!existsSync(file) || tokenIn((await readAgain(file)) ?? "") === decodeText(token)) return file;
   }
 }
 

@@ -12,6 +12,7 @@ import { isLoopback } from "../../../base/address.ts";
 import { raftProductOf, type RaftKind } from "../../../base/products.ts";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { tokenIn } from "../../../base/secret.ts";
 import { hasSecret, isSameApi } from "../../../observe/client/connection/secretOwners.ts";
 import type { HomeApi, HomedLogin, HttpLogin } from "../../../view/requests/poolProtocol.ts";
 import { readTokenFile } from "../../files/secretFiles.ts";
@@ -123,7 +124,7 @@ export async function loginInFile(
  * characters.
  */
 export function login(token: string, basicAuth = "", tokenFile = ""): Result<HttpLogin, string> {
-  const text = token.trim();
+  const text = tokenIn(token);
   if (/[^\x21-\x7e]/.test(text))
     return fail(
       tokenFile === ""

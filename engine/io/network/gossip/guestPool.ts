@@ -167,6 +167,10 @@ export class GuestPool extends FedPool implements PoolSource {
     listen(false);
   }
 
+  get seed(): Address {
+    return this.options.seed;
+  }
+
   async start(): Promise<void> {
     await this.driver.start(this.options.seed, this.options.bindIp);
   }

@@ -61,7 +61,6 @@ export class MemberPool extends GuestPool {
   private readonly hasKeys: boolean;
   private readonly queryTime: number;
   private readonly identity: JoinIdentity;
-  private readonly seed: Address;
   private readonly onLeft: MemberPoolOptions["onLeft"];
   /** Resolves, by `withdrawNow`, with the reason if our member leaves by itself. */
   readonly withdrawal: Promise<PoolProblem>;
@@ -79,7 +78,6 @@ export class MemberPool extends GuestPool {
     // The member and the guest share one keyring, so the guest also follows a key rotation that the member receives.
     const { keyring, label } = options.security;
     this.identity = identity;
-    this.seed = seed;
     this.onLeft = onLeft;
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
     this.withdrawal = new Promise((resolve) => (this.withdrawNow = resolve));

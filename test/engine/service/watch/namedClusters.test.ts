@@ -97,3 +97,12 @@ it.each([
     error: expect.stringContaining(reason) as unknown,
   });
 });
+
+it("says that the file has no clusters, if a name isn't a host either", async () => {
+  const empty = path.join(folder, "empty.yaml");
+  writeFileSync(empty, "");
+  expect(await oneCluster(["staging"], { ...OPTIONS, clustersFile: empty })).toEqual({
+    ok: false,
+    error: `staging isn't a named cluster or a known host. ${empty} has no clusters`,
+  });
+});

@@ -95,9 +95,14 @@ export class OtherServers {
     return this.allowedIps().length > 0;
   }
 
-  /** Asks each allowed server for its leader and peers. Servers that don't answer are left out. */
-  async ask(): Promise<RaftReport[]> {
-    const answers = await Promise.all(this.allowedIps().map((ip) => this.askServer(ip)));
+  /**
+   * Asks each allowed server for its leader and peers: Raft's peers, and the running servers of `cluster`. A server that has
+   * replaced a lost one is no peer yet, and knows none. Servers that don't answer are left out.
+   */
+  async ask(cluster?: string): Promise<RaftReport[]> {
+    const running = runningServers(this.members).filter((server) => server.cluster === cluster);
+    const ips = this.allowedIps([...this.peerIps, ...running.map(({ ip }) => ip)]);
+    const answers = await Promise.all(ips.map((ip) => this.askServer(ip)));
     const reports = answers.filter((report) => report !== undefined);
 
     // Update the peers from these answers, since servers may be replaced while the named agent is down.

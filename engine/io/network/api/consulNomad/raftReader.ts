@@ -205,7 +205,7 @@ export class RaftReader {
     // `several` is set if the URL is a load balancer whose agents disagree. Then, or without a leader, ask the servers.
     const several = this.balancer.problem;
     const [ofServers, federated] = await Promise.all([
-      status?.leader && !several ? [] : this.otherServers.ask(),
+      status?.leader && !several ? [] : this.otherServers.ask(this.clusterOf(round, servers)),
       this.rounds === 1 && this.isAnyForgotten(ids?.cluster) ? this.readFederated(round) : elsewhere,
     ]);
     return {
@@ -280,6 +280,12 @@ export class RaftReader {
 
   end(): void {
     this.otherServers?.end();
+  }
+
+  /** The datacenter or region whose Raft is read. A server without peers is known only by its own name. */
+  private clusterOf({ members, self }: PollRound, [server]: readonly ListedServer[]): string | undefined {
+    const own = runningServers(members).find(({ name }) => name === self);
+    return server?.cluster ?? this.http.region ?? own?.cluster;
   }
 
   /** Whether another server has listed a datacenter that the agent doesn't. `own` is the agent's. */

@@ -84,9 +84,38 @@ it("reads a spare when the first address is dead, and gives the token to none of
   ]);
   expect([...ams.tokens]).toEqual([]);
 
-  const exact = await run("lanekeeper peers-json prod; lanekeeper check-pool prod --ok-to-stop");
-  expect(exact.out).toBe("");
-  expect(exact.err).toMatch(/uses no spare[^]*Give the URL of the server that you want to stop/);
+  const recovery = await run("lanekeeper peers-json prod");
+  expect([recovery.code, recovery.out]).toEqual([1, ""]);
+  expect(recovery.err).toMatch(/read through fra-3 at[^]*nothing to recover/);
+});
+
+it("asks the server that is to be stopped itself, with the entry's token, and no stranger or stand-in", async () => {
+  save(entry("prod", urls[0], urls[2]));
+  const stop = (server: string) => run(`lanekeeper check-pool prod --ok-to-stop ${server}`);
+  const yes = { code: 0, out: expect.stringContaining("fra-3") as string };
+  expect(await stop("--server fra-3")).toMatchObject(yes);
+  expect(await stop(`--server ${fra.agent("fra-3").ip}`)).toMatchObject(yes);
+
+  expect((await stop("")).err).toContain("--ok-to-stop --server SERVER");
+  expect(await stop("--server fra-2")).toMatchObject({
+    code: 2,
+    out: expect.stringContaining("doesn't belong") as string,
+  });
+  fra.kill("fra-1");
+  expect(await stop("--server fra-1")).toMatchObject({
+    code: 2,
+    out: expect.stringContaining("Can't tell") as string,
+  });
+  expect([...ams.tokens]).toEqual([]);
+});
+
+it("takes a token in quotes, and names the line of a key file that has no key", async () => {
+  save(entry("prod", urls[0]));
+  writeFileSync(`${user.folder}/token.txt`, `"${fra.token}"\n`);
+  expect(await run("lanekeeper check-pool prod")).toMatchObject({ code: 0 });
+
+  save(`prod: { addresses: [${LOOPBACK}.1.1:1], key-file: token.txt }`);
+  expect((await run("lanekeeper check-pool prod")).err).toContain("token.txt: line 1: ");
 });
 
 it("says that the data was replaced if the ID isn't the entry's, and saves the new one only with an address", async () => {
