@@ -28,7 +28,7 @@ import { chooseSecret, type SecretChoice, type HttpAccess } from "./chooseSecret
 import { AddressProof } from "./api/consulNomad/addressProof.ts";
 import { ConsulAgent } from "./api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "./api/consulNomad/consulHttp.ts";
-import { isMisfit, strangerByList, usableAddresses } from "./fallbackAddresses.ts";
+import { strangerByList, usableAddresses } from "./fallbackAddresses.ts";
 import type { FedPool } from "./poolFeed.ts";
 import type { GuestPool } from "./gossip/guestPool.ts";
 import { tlsProblem } from "./http/agentClient.ts";
@@ -53,7 +53,12 @@ import {
 } from "../../observe/client/connection/admission.ts";
 import { isRefusal, tokenWithheld, withChangedId } from "../../observe/client/connection/apiProblems.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
-import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/connection/problems.ts";
+import {
+  isAboutKey,
+  isMisfit,
+  isTransient,
+  withTriedKeys,
+} from "../../observe/client/connection/problems.ts";
 import { isRemembered } from "../../observe/client/connection/poolMemory.ts";
 import {
   contactable,

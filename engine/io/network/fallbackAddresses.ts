@@ -48,7 +48,7 @@ export function doubtAbout(request: AttachRequest, view: PoolView): PoolProblem 
 
   const { members } = new ViewReader().list(view);
   return judgeList(knownIdentity(identity, request), members, seed) === "unchallenged"
-    ? strangerAt(addressText(request), identity, "otherMembers")
+    ? { ...strangerAt(addressText(request), identity, "otherMembers"), cause: "unchallenged" }
     : undefined;
 }
 

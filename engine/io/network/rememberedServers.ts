@@ -4,9 +4,9 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { ipOf } from "../../base/hostPort.ts";
-import { joinMessages, t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { isTransient } from "../../observe/client/connection/problems.ts";
+import { isMisfit, isTransient } from "../../observe/client/connection/problems.ts";
+import { differentPools, noAddressProves } from "../../observe/client/connection/identityProblems.ts";
 import { askableServers } from "../../observe/client/connection/listedServers.ts";
 import { isSameApi } from "../../observe/client/connection/secretOwners.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
@@ -18,19 +18,25 @@ import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { AddressProof } from "./api/consulNomad/addressProof.ts";
 import { attachPool, type LivePool } from "./attach.ts";
 import { readTlsAgain } from "./rotatedSecrets.ts";
-import { isMisfit } from "../../observe/client/connection/problems.ts";
 import { addressText, doubtAbout, usableAddresses } from "./fallbackAddresses.ts";
 import { strangersAmong, watchStrangers, whyUnread } from "./strangers.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 
-interface Moved {
+interface Found {
   readonly address: ReachableAgent;
   readonly reader: LivePool;
 }
 
+/** What was wrong with the address that is no longer read. */
+export type MoveReason = "silent" | "unproved";
+
+interface Moved extends Found {
+  readonly why: MoveReason;
+}
+
 export async function attachAtAnyServer(
   request: AttachRequest,
-  onMove?: (address: ReachableAgent) => void,
+  onMove?: (address: ReachableAgent, why: MoveReason) => void,
   trace?: (line: string) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
   const attached = await attachPool(request, trace);
@@ -38,9 +44,14 @@ export async function attachAtAnyServer(
   const problem = attached.ok ? view && doubtAbout(request, view) : attached.error;
   const search = new Search(request, problem);
   const moved = problem && mayPassOver(problem, request) ? await search.find(!attached.ok) : undefined;
+  const undecided = search.undecided();
+  if (undecided !== undefined) {
+    await Promise.all([moved?.reader.detach(), attached.ok && attached.value.detach()]);
+    return fail(undecided);
+  }
   if (moved !== undefined) {
     if (attached.ok) await attached.value.detach();
-    onMove?.(moved.address);
+    onMove?.(moved.address, moved.why);
     return ok(moved.reader);
   }
   if (!attached.ok) return fail(search.failure(attached.error));
@@ -48,7 +59,9 @@ export async function attachAtAnyServer(
   // A guest goes on with a remembered member by itself, and that may be a fallback.
   const asked = view?.reporters[0]?.address;
   const found = request.fallbacks?.addresses.find((each) => !each.api && addressText(each) === asked);
-  if (found !== undefined && asked !== addressText(request)) onMove?.(found);
+  const hasStranger = view?.problems.some(({ kind }) => kind === "stranger") === true;
+  if (found !== undefined && asked !== addressText(request))
+    onMove?.(found, hasStranger ? "unproved" : "silent");
   if (problem?.kind === "stranger" && view?.reporters[0]?.problem) attached.value.addStrangers([problem]);
   watchStrangers(attached.value, request);
   return attached;
@@ -57,6 +70,20 @@ export async function attachAtAnyServer(
 /** Undefined if no other address proves to be of the cluster, and gives its members. */
 export function attachElsewhere(request: AttachRequest): Promise<Moved | undefined> {
   return new Search(request, undefined).find(false);
+}
+
+/** Where a command that asks gossip ports by itself must begin. For a named cluster, that is a member that has just proved it. */
+export async function provedSeed(
+  request: AttachRequest,
+): Promise<Result<AttachRequest["seed"], PoolProblem>> {
+  let { seed } = request;
+  if (request.identity === undefined) return ok(seed);
+
+  const listOnly = { ...request, confirmedCidrs: [], asksServers: false };
+  const attached = await attachAtAnyServer(listOnly, (address) => ({ seed } = address));
+  if (!attached.ok) return attached;
+  await attached.value.detach();
+  return ok(seed);
 }
 
 function mayPassOver(problem: PoolProblem, { identity }: AttachRequest): boolean {
@@ -69,6 +96,7 @@ function mayPassOver(problem: PoolProblem, { identity }: AttachRequest): boolean
 class Search {
   /** By address: why it wasn't taken. */
   private readonly problems = new Map<string, PoolProblem>();
+  private isProved = false;
 
   constructor(
     private readonly request: AttachRequest,
@@ -79,7 +107,7 @@ class Search {
 
   /** With `takesOutage`, an address that only shows an outage will do, if none gives the members. */
   async find(takesOutage: boolean): Promise<Moved | undefined> {
-    let secondBest: Moved | undefined;
+    let secondBest: Found | undefined;
     for await (const address of this.candidates()) {
       const request = { ...this.request, ...address };
       const attached = await attachPool(request);
@@ -90,27 +118,37 @@ class Search {
 
       const moved = { address, reader: attached.value };
       if (problem === undefined) {
+        this.isProved = true;
         await secondBest?.reader.detach();
         return this.withStrangers(moved);
       }
-      if (takesOutage && request.identity && !secondBest && problem.kind !== "stranger") secondBest = moved;
+      if (takesOutage && request.identity && !secondBest && (problem.kind !== "stranger" || problem.cause))
+        secondBest = moved;
       else await moved.reader.detach();
     }
     return secondBest && this.withStrangers(secondBest);
+  }
+
+  /** Set if several addresses answer for different pools, and none proves the cluster. */
+  undecided(): PoolProblem | undefined {
+    const { identity } = this.request;
+    const answering = [...this.problems].flatMap(([address, { cause }]) =>
+      cause === "unchallenged" ? address : [],
+    );
+    return identity && !this.isProved && answering.length > 1
+      ? differentPools(identity, answering)
+      : undefined;
   }
 
   /** Why no address is read. `own` is the problem of the first. */
   failure(own: PoolProblem): PoolProblem {
     const changed = this.problems.values().find(isTokenRefused);
     if (changed !== undefined) return changed;
-    if (this.request.fallbacks === undefined || !(isTransient(own) || own.kind === "stranger")) return own;
-
-    const strangers = [...this.problems.values()].filter((each) => each !== own && each.kind === "stranger");
-    const none = t`No fallback address answers and proves to be of this cluster.`;
-    return {
-      ...own,
-      message: textOf(joinMessages([own.message, ...strangers.map(({ message }) => message), none])),
-    };
+    const { identity } = this.request;
+    const others = [...this.problems.values()].filter((each) => each !== own);
+    return identity && (isTransient(own) || own.kind === "stranger")
+      ? noAddressProves(identity, own, others)
+      : own;
   }
 
   private async *candidates(): AsyncGenerator<ReachableAgent> {
@@ -126,17 +164,20 @@ class Search {
     yield* (await provedServers(request)).filter((address) => !problems.has(addressText(address)));
   }
 
-  private async withStrangers(moved: Moved): Promise<Moved> {
+  private async withStrangers({ address, reader }: Found): Promise<Moved> {
     const { request, problems } = this;
-    const { address, reader } = moved;
-    const problemAt = async (each: ReachableAgent) =>
-      addressText(each) === addressText(address)
-        ? undefined
-        : (problems.get(addressText(each)) ?? (await whyUnread({ ...request, ...each })));
+    const problemAt = async (each: ReachableAgent): Promise<PoolProblem | undefined> => {
+      const text = addressText(each);
+      if (text === addressText(address)) return undefined;
+      const problem = problems.get(text) ?? (await whyUnread({ ...request, ...each }));
+      if (problem !== undefined) problems.set(text, problem);
+      return problem;
+    };
 
     reader.addStrangers(await strangersAmong(request, problemAt, true));
     watchStrangers(reader, { ...request, ...address });
-    return moved;
+    const own = problems.get(addressText(request));
+    return { address, reader, why: own === undefined || isTransient(own) ? "silent" : "unproved" };
   }
 }
 

@@ -5,10 +5,10 @@
 import { isServer, type Member } from "../../diagnose/evidence/member.ts";
 import { knownIdentity } from "../../observe/client/connection/identity.ts";
 import { misfitAt } from "../../observe/client/connection/identityProblems.ts";
+import { isMisfit } from "../../observe/client/connection/problems.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import { attachPool, type LivePool } from "./attach.ts";
-import { isMisfit } from "../../observe/client/connection/problems.ts";
 import { addressText, doubtAbout, usableAddresses } from "./fallbackAddresses.ts";
 
 /** `problemAt` says why an address isn't read. `isRead` is set if the cluster is read, though perhaps at none of them. */
@@ -31,7 +31,7 @@ export async function strangersAmong(
   // If all addresses refuse our key or certificate, that is probably outdated.
   return isRead
     ? asStrangers()
-    : misfits.flatMap(({ problem }) => (problem.kind === "stranger" ? problem : []));
+    : misfits.flatMap(({ problem }) => (problem.kind === "stranger" && !problem.cause ? problem : []));
 }
 
 /** Has `reader`, which reads the address of `request`, look for strangers from time to time. */

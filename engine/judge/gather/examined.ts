@@ -25,14 +25,14 @@ export function gatherExamined({ findings, survey, gaps }: Examined): Gathered {
 /**
  * Combines a health check of the cluster's main pool (`own`) with the reasons from the watched pools. The check replaces
  * what was read from that pool by gossip, which is older. Kept are accidental merges of two pools, replaced data, servers
- * missing from the WAN pool (`offWan`), and all that an HTTP API has said.
+ * missing from the WAN pool (`offWan`), strangers at the cluster's addresses, and all that an HTTP API has said.
  */
 export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: WholeCluster): Gathered {
   const isReplaced = (reason: Reason): boolean =>
     reason.pool === own &&
     own.info.attach !== "api" &&
     !hasNature(reason, "merge") &&
-    !isKind(reason, "offWan", "replacedData");
+    !isKind(reason, "offWan", "replacedData", "otherCluster");
   return {
     reasons: [
       ...pinged.reasons.map((reason): Reason => ({ ...reason, pool: own, isPinged: true })),

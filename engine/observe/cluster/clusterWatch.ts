@@ -2,7 +2,7 @@
 import { withPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/cluster/linkedPools.ts";
-import { changeOf, idsIn, type Surprise } from "../../view/pool/clusterIds.ts";
+import { changeOf, idsIn, type ClusterId, type Surprise } from "../../view/pool/clusterIds.ts";
 import type { Background } from "../../view/report/background.ts";
 import { asOnePool, withoutMeant } from "../../view/separation/declaredPools.ts";
 import { isByGossip, isTokenRefused } from "../../view/members/poolFacts.ts";
@@ -57,6 +57,8 @@ export class ClusterWatch<Own extends Session> {
   private readonly federatedPools: FederatedPools<Own>;
   /** What each pool was last told of Raft and rings, as JSON. */
   private readonly shared = new WeakMap<Own, string>();
+  /** By pool id: the new ID that the user has accepted for its cluster. */
+  private readonly acceptedIds = new Map<string, ClusterId>();
 
   constructor(
     private readonly host: SessionHost<Own>,
@@ -80,7 +82,9 @@ export class ClusterWatch<Own extends Session> {
       const others =
         groups.find((group) => group.includes(session))?.filter((each) => each !== session) ?? [];
       const surprises = this.surprisesOf(session);
+      const acceptedId = this.acceptedIds.get(givenId(session.pool.id));
       this.shareWith(session, {
+        ...(acceptedId && { acceptedId }),
         ...this.raftFor(session),
         ...(surprises.length > 0 && { surprises }),
         ...(others.length > 0 && { rings: ringsOf(others) }),
@@ -179,7 +183,10 @@ export class ClusterWatch<Own extends Session> {
 
     const surprises = clusters.compare(seen);
     const accepted = surprises.filter((surprise) => this.past.acceptsChange?.(session, surprise));
-    for (const surprise of accepted) clusters.accept(seen, changeOf(surprise));
+    for (const surprise of accepted) {
+      clusters.accept(seen, changeOf(surprise));
+      if (surprise.changed) this.acceptedIds.set(seen.poolId, surprise.changed.to);
+    }
     return accepted.length === 0 ? surprises : clusters.compare(seen);
   }
 

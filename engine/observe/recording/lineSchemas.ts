@@ -97,7 +97,7 @@ const PROBLEM_KINDS = [
 ] as const;
 const PROBLEM_CAUSES = [
   ...["absent", "rpc", "ownKey", "disabled", "noServers", "noLeader", "unknownToken", "withheld"],
-  "tokenRefused",
+  ...["tokenRefused", "unchallenged"],
 ] as const;
 const problem = v.object({
   kind: v.picklist(PROBLEM_KINDS),

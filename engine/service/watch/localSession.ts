@@ -2,7 +2,7 @@
 import { t } from "../../base/message.ts";
 import { warn } from "../../io/log.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { attachAtAnyServer } from "../../io/network/rememberedServers.ts";
+import { attachAtAnyServer, type MoveReason } from "../../io/network/rememberedServers.ts";
 import { addressText } from "../../io/network/fallbackAddresses.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
@@ -24,11 +24,15 @@ export const attachOrFallBack: Attacher = (request, onMove) =>
 
 /** The same outside of a session, which would log the move. */
 export function attachOnce(request: AttachRequest): ReturnType<Attacher> {
-  return attachOrFallBack(request, (address) => logMove(request.poolName, address));
+  return attachOrFallBack(request, (address, why) => logMove(request.poolName, address, why));
 }
 
-function logMove(from: string, to: ReachableAgent): void {
-  warn(t`${from} doesn't answer, so Lanekeeper reads ${addressText(to)}`);
+function logMove(from: string, to: ReachableAgent, why: MoveReason): void {
+  warn(
+    why === "silent"
+      ? t`${from} doesn't answer, so Lanekeeper reads ${addressText(to)}`
+      : t`${from} doesn't prove its cluster, so Lanekeeper reads ${addressText(to)}`,
+  );
 }
 
 export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachRequest): PoolAddress {
@@ -68,7 +72,7 @@ export class LocalSession implements MovableSession {
       mayRetry: () => keepsTrying,
       onReader: (reader) => this.follow(reader),
       onProblem: (problem) => this.fail(problem),
-      onMove: (address) => isGiven(pool) && logMove(this.movedAddress ?? pool.name, address),
+      onMove: (address, why) => isGiven(pool) && logMove(this.movedAddress ?? pool.name, address, why),
     });
     this.firstTry = this.connection.open();
   }

@@ -1,6 +1,7 @@
 /** Pings one pool of a watched cluster, for `healthCheck.ts`. */
 import { ok, type Result } from "../../base/result.ts";
 import { checkPool } from "../../io/network/checkPool.ts";
+import { provedSeed } from "../../io/network/rememberedServers.ts";
 import { pingResult } from "../../observe/check/reportText.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { isFromRpcPort } from "../../view/pool/raft.ts";
@@ -15,8 +16,11 @@ export async function pingPool(
   const readRaft = () => watched?.raftAnswers?.filter((answer) => !isFromRpcPort(answer));
   const observers = request.memory?.observers;
 
+  const seed = await provedSeed(request);
+  if (!seed.ok) return seed;
+
   const run = await checkPool(
-    { ...request, seeds: [request.seed], lastSeen, isOnePool, readRaft, observers },
+    { ...request, seeds: [seed.value], lastSeen, isOnePool, readRaft, observers },
     stopped,
   );
   return run.ok ? ok(pingResult(run.value, Date.now(), background)) : run;

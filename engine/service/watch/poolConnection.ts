@@ -4,7 +4,7 @@
  */
 import type { Result } from "../../base/result.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { attachElsewhere } from "../../io/network/rememberedServers.ts";
+import { attachElsewhere, type MoveReason } from "../../io/network/rememberedServers.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
@@ -13,7 +13,7 @@ import type { AttachRequest, PoolMemory, ReachableAgent } from "../../view/reque
 /** `onMove` is told if another agent is read in place of the requested one. */
 export type Attacher = (
   request: AttachRequest,
-  onMove: (address: ReachableAgent) => void,
+  onMove: (address: ReachableAgent, why: MoveReason) => void,
 ) => Promise<Result<PoolSource, PoolProblem>>;
 
 export interface ConnectionHost {
@@ -23,7 +23,7 @@ export interface ConnectionHost {
   /** Called for the first reader, and for each that replaces it. */
   onReader(reader: PoolSource): void;
   onProblem(problem: PoolProblem): void;
-  onMove(address: ReachableAgent): void;
+  onMove(address: ReachableAgent, why: MoveReason): void;
 }
 
 /** A pool that is down may be back soon. A refusal seldom mends itself, and each try leaves an error in an agent's log. */
@@ -44,7 +44,7 @@ export class PoolConnection {
 
   /** Resolves after the first try. */
   async open(): Promise<void> {
-    const attached = await this.host.attach(this.request, (address) => this.noteMove(address));
+    const attached = await this.host.attach(this.request, (address, why) => this.noteMove(address, why));
     if (attached.ok) return this.use(attached.value);
     if (this.isClosed) return;
 
@@ -58,7 +58,7 @@ export class PoolConnection {
     if ((this.request.api ?? this.request.fallbacks) === undefined) return undefined;
 
     const moved = await attachElsewhere({ ...this.request, ...this.movedTo, memory });
-    if (moved !== undefined) await this.use(moved.reader, moved.address);
+    if (moved !== undefined) await this.use(moved.reader, moved.address, moved.why);
     return moved?.address;
   }
 
@@ -73,18 +73,18 @@ export class PoolConnection {
     await this.reader?.detach();
   }
 
-  private async use(reader: PoolSource, address?: ReachableAgent): Promise<void> {
+  private async use(reader: PoolSource, address?: ReachableAgent, why: MoveReason = "silent"): Promise<void> {
     if (this.isClosed) return reader.detach();
 
     const former = this.reader;
     this.reader = reader;
-    if (address !== undefined) this.noteMove(address);
+    if (address !== undefined) this.noteMove(address, why);
     this.host.onReader(reader);
     await former?.detach();
   }
 
-  private noteMove(address: ReachableAgent): void {
-    this.host.onMove(address);
+  private noteMove(address: ReachableAgent, why: MoveReason): void {
+    this.host.onMove(address, why);
     this.movedTo = address;
   }
 }

@@ -57,9 +57,17 @@ export class Watch<Own extends MovableSession> {
   /** Completes a request with what is known of its pool: whom else to ask, the cluster's ID, and where its API has moved. */
   prepare(pool: Own["pool"], request: AttachRequest): AttachRequest {
     // Only an API has further pools at the same address.
-    const moved = isGiven(pool) || pool.api === undefined ? undefined : this.get(givenId(pool.id))?.movedTo;
-    const knownId = this.knownCluster(pool)?.id ?? this.host.savedId;
-    return { ...request, ...moved, memory: this.memoryToStart(pool), knownId };
+    const given = isGiven(pool) || pool.api === undefined ? undefined : this.get(givenId(pool.id));
+    const known = this.knownCluster(given?.pool ?? pool);
+    const knownId = known?.id ?? this.host.savedId;
+    const identity = request.identity && {
+      ...request.identity,
+      datacenter: request.identity.datacenter ?? known?.place.replace(/^\w+\//, ""),
+    };
+    // A further pool reads no Raft, so its URL proves the cluster by the peers of the given one.
+    const peerIps = identity && given && this.memoryOf(given.pool)?.peerIps;
+    const memory = this.memoryToStart(pool) ?? (peerIps && { members: [], peerIps });
+    return { ...request, ...given?.movedTo, identity, memory, knownId };
   }
 
   /** Takes the place of the pool's present session, if it has one. */

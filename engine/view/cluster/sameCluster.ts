@@ -31,8 +31,8 @@ export interface SharedRaft {
   readonly rings?: RingReadings;
   /** How the pool differs from the clusters that were seen earlier. Absent if it doesn't. */
   readonly surprises?: readonly Surprise[];
-  /** The ID that is remembered of the pool's cluster. It changes when the user accepts another. */
-  readonly knownId?: ClusterId;
+  /** The cluster's new ID, once the user has accepted it. A named cluster's URL that shows it gets the token again. */
+  readonly acceptedId?: ClusterId;
 }
 
 /**

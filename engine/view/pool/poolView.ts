@@ -268,6 +268,7 @@ export interface PoolProblem {
    * - `unknownToken`: the token doesn't exist, or the server that looked it up has only just started.
    * - `tokenRefused`: the agent gives no member list for the token that we sent.
    * - `withheld`: we chose not to send a secret to this address.
+   * - `unchallenged`: it is a `stranger` only if another address proves the cluster.
    */
   readonly cause?:
     | "absent"
@@ -278,7 +279,8 @@ export interface PoolProblem {
     | "noLeader"
     | "unknownToken"
     | "tokenRefused"
-    | "withheld";
+    | "withheld"
+    | "unchallenged";
   /** The API that got no secret because it didn't prove to be of the secret's cluster. A terminal adds the command. */
   readonly unprovedApi?: { readonly url: string; readonly isHomeUnread: boolean };
   /** Where a `stranger` answers. */

@@ -96,12 +96,14 @@ export function renewedEntry(
     ...kept.filter((each) => !strangers.includes(each)),
   ]);
   const { clusterId, datacenter, servers, members } = saved;
-  const identity = Object.entries({ clusterId, datacenter, servers, members }).filter(
+  const identity = Object.entries({ clusterId, datacenter, servers }).filter(
     ([field, value]) => value !== undefined && !found[field as keyof Identity]?.length,
   );
+  const allMembers = [...new Set([...(found.members ?? []), ...(members ?? [])])];
   return {
     ...found,
     ...Object.fromEntries(identity),
+    members: allMembers.slice(0, Math.max(found.members?.length ?? 0, members?.length ?? 0)),
     ...(addresses.size > 0 && { addresses: [...addresses] }),
   };
 }

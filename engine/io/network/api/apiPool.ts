@@ -133,7 +133,7 @@ export class ApiPool extends FedPool implements PoolSource {
   setRaft(raft: SharedRaft): void {
     this.observer.findings.handleSharedRings(wallMs(), raft.rings);
     this.observer.raft.handleShared(wallMs(), raft);
-    if (raft.knownId !== undefined) this.agent.proof?.learnId(raft.knownId);
+    if (raft.acceptedId !== undefined) this.agent.proof?.learnId(raft.acceptedId);
     this.notify();
   }
 

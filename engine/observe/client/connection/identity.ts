@@ -130,7 +130,7 @@ export function knownIdentity(
   const urls = addresses.filter(({ url }) => url !== undefined);
   const hosts = (addresses.length - urls.length === 1 ? urls : addresses).map(({ seed }) => seed.host);
   return {
-    datacenter: saved.datacenter ?? memory?.cluster?.datacenter,
+    datacenter: saved.datacenter,
     id: id.length > 0 ? id : undefined,
     servers: [...saved.servers, ...(memory?.peerIps ?? [])],
     hosts: saved.servers.length > 0 ? saved.servers : hosts.filter(looksLikeIp),

@@ -2,9 +2,15 @@
 import { afterAll, assert, beforeAll, expect, it } from "vitest";
 import { formatAddress } from "../../../../../engine/base/address.ts";
 import { textOf } from "../../../../../engine/base/message.ts";
-import { entryRequests, type ClusterEntry } from "../../../../../engine/io/network/access/clusterEntry.ts";
+import { checkCluster } from "../../../../../engine/cli/input/checkCluster.ts";
+import {
+  entryAccess,
+  entryRequests,
+  type ClusterEntry,
+} from "../../../../../engine/io/network/access/clusterEntry.ts";
 import { planMember } from "../../../../../engine/io/network/attach.ts";
-import { attachAtAnyServer } from "../../../../../engine/io/network/rememberedServers.ts";
+import { attachAtAnyServer, provedSeed } from "../../../../../engine/io/network/rememberedServers.ts";
+import { makeReport } from "../../../../../engine/judge/makeReport.ts";
 import {
   startLocalCluster,
   type LocalCluster,
@@ -53,6 +59,33 @@ it.each<[string, () => ClusterEntry, string]>([
   expect(problems.map(({ message }) => textOf(message))).toEqual([
     expect.stringMatching(`^${stranger} .*${why}`),
   ]);
+});
+
+it("is pinged from a member that has proved it, and its check names the stranger", async () => {
+  const stranger = agentsOf("lab")[0]?.address ?? "";
+  const [server] = agentsOf("fra");
+  const seed = await provedSeed(await requestOf(stranger, { datacenter: "fra" }));
+  expect(seed.ok && `${seed.value.host}:${seed.value.port}`).toBe(server?.address);
+
+  const entry = entryAccess("prod", {
+    addresses: [stranger, server?.address ?? ""],
+    datacenter: "fra",
+    askServers: false,
+  });
+  const options = { plane: "lan", cidr: [], format: "text", ...entry.options } as const;
+  const checked = await checkCluster(entry.addresses, options, new Promise(() => undefined));
+  if (!checked.ok) throw new Error(checked.error);
+  expect(makeReport(checked.value.readings).problems.map(({ kind }) => kind)).toContain("otherCluster");
+});
+
+it("whose entry knows no member is read at its last address, but not while two lead to different pools", async () => {
+  const [fra = "", lab = ""] = ["fra", "lab"].map((name) => agentsOf(name)[0]?.address);
+  const survivor = await attachAtAnyServer(await requestOf(DEAD, { addresses: [DEAD, fra] }));
+  assert(survivor.ok);
+  await survivor.value.detach();
+
+  const both = await attachAtAnyServer(await requestOf(lab, { addresses: [lab, fra] }));
+  expect(!both.ok && textOf(both.error.message)).toContain("are in different pools");
 });
 
 it("can't be read if none of its members is left at any address", async () => {
