@@ -49,6 +49,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   "/v1/peerings": { by: "leader", answer: bodies.emptyList, anonymous: DENIED, isGrpc: true },
   // The product asks for these routes of a ring and of Nomad to tell the products apart.
   "/memberlist": { by: "agent", answer: () => ({ status: 404, body: "" }) },
+  "/api/v2/status": { by: "agent", answer: () => ({ status: 404, body: "" }) },
   "/v1/regions": { by: "agent", answer: () => ({ status: 404, body: "" }) },
 };
 
