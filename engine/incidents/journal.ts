@@ -257,7 +257,7 @@ function justEnded(before: ClusterJournal, { open }: Tracking, report: Report, n
     return isOver && !isAccepted(incident, report);
   });
   return [...(before.ended ?? []), ...fresh].filter(({ symptoms }) =>
-    symptoms.some(({ goodSinceMs = 0 }) => nowMs - goodSinceMs < TRACES_MS),
+    symptoms.some(({ goodSinceMs = 0 }) => Math.abs(nowMs - goodSinceMs) < TRACES_MS),
   );
 }
 

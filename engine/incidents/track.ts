@@ -508,7 +508,9 @@ function dropRecoveredSymptoms(incident: Incident, report: Report, nowMs: number
       return { ...symptom, goodSinceMs: undefined, fullSinceMs: isFull ? (before ?? nowMs) : kept };
     }
 
-    const { goodSinceMs = nowMs, isInherited, topic } = symptom;
+    const { isInherited, topic } = symptom;
+    // The clock may have been set back.
+    const goodSinceMs = Math.min(symptom.goodSinceMs ?? nowMs, nowMs);
     const usualMs = topic === "merge" ? GOOD_MS.merge : GOOD_MS.trouble;
     return nowMs - goodSinceMs >= (isInherited ? GOOD_MS.inherited : usualMs)
       ? []

@@ -30,7 +30,7 @@ export class NameComparison {
       const pool = this.pools.get(each)?.();
       return pool === undefined ? [] : { ...pool, name: each };
     });
-    if (nowMs - this.foundAtMs >= RENEW_MS || pools.length !== this.found.size) {
+    if (Math.abs(nowMs - this.foundAtMs) >= RENEW_MS || pools.length !== this.found.size) {
       const findings = this.comparison.update(pools, nowMs, (a, b) => !areFederated(a.view, b.view));
       this.found = new Map(pools.map((pool, at) => [pool.name, findings[at] ?? []]));
       this.foundAtMs = nowMs;

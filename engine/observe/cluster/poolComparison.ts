@@ -50,7 +50,7 @@ export class PoolComparison {
 
   private compare(a: NamedPool, b: NamedPool, known: Compared | undefined, nowMs: number): Compared {
     const sizes = `${aliveIn(a.view)} ${aliveIn(b.view)}`;
-    if (known?.sizes === sizes && nowMs - known.atMs < COMPARE_EVERY_MS) return known;
+    if (known?.sizes === sizes && Math.abs(nowMs - known.atMs) < COMPARE_EVERY_MS) return known;
 
     // Only the members that were named are compared, so nothing new is known while one of them is down.
     if ([a, b].some(({ view }) => view.reporters[0]?.problem !== undefined))

@@ -95,7 +95,7 @@ export class Journals {
       kept.map(([id, { entries, tracking }]) => [id, entries, tracking.open, tracking.merges]),
     );
     this.unstored = Object.fromEntries(kept);
-    if (news === this.stored.news && nowMs - this.stored.atMs < STORE_MS) return;
+    if (news === this.stored.news && Math.abs(nowMs - this.stored.atMs) < STORE_MS) return;
     this.stored = { atMs: nowMs, news };
     this.flush();
   }

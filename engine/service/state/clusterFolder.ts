@@ -132,7 +132,7 @@ export class ClusterFolder {
     const before = this.store.read("index");
     const isRead = sessions.some(({ view }) => view && isAnswering(view));
     const addresses = this.addressesToStore(clusters);
-    const isDue = isRead && Date.now() - (before?.readAtMs ?? 0) >= INDEX_MS;
+    const isDue = isRead && Math.abs(Date.now() - (before?.readAtMs ?? 0)) >= INDEX_MS;
     if (isDue || JSON.stringify(addresses) !== JSON.stringify(before?.ways)) {
       const readAtMs = isRead ? Date.now() : (before?.readAtMs ?? Date.now());
       const name = this.options.clusterName ?? this.earlier?.name;

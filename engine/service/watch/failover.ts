@@ -27,7 +27,8 @@ function isAgentGone(view: PoolView, nowMs: number): boolean {
 
   const hasStranger = [problem, ...view.problems].some(({ kind }) => kind === "stranger");
   if (hasStranger && isMisfit(problem)) return true;
-  return isTransient(problem) && nowMs - lastAnswerMs(view) >= MOVE_AFTER_MS;
+  // The view's times never go back, even if the clock is set back.
+  return isTransient(problem) && Math.max(nowMs, view.atMs) - lastAnswerMs(view) >= MOVE_AFTER_MS;
 }
 
 export class Failover<Own extends MovableSession> {

@@ -207,3 +207,13 @@ describe("a server that is down for 45 s of every 90", () => {
     expect(idsOf(true)).toEqual(idsOf(false));
   });
 });
+
+it("an incident ends although the clock was set back while it recovered", async () => {
+  const scene = new Scene({ kind: "chat" });
+  scene.playback.nowMs = 3 * HOUR_MS;
+  await scene.see(10, DEAD_SERVER);
+  await scene.see(10);
+  scene.playback.nowMs = 0;
+  await scene.see(31);
+  expect(scene.playback.tracking.open).toEqual([]);
+});
