@@ -10,6 +10,21 @@ export function now(): Instant {
   return performance.now();
 }
 
+/**
+ * A timeout that counts only the time in which this process got to run. One that was stopped or starved has read no
+ * answer, and mustn't blame the other side. Returns the function that cancels it.
+ */
+export function afterRunningFor(ms: number, expire: () => void): () => void {
+  let timer: NodeJS.Timeout | undefined;
+  const wait = (leftMs: number): void => {
+    timer = setTimeout(() => (leftMs > STEP_MS ? wait(leftMs - STEP_MS) : expire()), Math.min(leftMs, STEP_MS));
+  };
+  wait(ms);
+  return () => clearTimeout(timer);
+}
+
+const STEP_MS = 1_000;
+
 export interface SystemClock {
   /** For pauses. It never goes back. */
   now(): Instant;

@@ -102,11 +102,9 @@ export class ClusterAlerts {
     dispatcher.flush();
 
     const { undelivered, isStandby } = dispatcher;
-    const isAlerting = clusters.some((each) => this.openIn(each).some(({ topic }) => topic === "blind"));
     this.watchdog.noteRound({
       name,
       isSilent: clusters.every(isUnreachable),
-      isAlerting,
       undelivered,
       isStandby,
     });

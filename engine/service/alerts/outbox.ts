@@ -60,7 +60,7 @@ export interface StoredAlerts {
 }
 
 export interface AlertStore {
-  /** False while another watcher sends to this receiver. */
+  /** False while another watcher sends to this receiver, and once this one has ended. */
   isSender(): boolean;
   read(): StoredAlerts | undefined;
   write(alerts: StoredAlerts): void;
@@ -266,7 +266,8 @@ export class Outbox {
   /** News comes before retries and repeats. Of news, merges come first, and ends last. */
   private nextDue(): Entry | undefined {
     const now = this.options.clock.now();
-    if (now < (this.outage?.until ?? 0)) return undefined;
+    const hasLostLock = this.isSender && this.options.store?.isSender() === false;
+    if (hasLostLock || now < (this.outage?.until ?? 0)) return undefined;
 
     const rankOf = ({ alert, isAccepted, failure }: Entry): number => {
       if (isAccepted) return 3;

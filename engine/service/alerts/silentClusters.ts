@@ -4,7 +4,9 @@
  */
 import { listed, msg } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
+import { WAIT_MS } from "../../incidents/waits.ts";
 import { hashOf } from "../../io/files/stateFolder.ts";
+import { compareNames } from "../../view/text/nameOrder.ts";
 import type { Receiver } from "./receivers.ts";
 import type { ServiceAlerts } from "./serviceAlerts.ts";
 
@@ -18,15 +20,20 @@ export interface Reachability {
   readonly name: string;
   /** No address can be reached. A cluster that refuses our token isn't silent. */
   readonly isSilent: boolean;
-  /** It has been unread for long enough to alert. */
-  readonly isAlerting: boolean;
+}
+
+interface Group {
+  readonly id: string;
+  readonly names: readonly string[];
+  /** When the first of them would send an alert of its own. */
+  readonly dueAt: Instant;
+  isRaised?: true;
+  answeredAt?: Instant | undefined;
 }
 
 export class SilentClusters {
   private silentSince = new Map<string, Instant>();
-  private group:
-    | { readonly id: string; readonly names: readonly string[]; answeredAt?: Instant | undefined }
-    | undefined;
+  private group: Group | undefined;
 
   constructor(private readonly alerts: ServiceAlerts) {}
 
@@ -43,35 +50,45 @@ export class SilentClusters {
     this.silentSince = new Map(silent.map((name) => [name, this.silentSince.get(name) ?? now]));
 
     // One that has been silent for long has its alert, and doesn't speak against our network.
-    const recent = silent.filter((name) => now - (this.silentSince.get(name) ?? now) < TOGETHER_MS).sort();
-    if (isAllSilent && recent.length >= CLUSTERS_MIN)
-      this.group ??= { id: `allSilent/${hashOf(recent.join())}`, names: recent };
+    const recent = [...this.silentSince].filter(([, since]) => now - since < TOGETHER_MS);
+    if (isAllSilent && recent.length >= CLUSTERS_MIN) this.group ??= groupOf(new Map(recent));
     const { group } = this;
     if (group === undefined) return;
 
-    const { id, names } = group;
-    const left = names.filter((name) => silent.includes(name));
+    const left = group.names.filter((name) => silent.includes(name));
     group.answeredAt = isAllSilent && left.length >= CLUSTERS_MIN ? undefined : (group.answeredAt ?? now);
-
     if (group.answeredAt === undefined) {
-      if (clusters.some(({ name, isAlerting }) => isAlerting && names.includes(name)))
-        this.alerts.raise({
-          id,
-          kind: "allSilent",
-          sentence: msg`${names.length} clusters went silent together, and no cluster answers: ${listed(names, NAMED_MAX)}. The fault is probably in Lanekeeper's own network. It may miss an outage.`,
-          step: msg`Check the route, DNS, VPN and proxy of the machine that runs Lanekeeper.`,
-          isFor: getsOneAlert,
-        });
-    } else if (now - group.answeredAt >= RETURN_MS) {
-      this.group = undefined;
-      this.alerts.end(
-        id,
-        left.length === 0
-          ? msg`Over: ${names.length} clusters were silent together.`
-          : msg`Not all clusters are silent any longer. Still silent, with ${left.length}{an alert of its own|alerts of their own}: ${listed(left, NAMED_MAX)}.`,
-      );
-    }
+      if (now >= group.dueAt) this.raise(group);
+    } else if (!group.isRaised || now - group.answeredAt >= RETURN_MS) this.end(group, left);
   }
+
+  private raise(group: Group): void {
+    const { id, names } = group;
+    group.isRaised = true;
+    this.alerts.raise({
+      id,
+      kind: "allSilent",
+      sentence: msg`${names.length} clusters went silent together, and no cluster answers: ${listed(names, NAMED_MAX)}. The fault is probably in Lanekeeper's own network. It may miss an outage.`,
+      step: msg`Check the route, DNS, VPN and proxy of the machine that runs Lanekeeper.`,
+      isFor: getsOneAlert,
+    });
+  }
+
+  private end({ id, names }: Group, left: readonly string[]): void {
+    this.group = undefined;
+    this.alerts.end(
+      id,
+      left.length === 0
+        ? msg`Over: ${names.length} clusters were silent together.`
+        : msg`Not all clusters are silent any longer. Still silent, with ${left.length}{an alert of its own|alerts of their own}: ${listed(left, NAMED_MAX)}.`,
+    );
+  }
+}
+
+function groupOf(silentSince: ReadonlyMap<string, Instant>): Group {
+  const names = [...silentSince.keys()].sort(compareNames);
+  const dueAt = Math.min(...silentSince.values()) + WAIT_MS.lostSource;
+  return { id: `allSilent/${hashOf(names.join())}`, names, dueAt };
 }
 
 function getsOneAlert({ kind }: Pick<Receiver, "kind">): boolean {

@@ -37,6 +37,7 @@ export class AlertFiles implements AlertStores {
 
     return {
       isSender: () => {
+        if (this.isReleased) return false;
         if (!this.isStored() || mayWrite()) return true;
         warnOnce(
           t`another watcher of the same state folder sends to ${name}. This one takes over when that one ends.`,

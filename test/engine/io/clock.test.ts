@@ -1,5 +1,6 @@
-import { expect, it } from "vitest";
-import { WallClock } from "../../../engine/io/clock.ts";
+import { install } from "@sinonjs/fake-timers";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { afterRunningFor, WallClock } from "../../../engine/io/clock.ts";
 
 it("knows the hour after a sleep in which the counting clock stood still, and never goes back", () => {
   let [counted, calendar] = [10, 1_000_000];
@@ -16,4 +17,17 @@ it("knows the hour after a sleep in which the counting clock stood still, and ne
   const woken = after(5, 3_600_000);
   expect(woken).toBe(calendar);
   expect(after(1_000, -60_000)).toBe(woken + 1_000);
+});
+
+it("a timeout doesn't count the time in which the process was stopped", () => {
+  const clock = install({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void clock.uninstall());
+  const expire = vi.fn();
+  afterRunningFor(10_000, expire);
+
+  clock.jump(60_000);
+  clock.tick(8_000);
+  expect(expire).not.toHaveBeenCalled();
+  clock.tick(1_000);
+  expect(expire).toHaveBeenCalledOnce();
 });

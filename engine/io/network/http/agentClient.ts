@@ -22,6 +22,7 @@ import { gunzipSync } from "node:zlib";
 import { isLoopback } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { msg, type Message } from "../../../base/message.ts";
+import { afterRunningFor } from "../../clock.ts";
 import {
   apiFailure,
   throughProxy,
@@ -172,15 +173,14 @@ export class HttpClient {
       const end = (result: Result<HttpAnswer, HostError>): void => {
         if (isOver) return;
         isOver = true;
-        clearTimeout(timer);
+        cancelTimeout();
         request.destroy();
         resolve(result);
       };
 
       const request = this.request(agent, path, headers, (response) => this.collect(response, end));
-      const timer = setTimeout(
-        () => end(fail({ kind: "timeout", message: msg`no whole answer in ${timeoutMs / 1_000} s` })),
-        timeoutMs,
+      const cancelTimeout = afterRunningFor(timeoutMs, () =>
+        end(fail({ kind: "timeout", message: msg`no whole answer in ${timeoutMs / 1_000} s` })),
       );
 
       request.on("error", (error: NodeJS.ErrnoException) => {
@@ -194,7 +194,7 @@ export class HttpClient {
         const isOurs = isOver || this.ended.signal.aborted;
         const isStale = !isOurs && request.reusedSocket && hostFailure.kind === "closed";
         if (!isStale) return end(fail(hostFailure));
-        clearTimeout(timer);
+        cancelTimeout();
         resolve(again());
       });
 

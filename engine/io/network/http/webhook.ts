@@ -12,6 +12,7 @@ import { hideValues } from "../../../base/hideSecrets.ts";
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { VERSION } from "../../../base/version.ts";
+import { afterRunningFor } from "../../clock.ts";
 import { readStream } from "../../files/decodeText.ts";
 import type { Environment } from "../access/logins.ts";
 import { KIND_OF_CODE } from "./agentClient.ts";
@@ -116,14 +117,14 @@ async function ask<Value>(
   return new Promise((resolve) => {
     let refusal: WebhookFailure | undefined;
     const end = (result: Result<Value, WebhookFailure>): void => {
-      clearTimeout(timer);
+      cancelTimeout();
       request.destroy();
       resolve(result);
     };
-    const timer = setTimeout(() => {
+    const cancelTimeout = afterRunningFor(TIMEOUT_MS, () => {
       const cause = request.writableFinished ? "unanswered" : "down";
       end(fail(refusal ?? { cause, reason: `no answer in ${TIMEOUT_MS / 1_000} s`, retryAfterMs: 0 }));
-    }, TIMEOUT_MS);
+    });
 
     const request = (tls ? tlsRequest : plainRequest)(target, options, (answer) => {
       const aheadMs = Date.parse(answer.headers.date ?? "") - Date.now();

@@ -6,7 +6,7 @@ import type { Receiver } from "../../../../engine/service/alerts/receivers.ts";
 import { Watchdog, type ClusterRound } from "../../../../engine/service/alerts/watchdog.ts";
 
 const KINDS = ["chat", "pagerduty", "alertmanager", "script"] as const;
-const SILENT = { isSilent: true, isAlerting: true };
+const SILENT = { isSilent: true };
 
 function service(names = ["a", "b", "c"], stores?: AlertStores) {
   let nowMs = 0;
@@ -42,7 +42,6 @@ function service(names = ["a", "b", "c"], stores?: AlertStores) {
           watchdog.noteRound({
             name,
             isSilent: false,
-            isAlerting: false,
             isStandby: false,
             undelivered: [],
             ...round,
@@ -104,7 +103,7 @@ describe("clusters that go silent", () => {
 
   it("alert nobody if they are back before one would have", async () => {
     const { run, alerted } = service();
-    await run(15, () => ({ isSilent: true }));
+    await run(15, () => SILENT);
     await run(60);
     expect(alerted()).toEqual([]);
   });
