@@ -7,7 +7,7 @@ import { jsonText } from "../../engine/base/json.ts";
 import { textOf } from "../../engine/base/message.ts";
 import { ok } from "../../engine/base/result.ts";
 import { runCheckPool } from "../../engine/cli/commands/checkPool/checkPool.ts";
-import type { Alert } from "../../engine/service/alerts/formats.ts";
+import type { Alert } from "../../engine/service/alerts/alert.ts";
 import { Notifier } from "../../engine/service/alerts/notifier.ts";
 import { clusterJson, poolJson } from "../../engine/cli/poolOutput.ts";
 import { redirectedStreams } from "../../engine/io/log.ts";

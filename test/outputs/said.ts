@@ -1,5 +1,5 @@
 /** What the outputs say, as plain data. */
-import type { Alert } from "../../engine/service/alerts/formats.ts";
+import type { Alert } from "../../engine/service/alerts/alert.ts";
 
 export interface Outputs {
   /** Undefined for two addresses, which `check-pool` takes to be of one cluster. */

@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { afterEach, assert, beforeEach, expect, it, vi } from "vitest";
 import { ok } from "../../engine/base/result.ts";
-import type { Alert } from "../../engine/service/alerts/formats.ts";
+import type { Alert } from "../../engine/service/alerts/alert.ts";
 import { Notifier } from "../../engine/service/alerts/notifier.ts";
 import type { StoredAlerts } from "../../engine/service/alerts/outbox.ts";
 import { systemClock } from "../../engine/io/clock.ts";

@@ -11,7 +11,7 @@ import type { LocalSession } from "../watch/localSession.ts";
 import type { WatchedCluster } from "../watch/watchedCluster.ts";
 import { ClusterLabel } from "./clusterLabel.ts";
 import { Dispatcher } from "./dispatcher.ts";
-import { acceptanceAlert, fingerprintOf, type AcceptanceNotice } from "./formats.ts";
+import { acceptanceAlert, fingerprintOf, type AcceptanceNotice } from "./alert.ts";
 import type { EventOrigin } from "./notifier.ts";
 import type { Undelivered } from "./outbox.ts";
 import type { Outputs } from "./outputs.ts";

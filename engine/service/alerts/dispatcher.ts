@@ -3,7 +3,7 @@ import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import type { Report } from "../../view/report/report.ts";
 import { systemClock } from "../../io/clock.ts";
 import { warn } from "../../io/log.ts";
-import { isSameAlert, type Alert } from "./formats.ts";
+import { isSameAlert, type Alert } from "./alert.ts";
 import type { Receiver } from "./receivers.ts";
 import { parseEarlierAlerts, type EarlierAlert } from "./earlierAlerts.ts";
 import { Notifier, type EventOrigin } from "./notifier.ts";

@@ -5,7 +5,7 @@ import { subject } from "../../observe/recording/lineSchemas.ts";
 import { withMigratedKinds, type Incident } from "../../incidents/incident.ts";
 import { FACTS } from "../../incidents/recovery.ts";
 import { TOPICS } from "../../incidents/symptom.ts";
-import { ALERT_NAMES, type Alert } from "./formats.ts";
+import { ALERT_NAMES, type Alert } from "./alert.ts";
 import type { AlertOwner } from "./clusterLabel.ts";
 
 export interface EarlierAlert extends Alert {

@@ -8,7 +8,7 @@ import { isSameSymptom, isWorse, symptomOf } from "../../incidents/symptom.ts";
 import { easedSentence, endSentence, unreadSentence, whatEnds, alertText } from "../../incidents/words.ts";
 import type { Problem, Report } from "../../view/report/report.ts";
 import { isUpToUser } from "../../view/separation/knownMerge.ts";
-import { alertFinding, incidentIdOf, isSameAlert, labelsOf, type Alert } from "./formats.ts";
+import { alertFinding, incidentIdOf, isSameAlert, labelsOf, type Alert } from "./alert.ts";
 import type { AlertOwner } from "./clusterLabel.ts";
 import type { EarlierAlert } from "./earlierAlerts.ts";
 import { flapKeyOf, Flaps, STEADY_MS } from "./flaps.ts";

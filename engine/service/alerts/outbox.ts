@@ -7,7 +7,7 @@ import { utcText, type Instant } from "../../base/time.ts";
 import type { Severity } from "../../incidents/severity.ts";
 import type { SystemClock } from "../../io/clock.ts";
 import type { WebhookFailure } from "../../io/network/http/webhook.ts";
-import { fingerprintOf, incidentIdOf, isSameAlert, lastsMsOf, type Alert } from "./formats.ts";
+import { fingerprintOf, incidentIdOf, isSameAlert, lastsMsOf, type Alert } from "./alert.ts";
 import type { Receiver } from "./receivers.ts";
 
 /** Pauses after the first failures in a row. */

@@ -11,7 +11,8 @@ import {
   type WebhookFailure,
 } from "../../io/network/http/webhook.ts";
 import { hashOf } from "../../io/files/stateFolder.ts";
-import { ALERT_FORMATS, ALERT_NAMES, type Alert, type AlertFormat, type ReceiverKind } from "./formats.ts";
+import { ALERT_NAMES, type Alert } from "./alert.ts";
+import { ALERT_FORMATS, type AlertFormat, type ReceiverKind } from "./formats.ts";
 
 type FormatName = keyof typeof ALERT_FORMATS;
 

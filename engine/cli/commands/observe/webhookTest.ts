@@ -1,5 +1,5 @@
 /** `--webhook-test`: sends each receiver one message, and reads no pool. */
-import type { Alert } from "../../../service/alerts/formats.ts";
+import type { Alert } from "../../../service/alerts/alert.ts";
 import { parseReceivers, type Receiver, type WebhookOptions } from "../../../service/alerts/receivers.ts";
 import { exitWith } from "../../terminal.ts";
 

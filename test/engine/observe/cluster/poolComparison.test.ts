@@ -7,7 +7,7 @@ import { twoHalves } from "../../../../engine/observe/cluster/twoHalves.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { toAssessment, toObserveCode } from "../../../../engine/view/report/verdicts.ts";
 import { offersRules } from "../../../../engine/view/separation/safeRemedies.ts";
-import { alertFinding, labelsOf } from "../../../../engine/service/alerts/formats.ts";
+import { alertFinding, labelsOf } from "../../../../engine/service/alerts/alert.ts";
 import { worded } from "../../../support/worded.ts";
 import { reportOn } from "../../view/judged.ts";
 

@@ -1,10 +1,6 @@
 import { expect, it } from "vitest";
-import {
-  ALERT_FORMATS,
-  alertFinding,
-  labelsOf,
-  type AlertFormat,
-} from "../../../../engine/service/alerts/formats.ts";
+import { alertFinding, labelsOf } from "../../../../engine/service/alerts/alert.ts";
+import { ALERT_FORMATS, type AlertFormat } from "../../../../engine/service/alerts/formats.ts";
 import { parseEarlierAlerts } from "../../../../engine/service/alerts/earlierAlerts.ts";
 import { severityOf } from "../../../../engine/incidents/severity.ts";
 import { opensIncident } from "../../../../engine/incidents/track.ts";

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fail, ok } from "../../../../engine/base/result.ts";
-import { ALERT_FORMATS, type Alert } from "../../../../engine/service/alerts/formats.ts";
+import type { Alert } from "../../../../engine/service/alerts/alert.ts";
+import { ALERT_FORMATS } from "../../../../engine/service/alerts/formats.ts";
 import { parseEarlierAlerts } from "../../../../engine/service/alerts/earlierAlerts.ts";
 import { Notifier } from "../../../../engine/service/alerts/notifier.ts";
 import { takeOverIncidents } from "../../../../engine/incidents/track.ts";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ok } from "../../../../engine/base/result.ts";
-import { ALERT_FORMATS, incidentIdOf, type Alert } from "../../../../engine/service/alerts/formats.ts";
+import { incidentIdOf, type Alert } from "../../../../engine/service/alerts/alert.ts";
+import { ALERT_FORMATS } from "../../../../engine/service/alerts/formats.ts";
 import type { AlertStore, StoredAlerts } from "../../../../engine/service/alerts/outbox.ts";
 import { PagerDuty, ROUTING_KEY } from "../../../support/pagerDuty.ts";
 import { DEAD_SERVER, FLAPPING_CLIENT, FLAPPING_SERVER_TOO, LOST_QUORUM, Scene } from "./scene.ts";

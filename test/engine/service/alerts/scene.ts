@@ -2,7 +2,7 @@
 import { fail, ok } from "../../../../engine/base/result.ts";
 import { takeOverIncidents } from "../../../../engine/incidents/track.ts";
 import type { WebhookFailure } from "../../../../engine/io/network/http/webhook.ts";
-import type { Alert } from "../../../../engine/service/alerts/formats.ts";
+import type { Alert } from "../../../../engine/service/alerts/alert.ts";
 import { Notifier, type NotifierOptions } from "../../../../engine/service/alerts/notifier.ts";
 import type { Receiver } from "../../../../engine/service/alerts/receivers.ts";
 import type { FindingRow } from "../../../../engine/view/pool/poolView.ts";

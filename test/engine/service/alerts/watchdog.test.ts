@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { fail, ok } from "../../../../engine/base/result.ts";
-import type { Alert, ReceiverKind } from "../../../../engine/service/alerts/formats.ts";
+import type { Alert } from "../../../../engine/service/alerts/alert.ts";
+import type { ReceiverKind } from "../../../../engine/service/alerts/formats.ts";
 import type { AlertStores, StoredAlerts } from "../../../../engine/service/alerts/outbox.ts";
 import type { Receiver } from "../../../../engine/service/alerts/receivers.ts";
 import { Watchdog, type ClusterRound } from "../../../../engine/service/alerts/watchdog.ts";
