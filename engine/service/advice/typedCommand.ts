@@ -49,9 +49,10 @@ export function commandWithSecretFor(url: string, isOneCluster = false): string 
   return ["lanekeeper", ...kept.flatMap(withoutSecrets), option, file].map(quoteIfNeeded).join(" ");
 }
 
-/** A webhook's whole URL is a secret. */
+/** The whole URL of a webhook or a heartbeat is a secret. */
 function withoutSecrets(words: readonly string[]): string[] {
-  if (words[0] === "--webhook") return words.map((word, at) => (at === 0 ? word : "URL"));
+  if (words[0] === "--webhook" || words[0] === "--heartbeat")
+    return words.map((word, at) => (at === 0 ? word : "URL"));
   return isApi(words) ? words.map(withoutLogin) : [...words];
 }
 
@@ -60,7 +61,9 @@ function argumentsOf(words: readonly string[]): string[][] {
   const groups: string[][] = [];
   for (const word of words.flatMap((each) => /^(--[\w-]+)=(.*)$/s.exec(each)?.slice(1) ?? each)) {
     const last = groups.at(-1);
-    const takesValue = /^--(?:http|rpc|from|token-file|auth-file|webhook)$/.test(last?.at(-1) ?? "");
+    const takesValue = /^--(?:http|rpc|from|token-file|auth-file|webhook|heartbeat)$/.test(
+      last?.at(-1) ?? "",
+    );
     if (takesValue && !word.startsWith("--")) last?.push(word);
     else groups.push([word]);
   }

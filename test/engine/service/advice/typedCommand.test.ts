@@ -6,6 +6,7 @@ it.each([
   ["observe http://a:8500 http://b:8500 a:8301 --token-file=a.txt", "observe http://b:8500 a:8301"],
   ["observe --http a --http b --once", "observe --http b --once"],
   ["observe http://b:8500 --webhook https://hooks.example/secret", "observe http://b:8500 --webhook URL"],
+  ["observe http://b:8500 --heartbeat=https://ping.example/secret", "observe http://b:8500 --heartbeat URL"],
   ["observe http://me:secret@b:8500 --via ssh://me@bastion", "observe http://b:8500 --via ssh://me@bastion"],
   ["check-join http://b:8500 http://a:8500", "check-join http://b:8500 http://a:8500"],
 ])("repeats `%s` with a token for b alone", (typed, kept) => {
