@@ -143,7 +143,8 @@ function leadFromIncident(incident: Incident, report: Report, nowMs: number): Le
   if (isUnlisted(incident, report)) return undefined;
 
   // Don't say "recovering" of an incident that only an earlier process has seen: it may have ended days ago.
-  if (symptoms.every(({ isInherited }) => isInherited) || !isCrossed(problem, report)) return undefined;
+  if (symptoms.every(({ isInherited }) => isInherited) || !mayShowAsRecovering(problem, report))
+    return undefined;
   const goodSinceMs = Math.max(...symptoms.map((each) => each.goodSinceMs ?? nowMs));
   return { state: "recovering", problem, incident, goodSinceMs };
 }
@@ -188,7 +189,7 @@ function worstPastProblem({ symptoms, label }: Incident, { survey }: Report): Pr
  * that takes traffic that was seen to cross again, because the signs of such a failure come and go. True for any other
  * problem.
  */
-function isCrossed(problem: Problem, report: Report): boolean {
+function mayShowAsRecovering(problem: Problem, report: Report): boolean {
   const { subject, status } = problem;
   if (!hasNature(problem, "cut") || (subject.kind !== "link" && status === "error")) return true;
 
@@ -211,14 +212,14 @@ function isLeftByRepair(
   const isNear = arePlacedAlike(before, symptomOf(problem));
   const wasCut = hasNature(repaired, "cut");
   const isOfRepaired = problem.names.some((name) => repaired.names.includes(name));
-  // These two kinds say that members have just come back, or were just suspected. Of web-2, that is no trace of a blocked
-  // port on web-1, nor of a lost quorum.
+  // These two kinds say that members have just come back, or were just suspected. That counts only for the members that
+  // the repair concerns: the return of the client web-2 isn't left by a blocked port on web-1, or by a lost quorum.
   if (isKind(problem, "returned", "unsteady")) {
-    const isOfOthers =
+    const mustNameRepaired =
       before.topic === "servers"
         ? !hasNature(repaired, "split") && areClients(symptomOf(problem), report)
         : repaired.names.length > 0;
-    return wasCut || (isNear && (isOfRepaired || !isOfOthers));
+    return wasCut || (isNear && (isOfRepaired || !mustNameRepaired));
   }
   // A server that is still catching up is a trace after a network failure between datacenters (`wasCut`), or after trouble
   // of that server or its datacenter's servers.

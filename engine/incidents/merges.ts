@@ -16,8 +16,8 @@ export interface RunbookMerge extends KnownMerge {
 }
 
 /**
- * The merges to remember after this report: also those that only a runbook knows, for how far they have parted. Before the
- * cluster's first answer (`report.whole` is undefined), the earlier ones are kept.
+ * The merges to remember after this report. That includes a merge that only a runbook has told us of, because the next
+ * report must know how far its sides have parted. Before the cluster's first answer, the earlier merges are kept.
  */
 export function mergesAfter(
   before: readonly KnownMerge[],
@@ -56,11 +56,10 @@ export function withRunbooks(known: readonly KnownMerge[], runbooks: readonly Ru
 }
 
 /**
- * Once the sides no longer gossip (`pastMerge`), makes the merge's incident alert again if they merge again. An
- * incident alerts only for `harms` that its symptoms (the problems that it remembers) lack, so this drops the symptoms
- * that have any.
+ * Lets a merge's incident alert again if its sides meet again. An incident alerts only for a harm that it doesn't have
+ * yet. So once the sides have been apart for a while, this drops the symptoms that have a harm.
  */
-export function afterSeparation(incident: Incident, report: Report): Incident {
+export function rearmAfterSeparation(incident: Incident, report: Report): Incident {
   const harmless = incident.symptoms.filter(({ harms }) => harms.length === 0);
   const isApart = incident.topic === "merge" && hasProblem(report, "pastMerge") && !hasMerge(report);
   const nowMs = report.whole?.pools[0]?.nowMs ?? 0;

@@ -130,8 +130,8 @@ export function recoveryOf(
 }
 
 /**
- * An agent that is cut off lists every member of its pool as failed, and that looks like a lost quorum too. Such a list
- * shows no stranger, no other cut, and not even that the agent's own cut is over.
+ * Whether the problem could mask the symptom. An agent that is cut off lists every other member as failed, which also looks
+ * like a lost quorum. Its list can't show that a merge has ended, or another cut, or its own cut.
  */
 function mayHide(problem: Problem, symptom: Symptom, report: Report): boolean {
   if (!isKind(problem, "quorumLost", "cutOff")) return false;
@@ -139,8 +139,8 @@ function mayHide(problem: Problem, symptom: Symptom, report: Report): boolean {
   if (isOfWan && symptom.harms.includes("cut")) return areAllFailed(symptom, report);
   if (problem.check === "wan") return false;
 
-  const isRivalReading = problem.kind === "quorumLost" && symptom.kind === "cutOff";
-  return symptom.topic === "merge" || (isRivalReading && arePlacedAlike(symptom, symptomOf(problem)));
+  const mayBeSameCut = problem.kind === "quorumLost" && symptom.kind === "cutOff";
+  return symptom.topic === "merge" || (mayBeSameCut && arePlacedAlike(symptom, symptomOf(problem)));
 }
 
 export function areRead(needs: readonly FactReading[], report: Report): boolean {

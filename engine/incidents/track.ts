@@ -55,7 +55,7 @@ import {
   wasAskedAgentCutOff,
 } from "./waits.ts";
 import type { KnownMerge } from "../view/separation/knownMerge.ts";
-import { afterSeparation, distinctMerges, isGivenUp, mergesAfter } from "./merges.ts";
+import { rearmAfterSeparation, distinctMerges, isGivenUp, mergesAfter } from "./merges.ts";
 import { whatRemains } from "./words.ts";
 
 /** The state that `track` carries from one report to the next. It is plain data, so it can be stored. */
@@ -210,7 +210,7 @@ function endRecovered(
 
   for (const known of open) {
     const { incident: eased, names } = withReturns(
-      downgradeOutage(afterSeparation(known, report), report),
+      downgradeOutage(rearmAfterSeparation(known, report), report),
       report,
       nowMs,
     );

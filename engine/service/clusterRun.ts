@@ -24,7 +24,7 @@ import { ClusterAlerts } from "./alerts/clusterAlerts.ts";
 import type { OutputOptions, Outputs } from "./alerts/outputs.ts";
 import { ClusterFolder, type StateOptions } from "./state/clusterFolder.ts";
 import type { LocalSession } from "./watch/localSession.ts";
-import { otherDatacenters } from "./watch/otherDatacenters.ts";
+import { federationOptions } from "./watch/otherDatacenters.ts";
 import { retryDelayMs } from "./watch/poolConnection.ts";
 import type { RequestedPool } from "./watch/requestedPools.ts";
 import { WatchedCluster, type WatchOptions } from "./watch/watchedCluster.ts";
@@ -80,7 +80,7 @@ export class ClusterRun {
     const { named } = access;
     const cluster = await WatchedCluster.open(access, {
       ...watchOptions,
-      ...otherDatacenters(access, options.federation),
+      ...federationOptions(access, options.federation),
       state,
       accepted: options.accept,
       isWatching: options.once !== true,
@@ -90,7 +90,7 @@ export class ClusterRun {
       hintsFor: (each) => wording.hintsFor(each, state?.acceptCommand, state?.isWatcher === true),
       describe: (session, view) => ({
         name: wording.nameOf(session),
-        source: wording.wordsOf(session).reading(view),
+        source: wording.argumentsFor(session).reading(view),
       }),
       compareFurther: twoHalves,
       comparedElsewhere: () => (named && names?.findingsOf(named.name, Date.now())) ?? [],

@@ -30,7 +30,7 @@ import { problemText } from "../../service/advice/problemText.ts";
 import { checkLinks } from "./checkLinks.ts";
 import { ClusterFolder, type StateOptions } from "../../service/state/clusterFolder.ts";
 import { attachOrFallBack, type LocalSession } from "../../service/watch/localSession.ts";
-import { otherDatacenters } from "../../service/watch/otherDatacenters.ts";
+import { federationOptions } from "../../service/watch/otherDatacenters.ts";
 import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 
@@ -176,7 +176,7 @@ export function openCluster(
     isOnePool: onePool === true,
     arePeers: true,
     accepted: accept,
-    ...otherDatacenters(access, federation),
+    ...federationOptions(access, federation),
     isOneLook: true,
     // A guest reads only the list at its address, and leaves the other members to the pings.
     attach: (request, onMove) =>

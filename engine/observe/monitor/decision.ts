@@ -10,6 +10,10 @@ import { mayBeOnePool, meantFor, type MeantPool } from "../../view/separation/de
 import { mayBeClean } from "../../view/separation/knownMerge.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 
+/**
+ * "They are one pool" has three kinds, because it answers three different findings: a doubt (`meant`), a remembered merge
+ * (`merge`), and members that were another cluster's (`change`). The kinds and their fields are a stored format.
+ */
 export type Choice =
   | { readonly kind: "condition"; readonly condition: Condition }
   /** The groups of a doubtful merge, or of a question, are one pool. */
@@ -18,7 +22,7 @@ export type Choice =
   | { readonly kind: "merge"; readonly sinceMs: number; readonly isClean: boolean }
   /** Members of another cluster belong here, or a new ID is right. */
   | { readonly kind: "change"; readonly change: string; readonly isNewId: boolean }
-  /** The ID that begins so is right, whether or not a watcher has seen it. */
+  /** The cluster ID with this prefix is right, whether or not a watcher has seen it. */
   | { readonly kind: "newId"; readonly id: string };
 
 export type Decision = Choice & {
@@ -42,7 +46,7 @@ export function acceptArgument(choice: Choice): string {
   return choice.kind === "change" && choice.isNewId ? DECISION_WORDS.newId : DECISION_WORDS.onePool;
 }
 
-/** Two decisions with the same key are about the same thing, so the later replaces the earlier. A key, so it stays English. */
+/** Two decisions with the same key are about the same thing, so the later replaces the earlier. It isn't shown, so it isn't translated. */
 export function decisionKey(choice: Choice): string {
   if (choice.kind === "meant") return `meant ${choice.meant.finding}`;
   if (choice.kind === "merge") return `merge ${choice.sinceMs}`;

@@ -1,4 +1,7 @@
-/** What a watcher calls its pools in titles, metrics and alerts, and the commands with which its advice reaches them. */
+/**
+ * Turns a watcher's sessions back into what the user typed. That gives each pool its name in titles, metrics and alerts,
+ * such as `prod WAN`, and gives advice the arguments that reach the pool, such as `--from prod`.
+ */
 import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
 import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
 import { isGiven, type Session } from "../../observe/cluster/session.ts";
@@ -44,7 +47,8 @@ export class PoolWording {
     return `${this.options.named?.name ?? first?.name ?? ""} WAN`;
   }
 
-  wordsOf({ pool, view, movedAddress }: Pool): PoolWords {
+  /** Writes the arguments with which another command reaches this pool. */
+  argumentsFor({ pool, view, movedAddress }: Pool): PoolWords {
     const typed = this.requested.get(pool.id);
     const isApi = pool.api !== undefined;
     const api = isApi ? (typed ?? this.requested.values().find((each) => each.api))?.api : undefined;
@@ -53,7 +57,7 @@ export class PoolWording {
     return new PoolWords((this.options.named && movedAddress) ?? address, access);
   }
 
-  /** `acceptCommand` is that of the cluster's state folder, and `isWatcher` whether this process reads its decisions again. */
+  /** The commands for a report's advice. `isWatcher`: this process keeps running, so `lanekeeper accept` can reach it. */
   hintsFor(
     { main, parts, whole }: ObservedCluster<LocalSession>,
     acceptCommand: string | undefined,
@@ -63,7 +67,7 @@ export class PoolWording {
 
     // The commands get the first address, unless its agent is down.
     const given = [main, ...parts].filter(({ pool }) => isGiven(pool));
-    const words = this.wordsOf(given.find(({ view }) => view && isAnswering(view)) ?? main);
+    const words = this.argumentsFor(given.find(({ view }) => view && isAnswering(view)) ?? main);
     const onePool =
       isWatcher && acceptCommand
         ? `${acceptCommand} ${DECISION_WORDS.onePool}`
@@ -75,7 +79,7 @@ export class PoolWording {
     };
   }
 
-  /** The commands for both answers to "one pool or two?". They go through all members, so they are kept until a change. */
+  /** The commands that declare one pool, or separate two. Building them scans every member, so they are cached. */
   private hintsForMerge(view: PoolView, words: PoolWords, onePool: string): Hints {
     const { census, findings } = view;
     if (census === undefined || (census.question === undefined && !findings.some(isMerge))) return {};

@@ -65,7 +65,7 @@ export class ClusterOnPage {
     const { main, whole } = this.judged;
     // With a gossip address, the page has a button that pings.
     const pinged = main.pool.api && whole;
-    const { leader, wan, links, network } = wording.wordsOf(main).hints(pinged);
+    const { leader, wan, links, network } = wording.argumentsFor(main).hints(pinged);
     const {
       source = "",
       sides: _sides,

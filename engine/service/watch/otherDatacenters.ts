@@ -2,13 +2,16 @@
 import type { ClusterAccess } from "../../io/network/access/clusterAccess.ts";
 import type { WatchOptions } from "./watchedCluster.ts";
 
-/** Their servers are always read. `withClients` is `--federation`. */
-export function otherDatacenters({ targets }: ClusterAccess, withClients = false): WatchOptions {
-  const hasGuest = targets.some(({ api }) => api === undefined);
+/**
+ * The servers of other datacenters are always read, from the WAN pool. Their failed clients are only mentioned, unless
+ * `withClients` is set (`--federation`). Those clients then count as problems, and their LAN pools are read too.
+ */
+export function federationOptions({ targets }: ClusterAccess, withClients = false): WatchOptions {
+  // With --federation, a gossip address reads the WAN pool and the other LAN pools, so a URL beside it needn't.
+  const isReadByGossip = withClients && targets.some(({ api }) => api === undefined);
   return {
     otherClients: withClients ? "counted" : "named",
     readsOnlyWanList: !withClients,
-    wantsFederation: ({ api }) =>
-      api === undefined || (api.kind === "consulHttp" && !(withClients && hasGuest)),
+    wantsFederation: ({ api }) => api === undefined || (api.kind === "consulHttp" && !isReadByGossip),
   };
 }

@@ -53,7 +53,10 @@ export class PoolConnection {
     this.host.onProblem(attached.error);
   }
 
-  /** Undefined if no other agent proves to be of the cluster. A guest without fallback addresses asks other members anyway. */
+  /**
+   * Undefined if no other agent proves to be of the cluster. Does nothing for a gossip address without fallback addresses,
+   * since its reader already asks other members.
+   */
   async failOver(memory: PoolMemory | undefined): Promise<ReachableAgent | undefined> {
     if ((this.request.api ?? this.request.fallbacks) === undefined) return undefined;
 

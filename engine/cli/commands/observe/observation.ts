@@ -96,7 +96,7 @@ export class Observation {
 
     const names = {
       pool: incidents.hasSeveralClusters ? incidents.titleOf(main) : "",
-      words: run.wording.wordsOf(main),
+      words: run.wording.argumentsFor(main),
     };
     printBelow([
       ...summaryDocument(incidents.watched(cluster), run.viewOf(main), report, names),
@@ -156,7 +156,7 @@ export class Observation {
     const { run, incidents } = this;
     return {
       title: incidents.titleOf(session),
-      words: run.wording.wordsOf(session),
+      words: run.wording.argumentsFor(session),
       isCompared: incidents.hasSeveralClusters && session.pool.api?.kind !== "kubernetes",
       view: () => run.viewOf(session),
       cluster() {
