@@ -65,7 +65,8 @@ export function rowsHeadline(rows: readonly ClusterRow[]): string {
   if (troubled > 0) return t`${some(troubled)} ${troubled}{is|are} in trouble`;
   if (unknown > 0) return t`Can't tell for ${some(unknown)}`;
   if (recovering > 0) return t`${some(recovering)} ${recovering}{is|are} recovering`;
-  if (count("known") > 0) return t`${some(count("known"))} ${count("known")}{has|have} leftovers`;
+  if (count("known") > 0)
+    return t`${some(count("known"))} ${count("known")}{has|have} leftovers or accepted problems`;
   return rows.length === 0 ? "" : t`${rows.length}{The cluster is|All # clusters are} healthy`;
 }
 

@@ -11,7 +11,7 @@
  */
 import type { Message } from "../base/message.ts";
 import type { Problem } from "../view/report/report.ts";
-import type { Headcount, SeenRemovals } from "./missing.ts";
+import type { ClientCount, SeenRemovals } from "./missing.ts";
 import { isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import type { FactReading } from "./recovery.ts";
 import type { Symptom, Topic } from "./symptom.ts";
@@ -53,11 +53,8 @@ export interface AwaitedServer {
   readonly backSinceMs?: number | undefined;
 }
 
-/**
- * A symptom of an open incident, with what is needed to tell when it is over. `Headcount` is the number of servers or
- * clients that its datacenter should have.
- */
-export interface Tracked extends Symptom, Headcount, SeenRemovals {
+/** A symptom of an open incident, with what is needed to tell when it is over. */
+export interface Tracked extends Symptom, ClientCount, SeenRemovals {
   /**
    * The data that Lanekeeper must be able to read before the symptom can count as over. For example, `["leader",
    * "ams"]` means that a server of ams must say who leads.
@@ -65,11 +62,6 @@ export interface Tracked extends Symptom, Headcount, SeenRemovals {
   readonly needs: readonly FactReading[];
   /** Since when the reports have shown without a break that the symptom is gone. */
   readonly goodSinceMs?: number | undefined;
-  /**
-   * For servers that dropped out of the member lists without coming back: since when the remaining ones have been a
-   * complete, healthy cluster, such as three of formerly five. After ten minutes of that, the symptom ends.
-   */
-  readonly fullSinceMs?: number | undefined;
   /** The symptom was restored from an earlier run of Lanekeeper, and no report of this run has shown it yet. */
   readonly isInherited?: boolean;
 }
@@ -79,7 +71,7 @@ export interface Tracked extends Symptom, Headcount, SeenRemovals {
  * - `opened`: a new incident.
  * - `worsened`: a further symptom makes it worse, as when a datacenter with a dead server loses its leader.
  * - `changed`: a further symptom that isn't worth another alert.
- * - `eased`: the servers in `names` are back, but others aren't.
+ * - `eased`: the servers in `names` are back or retired, but others aren't.
  * - `unread`: we can no longer tell whether the incident is over.
  * - `ended`: the incident has recovered, or it ends without a recovery (`isAccepted`, `isUnlisted`).
  */
@@ -89,7 +81,13 @@ export type IncidentEvent =
       readonly incident: Incident;
       readonly problem: Problem;
     }
-  | { readonly kind: "eased"; readonly incident: Incident; readonly names: readonly string[] }
+  | {
+      readonly kind: "eased";
+      readonly incident: Incident;
+      readonly names: readonly string[];
+      /** Those of `names` that were replaced or removed. */
+      readonly retired?: readonly string[];
+    }
   | { readonly kind: "unread"; readonly incident: Incident }
   /** `endedAtMs` is when the recovery was first seen. The event comes later, once the recovery has lasted. */
   | {

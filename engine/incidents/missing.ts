@@ -4,36 +4,30 @@
  * calls a symptom over.
  *
  * A failed member can disappear without recovering: an agent that restarts forgets the failed members, and Consul's
- * Autopilot marks a crashed server as left. So a symptom remembers a headcount. If srv-3 of ams failed when ams had
- * three servers, the symptom is over once srv-3 is back or three servers run again, and not when srv-3 merely drops out
- * of the list. It also ends, without a recovery, if somebody prunes srv-3 and the rest is enough.
+ * Autopilot marks a crashed server as left. For servers, the monitor's list says what has become of them
+ * (`report.serverLists`). For clients, a symptom remembers how many there were. If web-7 of ams failed when ams had 40
+ * clients, the symptom is over once web-7 is back or 40 run again, and not when web-7 merely drops out of the list.
  *
  * `report.whole` is the combined member list of a live cluster, and a `row` is an index into it. `report.survey` has the
- * datacenters that were read, and their server counts.
+ * datacenters that were read.
  */
 import { memoize } from "../base/collections.ts";
 import { hasForceLeave } from "../base/products.ts";
 import { isWave } from "../view/report/background.ts";
 import { isServer, shownDatacenter } from "../view/members/datacenters.ts";
 import { countsServers, hasTwoSides, isMerge } from "../view/kinds/findingKinds.ts";
-import { isPeering } from "../view/kinds/problemKinds.ts";
+import { hasNature, isPeering } from "../view/kinds/problemKinds.ts";
 import { isActive, takesPart } from "../view/members/memberStates.ts";
 import type { Report } from "../view/report/report.ts";
-import { leadershipOf } from "../view/cluster/survey.ts";
 import { fullName, whereIs, withoutDatacenter } from "../view/kinds/subject.ts";
-import { findMember, shownName, stateOf, type MemberId } from "../view/pool/poolView.ts";
+import { shownName, stateOf, type MemberId } from "../view/pool/poolView.ts";
+import type { ServerList } from "../view/pool/serverList.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
-import { isOneTrouble, symptomOf, type Symptom } from "./symptom.ts";
+import type { Symptom } from "./symptom.ts";
 
-/**
- * How many servers or clients the symptom's datacenter should have, counted when the symptom appeared. An incident
- * stored by release 0.3 has neither number.
- */
-export interface Headcount {
-  readonly servers?: number | undefined;
+export interface ClientCount {
+  /** How many clients the symptom's datacenter should have, counted when the symptom appeared. */
   readonly clients?: number | undefined;
-  /** The servers that were gone already, and that `servers` doesn't include. One that returns replaces nobody. */
-  readonly uncounted?: readonly string[] | undefined;
 }
 
 /**
@@ -46,13 +40,13 @@ interface Needs {
 
 export interface SeenRemovals {
   /**
-   * The symptom's members and datacenters that were seen to be removed on purpose. Only a watcher that reads the lists
+   * The symptom's clients and datacenters that were seen to be removed on purpose. Only a watcher that reads the lists
    * just before and after can tell, so a restarted one needs this.
    */
   readonly removed?: readonly string[] | undefined;
 }
 
-type Followed = Symptom & Headcount & Needs & SeenRemovals;
+type Followed = Symptom & ClientCount & Needs & SeenRemovals;
 
 /**
  * What has become of a symptom's members:
@@ -63,29 +57,25 @@ type Followed = Symptom & Headcount & Needs & SeenRemovals;
  */
 export type Fate = "accounted" | "accepted" | "removed" | "forgotten";
 
-/**
- * The headcount for a new symptom, taken in its datacenter (`place`). Empty unless the cluster is live and the symptom is
- * about at most one datacenter.
- */
-export function headcountOf(symptom: Symptom, { survey, whole }: Report): Headcount {
+/** The count for a new symptom. Empty unless the cluster is live, and the symptom is about clients of one datacenter. */
+export function clientCountOf(symptom: Symptom, { whole }: Report): ClientCount {
   const [place = "", other] = whereIs(symptom.subject);
-  if (whole === undefined || other !== undefined) return {};
+  if (whole === undefined || other !== undefined || countsServers(symptom)) return {};
 
   const rows = symptom.names.map((name) => rowOf(name, symptom, whole));
   const clients = rows.filter((row) => row === undefined || !isServer(whole.view, row));
-  if (clients.length > 0 && !countsServers(symptom)) {
-    const absent = clients.filter((row) => !isActive(stateIn(whole, row)));
-    return { clients: runningClients(place, whole) + absent.length };
-  }
+  const absent = clients.filter((row) => !isActive(stateIn(whole, row)));
+  return clients.length === 0 ? {} : { clients: runningClients(place, whole) + absent.length };
+}
 
-  const { size = 0, running = 0, gone = [] } = leadershipOf(place, survey);
-  if (size === 0 || (rows.length === 0 && symptom.kind !== "serversDown")) return {};
-
-  const others = gone
-    .map((name) => withoutDatacenter(name, [place]))
-    .filter((name) => !symptom.names.includes(name));
-  const areMissingNamed = running + gone.length - others.length >= size;
-  return { servers: size, ...(areMissingNamed && others.length > 0 && { uncounted: others }) };
+/** The list of the symptom's datacenter, if the symptom is about its servers. */
+export function serverListOf(symptom: Symptom & ClientCount, report: Report): ServerList | undefined {
+  const list = report.serverLists?.find(({ datacenter }) => datacenter === whereIs(symptom.subject).join());
+  const namesServers =
+    symptom.clients === undefined &&
+    !hasNature(symptom, "cut") &&
+    list?.servers.some(({ name }) => symptom.names.includes(name));
+  return countsServers(symptom) || namesServers ? list : undefined;
 }
 
 export function fateOf(symptom: Followed, report: Report): Fate {
@@ -115,24 +105,23 @@ export function fateOf(symptom: Followed, report: Report): Fate {
   );
   if (absent.length > 0 && unaccepted.length === 0) return "accepted";
 
-  // No servers were counted when the symptom appeared. If it is about servers anyway, there is nothing to compare with, so
-  // only the report decides when it is over. Otherwise it is about clients.
-  if (symptom.servers === undefined)
-    return countsServers(symptom) ? "accounted" : ofClients(unaccepted, removed, symptom, whole);
+  const list = serverListOf(symptom, report);
+  if (list !== undefined) return ofServers(unaccepted, symptom, list);
+  // Without a list, as in a recording, only the report decides when a symptom about servers is over.
+  return countsServers(symptom) ? "accounted" : ofClients(unaccepted, removed, symptom, whole);
+}
 
-  const { running = 0, size = 0 } = leadershipOf(place, survey);
-  const returned = (symptom.uncounted ?? []).filter((name) =>
-    isActive(stateIn(whole, rowOf(name, symptom, whole))),
+/** The fate of the servers that are still `absent`. */
+function ofServers(absent: readonly string[], { kind, names }: Symptom, list: ServerList): Fate {
+  const isShort = list.servers.filter(({ state }) => state === "running").length < list.size;
+  if (names.length === 0) return kind === "serversDown" && isShort ? "forgotten" : "accounted";
+
+  // The list lacks a server that was gone before its first reading, as one in an incident of an earlier release.
+  const states = absent.map(
+    (name) => list.servers.find((server) => server.name === name)?.state ?? (isShort ? "crashed" : "removed"),
   );
-  if (running - returned.length >= symptom.servers) return "accounted";
-  if (symptom.names.length > 0 && absent.length === 0) return "accounted";
-  if (haveGoneAsSet(absent, running, symptom, whole)) return "accounted";
-
-  // Fewer servers run than before. That is intended only if the absent ones were pruned, and all that are still
-  // expected run.
-  const arePruned = unaccepted.length > 0 && unaccepted.every((name) => removed.has(name));
-  // If exactly two are left, keep waiting for the third: two servers are less safe than one, so nobody plans that.
-  return arePruned && running >= size && running !== 2 ? "removed" : "forgotten";
+  if (states.some((state) => state !== "replaced" && state !== "removed")) return "forgotten";
+  return states.includes("removed") ? "removed" : "accounted";
 }
 
 /** The next value of `removed`: what earlier reports have shown and this one shows, without what is back. */
@@ -141,35 +130,14 @@ export function removedOf(symptom: Followed, report: Report): string[] {
   if (whole === undefined) return [...(symptom.removed ?? [])];
 
   const earlier = new Set(symptom.removed);
-  const [place = ""] = whereIs(symptom.subject);
   const isRemoved = (name: string): boolean => {
     const row = rowOf(name, symptom, whole);
-    if (isActive(stateIn(whole, row))) return false;
-    if (earlier.has(name)) return true;
-    return symptom.servers === undefined ? wasRemoved(row, whole) : isPruned(name, place, whole);
+    return !isActive(stateIn(whole, row)) && (earlier.has(name) || wasRemoved(row, whole));
   };
   return [
     ...unlistedDatacenters(symptom, report).filter((name) => earlier.has(name) || isRetired(name, whole)),
     ...symptom.names.filter(isRemoved),
   ];
-}
-
-/**
- * Whether the `absent` servers are of one of two sets that were in the pool together, and have left it to the other. The
- * headcount had both, as six for two clusters of three.
- */
-function haveGoneAsSet(
-  absent: readonly string[],
-  running: number,
-  symptom: Symptom,
-  whole: WholeCluster,
-): boolean {
-  const set = whole.own.census?.secondSet;
-  if (set?.partedAtMs === undefined) return false;
-
-  const hasStayed = set.earlier.some((name) => isActive(stateIn(whole, rowOf(name, symptom, whole))));
-  const [gone, rest] = hasStayed ? [set.came, set.earlier] : [set.earlier, set.came];
-  return running >= rest.length && absent.every((name) => gone.includes(name));
 }
 
 /**
@@ -186,29 +154,6 @@ export function failedStrangers(symptom: Symptom, report: Report): string[] {
     stateIn(whole, rowOf(name, symptom, whole) ?? rowsByName(whole).get(name));
   if (symptom.names.some((name) => isActive(stateOfName(name)))) return [];
   return symptom.names.filter((name) => stateOfName(name) === "failed");
-}
-
-/**
- * Whether any observed pool saw an agent drop the server, as by `force-leave -prune`. A prune is gossip, so other
- * agents may have missed it.
- */
-function isPruned(name: string, place: string, { pools }: WholeCluster): boolean {
-  return pools.some(({ view }) => {
-    const id = findMember(view, fullName(name, place)) ?? findMember(view, name);
-    return id !== undefined && view.columns.wasRemoved[id] === 1 && shownDatacenter(view, id) === place;
-  });
-}
-
-/** Whether the symptom's datacenter has a full, healthy set of servers, such as three where five were. */
-export function hasFullSet(symptom: Symptom & Headcount, report: Report): boolean {
-  const place = whereIs(symptom.subject).join();
-  const { running = 0, size = 0, leader, unready = [] } = leadershipOf(place, report.survey);
-  const isFull = running >= Math.max(3, size) && running % 2 === 1;
-  const hasError = report.problems.some(
-    (problem) =>
-      problem.status === "error" && problem.check !== "wan" && isOneTrouble(symptom, symptomOf(problem)),
-  );
-  return symptom.servers !== undefined && isFull && leader !== "" && unready.length === 0 && !hasError;
 }
 
 /** Whether the lists have this member of the symptom's datacenter as alive. */
@@ -279,7 +224,7 @@ function isRetired(name: string, { pools }: WholeCluster): boolean {
 function ofClients(
   absent: readonly string[],
   removed: ReadonlySet<string>,
-  symptom: Symptom & Headcount,
+  symptom: Symptom & ClientCount,
   whole: WholeCluster,
 ): Fate {
   const [place = ""] = whereIs(symptom.subject);

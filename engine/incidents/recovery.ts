@@ -22,7 +22,7 @@ import {
   failedStrangers,
   fateOf,
   unlistedDatacenters,
-  type Headcount,
+  type ClientCount,
   type SeenRemovals,
 } from "./missing.ts";
 import {
@@ -103,7 +103,7 @@ export function readingsBehind(
  * - `unread`: it can't tell, because a needed fact wasn't read, or the symptom's members have vanished from the lists.
  */
 export function recoveryOf(
-  symptom: Symptom & Headcount & SeenRemovals & { readonly needs: readonly FactReading[] },
+  symptom: Symptom & ClientCount & SeenRemovals & { readonly needs: readonly FactReading[] },
   report: Report,
 ): "bad" | "unread" | "good" {
   // No member answers, or none has answered yet.

@@ -9,6 +9,7 @@
  */
 import { msg } from "../base/message.ts";
 import { isKind } from "../view/kinds/problemKinds.ts";
+import { isRetired } from "../view/pool/serverList.ts";
 import { placesOf } from "../view/report/places.ts";
 import type { Report } from "../view/report/report.ts";
 import type { AwaitedServer, Incident, Tracked } from "./incident.ts";
@@ -17,15 +18,15 @@ import { areRead } from "./recovery.ts";
 import { isOneTrouble, isOutage, serverHarm, symptomOf } from "./symptom.ts";
 import { GOOD_MS } from "./waits.ts";
 
-/** Servers that were replaced never come back, so only the latest are awaited. */
+/** Without a list of servers, those that were replaced are awaited for ever, so only the latest are kept. */
 const AWAITED_MAX = 50;
 
-/** The incident after this report, and the names of the servers that have now been back for long enough. */
+/** The incident after this report, and the names of the servers that have now been back or retired for long enough. */
 export function withReturns(
   incident: Incident,
   report: Report,
   nowMs: number,
-): { incident: Incident; names: string[] } {
+): { incident: Incident; names: string[]; retired?: string[] } {
   const { symptoms, awaited: before = [] } = incident;
   const named = symptoms.flatMap(serversIn);
   const all = new Map([...named, ...before].map((server) => [harmOf(server), server]));
@@ -35,7 +36,7 @@ export function withReturns(
   const isReadable = symptoms.every((symptom) => !isOutage(symptom) && areRead(symptom.needs, report));
   const awaited = [...all.values()].slice(0, AWAITED_MAX).map((server) => ({
     ...server,
-    backSinceMs: isReadable && isServerWorking(server, report) ? (server.backSinceMs ?? nowMs) : undefined,
+    backSinceMs: isReadable && isSettled(server, report) ? (server.backSinceMs ?? nowMs) : undefined,
   }));
   const back = awaited.filter(({ backSinceMs = nowMs }) => nowMs - backSinceMs >= GOOD_MS.trouble);
 
@@ -44,7 +45,7 @@ export function withReturns(
   const missed = symptoms
     .filter(({ goodSinceMs }) => goodSinceMs === undefined)
     .flatMap(serversIn)
-    .find((server) => !isServerWorking(server, report));
+    .find((server) => !isSettled(server, report));
   if (back.length === 0 || missed === undefined) return { incident: { ...incident, awaited }, names: [] };
 
   const rest = symptoms.flatMap((symptom) => withoutServers(back, symptom));
@@ -59,6 +60,7 @@ export function withReturns(
       awaited: awaited.filter((server) => !back.includes(server)),
     },
     names: back.map(({ name }) => name),
+    retired: back.filter((server) => isServerRetired(server, report)).map(({ name }) => name),
   };
 }
 
@@ -74,6 +76,15 @@ function serversIn({ names, subject, harms }: Tracked): AwaitedServer[] {
 
 function harmOf({ place, name }: AwaitedServer): string {
   return serverHarm(place, name);
+}
+
+function isSettled(server: AwaitedServer, report: Report): boolean {
+  return isServerWorking(server, report) || isServerRetired(server, report);
+}
+
+function isServerRetired({ name, place }: AwaitedServer, { serverLists = [] }: Report): boolean {
+  const { servers = [] } = serverLists.find(({ datacenter }) => datacenter === place) ?? {};
+  return servers.some((server) => server.name === name && isRetired(server));
 }
 
 /**

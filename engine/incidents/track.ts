@@ -31,8 +31,8 @@ import { fullName, whereIs } from "../view/kinds/subject.ts";
 import { LISTED_MS } from "../view/members/timings.ts";
 import { withProgress, withoutLapsed, type Acceptance } from "./acceptances.ts";
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
-import { fateOf, hasFullSet, headcountOf, removedOf } from "./missing.ts";
-import { areRead, readingsBehind, recoveryOf } from "./recovery.ts";
+import { clientCountOf, fateOf, removedOf, serverListOf } from "./missing.ts";
+import { readingsBehind, recoveryOf } from "./recovery.ts";
 import { serversBack, withReturns } from "./returns.ts";
 import {
   isOneTrouble,
@@ -49,7 +49,6 @@ import {
   isRefusalOfCutOffAgent,
   mayBeAftermath,
   mayBeStaleList,
-  RETIRED_MS,
   WAIT_MS,
   waitFor,
   wasAskedAgentCutOff,
@@ -161,7 +160,7 @@ export function track(
       continue;
     }
 
-    const tracked = { ...symptom, ...headcountOf(symptom, report), needs: readingsBehind(problem, report) };
+    const tracked = { ...symptom, ...clientCountOf(symptom, report), needs: readingsBehind(problem, report) };
     const start = { id: `${watch} ${nowMs}-${open.size}`, watch, startedAtMs: sinceMs };
     const event =
       joined === undefined ? openIncident(start, tracked, problem) : addSymptom(joined, tracked, problem);
@@ -209,16 +208,16 @@ function endRecovered(
   const ends: IncidentEvent[] = [];
 
   for (const known of open) {
-    const { incident: eased, names } = withReturns(
+    const { incident: eased, ...settled } = withReturns(
       downgradeOutage(rearmAfterSeparation(known, report), report),
       report,
       nowMs,
     );
-    if (names.length > 0) ends.push({ kind: "eased", incident: eased, names });
+    if (settled.names.length > 0) ends.push({ kind: "eased", incident: eased, ...settled });
 
     // A return is announced with a new label.
     const incident = dropRecoveredSymptoms(
-      names.length > 0 ? { ...eased, isOutageOver: false } : eased,
+      settled.names.length > 0 ? { ...eased, isOutageOver: false } : eased,
       report,
       nowMs,
     );
@@ -463,10 +462,10 @@ function downgradeOutage(incident: Incident, report: Report): Incident {
   const outage = incident.symptoms.find(
     (each) =>
       isOutage(each) &&
-      each.servers !== undefined &&
+      serverListOf(each, report) !== undefined &&
       hasLeader(each, report) &&
-      // With an expected server count of 0, this asks whether all is well apart from the vanished servers.
-      recoveryOf({ ...each, servers: 0 }, report) === "good" &&
+      // Without the lists, this asks whether all is well apart from the missing servers.
+      recoveryOf(each, { ...report, serverLists: [] }) === "good" &&
       fateOf(each, report) === "forgotten",
   );
   if (outage === undefined) return incident;
@@ -484,37 +483,40 @@ function downgradeOutage(incident: Incident, report: Report): Incident {
   };
 }
 
+/** When the last of the symptom's servers came back. Undefined unless all have, since the incident began. */
+function returnOf(symptom: Tracked, { startedAtMs }: Incident, report: Report): number | undefined {
+  const { servers = [] } = serverListOf(symptom, report) ?? {};
+  const times = servers.flatMap(({ name, state, sinceMs = -Infinity }) =>
+    symptom.names.includes(name) && state === "running" && sinceMs > startedAtMs ? sinceMs : [],
+  );
+  return times.length > 0 && times.length === symptom.names.length ? Math.max(...times) : undefined;
+}
+
 /**
  * Checks an incident's symptoms against a new report, and drops those that have been gone for long enough (`GOOD_MS`).
- * A symptom that returns after that counts as new. One whose servers have vanished is dropped after `RETIRED_MS`.
+ * A symptom that returns after that counts as new.
  */
 function dropRecoveredSymptoms(incident: Incident, report: Report, nowMs: number): Incident {
   const states = incident.symptoms.map((symptom) => recoveryOf(symptom, report));
   // Stop waiting for vanished members after 72 hours: by then Consul would have dropped them from its list anyway.
   const isExpired = (symptom: Tracked): boolean =>
     nowMs - incident.startedAtMs >= LISTED_MS && fateOf(symptom, report) === "forgotten";
-  const symptoms = incident.symptoms.flatMap(({ fullSinceMs: before, ...known }, at): Tracked | [] => {
+  const symptoms = incident.symptoms.flatMap((known, at): Tracked | [] => {
     const removed = removedOf(known, report);
     const symptom = { ...known, removed: removed.length > 0 ? removed : undefined };
     if (states[at] === "bad") return { ...symptom, goodSinceMs: undefined, isInherited: false };
-    if (states[at] === "unread") {
-      // Its servers may have been retired: end the symptom once the rest has been a complete, healthy set for long
-      // enough.
-      const isRead = areRead(symptom.needs, report);
-      const isFull = isRead && hasFullSet(symptom, report);
-      if (isExpired(symptom) || (isFull && nowMs - (before ?? nowMs) >= RETIRED_MS)) return [];
-      // The first readings after a restart lack some facts, which must not start that time anew.
-      const kept = !isRead && symptom.isInherited ? before : undefined;
-      return { ...symptom, goodSinceMs: undefined, fullSinceMs: isFull ? (before ?? nowMs) : kept };
-    }
+    if (states[at] === "unread") return isExpired(symptom) ? [] : { ...symptom, goodSinceMs: undefined };
 
     const { isInherited, topic } = symptom;
     // The clock may have been set back.
     const goodSinceMs = Math.min(symptom.goodSinceMs ?? nowMs, nowMs);
+    // The list of servers outlasts a restart, so it shows how long they have been back.
+    const backSinceMs = isInherited ? returnOf(symptom, incident, report) : undefined;
     const usualMs = topic === "merge" ? GOOD_MS.merge : GOOD_MS.trouble;
-    return nowMs - goodSinceMs >= (isInherited ? GOOD_MS.inherited : usualMs)
-      ? []
-      : { ...symptom, goodSinceMs };
+    const isOver =
+      nowMs - goodSinceMs >= (isInherited ? GOOD_MS.inherited : usualMs) ||
+      nowMs - (backSinceMs ?? nowMs) >= usualMs;
+    return isOver ? [] : { ...symptom, goodSinceMs };
   });
 
   const isUnread = states.includes("unread") && !states.includes("bad");

@@ -44,9 +44,6 @@ export const WAIT_MS = {
  */
 export const GOOD_MS = { trouble: 30_000, merge: 60_000, inherited: 90_000 } as const;
 
-/** Servers that are gone count as retired once the rest has been a full, healthy set for this long. */
-export const RETIRED_MS = 600_000;
-
 /** Whether the problem could come from member lists that are still catching up. Never true of a merge or an outage. */
 export function mayBeAftermath(problem: Problem, symptom: Symptom): boolean {
   if (symptom.topic === "servers") return isOfWanGossip(problem) && !isOutage(symptom);
@@ -154,7 +151,10 @@ export function waitFor(
 function isConfirmedQuorumLoss(problem: Problem, { survey }: Report): boolean {
   const { kind, names, subject } = problem;
   if (kind !== "quorumLost" || names.length === 0 || isOfWanGossip(problem)) return false;
-  return whereIs(subject).some((name) => leadershipOf(name, survey).leader === "");
+  return whereIs(subject).some((name) => {
+    const { leader, running = 0, size = 0 } = leadershipOf(name, survey);
+    return leader === "" && running + names.length >= size;
+  });
 }
 
 /**

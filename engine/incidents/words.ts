@@ -11,13 +11,11 @@ import { quoteIfNeeded } from "../base/shell.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { utcText } from "../base/time.ts";
-import { durationText } from "../view/text/formatting.ts";
 import type { Problem, Report } from "../view/report/report.ts";
-import { datacentersIn, whereIs } from "../view/kinds/subject.ts";
 import { CLI, withAcceptCommand, withValues } from "../view/text/commandWords.ts";
+import { datacentersIn } from "../view/kinds/subject.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
-import { failedStrangers, forgottenIn, unlistedDatacenters } from "./missing.ts";
-import { RETIRED_MS } from "./waits.ts";
+import { failedStrangers, forgottenIn, serverListOf, unlistedDatacenters } from "./missing.ts";
 
 /** More names than this make a command too long for an alert. */
 const FLAGS_MAX = 3;
@@ -87,8 +85,6 @@ export function whatEnds({ symptoms }: Incident, report: Report): Message | unde
 
   const names = forgottenIn(symptoms, report);
   if (names.length === 0) return undefined;
-  if (symptoms.every(({ fullSinceMs }) => fullSinceMs !== undefined))
-    return msg`This ends once the other servers have been healthy for ${durationText(RETIRED_MS)}.`;
 
   const how = withValues(CLI.endAbsence, names.length > FLAGS_MAX ? "NAME" : quoteIfNeeded(names.join(",")));
   return msg`This ends when ${listed(names)} ${names.length}{is|are} back. If no return is planned, ${withAcceptCommand(how, report.acceptCommand)}.`;
@@ -100,17 +96,20 @@ export function whatRemains({ symptoms }: Incident, report: Report): Message | u
   if (symptoms.some((symptom) => unlistedDatacenters(symptom, report).length > 0))
     return msg`Still listed: ${listed([...clusters, ...remote])}.`;
 
-  const place = symptoms.flatMap(({ servers, subject }) =>
-    servers === undefined ? [] : whereIs(subject).join(),
-  )[0];
+  const place = symptoms.flatMap((symptom) => serverListOf(symptom, report)?.datacenter ?? [])[0];
   if (place === undefined) return undefined;
   const { running = 0 } = leadershipOf(place, report.survey);
-  return msg`${place || msg`The cluster`} now has ${running} ${running}{server|servers}.`;
+  return msg`${place} now has ${running} ${running}{server|servers}.`;
 }
 
-/** For an incident of which some servers are back, while others aren't. */
-export function easedSentence({ incident, names }: IncidentEvent & { kind: "eased" }): Message {
-  return msg`${listed(names)} ${names.length}{is|are} back. Still open: ${incident.label}`;
+/** For an incident of which some servers are back or retired, while others are still down. */
+export function easedSentence({ incident, names, retired = [] }: IncidentEvent & { kind: "eased" }): Message {
+  const back = names.filter((name) => !retired.includes(name));
+  return joinMessages([
+    back.length === 0 ? "" : msg`${listed(back)} ${back.length}{is|are} back.`,
+    retired.length === 0 ? "" : msg`${listed(retired)} ${retired.length}{was|were} replaced or removed.`,
+    msg`Still open: ${incident.label}`,
+  ]);
 }
 
 /** It gives no duration: the trouble may have begun long before we saw it. */

@@ -128,7 +128,7 @@ function reportOn(readings: Readings, given: Hints): Report {
       shares.set(pool.view.info.id, compose(shareFor(pool, open, cluster), context, hints, without));
   }
 
-  const report = { ...whole, shares };
+  const report = { ...whole, shares, serverLists: readings.serverLists };
   if (examined?.pasted !== undefined) return withPastedHeadline(report, examined.pasted);
   return cluster === undefined ? report : { ...withUntriedAddresses(report, cluster.view), whole: cluster };
 }
@@ -211,7 +211,7 @@ function compose(
     nextStep([first, ...problems], { ...context, isOfFirstOnly: true }, hints);
 
   return {
-    ...headlineOf({ problems, rows, survey, unproved }, hints),
+    ...headlineOf({ problems, rows, survey, unproved, accepted }, hints),
     detail: "",
     further: [],
     rows,

@@ -11,6 +11,7 @@ const ENTRIES: Readonly<Partial<Record<keyof StoredParts, string>>> = {
   stories: "lanekeeper.stories",
   pools: "lanekeeper.poolMemories",
   clusters: "lanekeeper.clusterIds",
+  servers: "lanekeeper.servers",
   answers: "lanekeeper.answers",
   lapsed: "lanekeeper.lapsedAnswers",
 };

@@ -22,6 +22,8 @@ import { isMerge } from "../../engine/view/kinds/findingKinds.ts";
 import { hasLeft } from "../../engine/view/members/memberStates.ts";
 import { isRaftOnly } from "../../engine/view/members/poolFacts.ts";
 import { isKind } from "../../engine/view/kinds/problemKinds.ts";
+import { textOf } from "../../engine/base/message.ts";
+import { acceptedNote } from "../../engine/view/report/acceptedNote.ts";
 import { linkMark } from "../../engine/view/report/linkMarks.ts";
 import { problemsAt, unreadIn } from "../../engine/view/report/places.ts";
 import {
@@ -93,25 +95,29 @@ export function poolRow(facts: MainFacts, report: Report): TreeRow {
   return {
     id: pool.id,
     label,
-    description: joined(clusterFact(facts), pool.environment === "production" ? t`production` : ""),
+    description: joined(clusterFact(facts, report), pool.environment === "production" ? t`production` : ""),
     icon: TONE_ICONS[overallTone(report)],
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,
     click: openDashboard(pool.id),
     tooltip: [summary, ...connectionLines(facts)].join("\n").trim(),
-    ariaLabel: `${label}, ${summary || clusterFact(facts)}`,
+    ariaLabel: `${label}, ${summary || clusterFact(facts, report)}`,
     below: () => poolChildren(facts, report),
   };
 }
 
-/** The worst problem, or else how many are alive. The tooltip has all problems. */
-function clusterFact(facts: MainFacts): string {
+/** The worst problem, or else what is accepted and how many are alive. The tooltip has all problems. */
+function clusterFact(facts: MainFacts, report: Report): string {
   const { pool, view, problem, status } = facts;
   if (view === undefined || status === undefined)
     return problem === undefined ? t`asking ${seedText(pool)} …` : t`no answer`;
   if (status.problems.some(({ tone }) => tone !== "known")) return worstText(status);
-  return joined(t`${status.alive} alive`, wayOf(facts) === "member" ? t`joined` : "");
+  return joined(
+    textOf(acceptedNote(report)),
+    t`${status.alive} alive`,
+    wayOf(facts) === "member" ? t`joined` : "",
+  );
 }
 
 function wayOf({ pool, view }: PoolFacts): PoolInfo["attach"] {

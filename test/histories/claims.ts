@@ -42,6 +42,7 @@ export function tellsOf(claim: Claim, { kind, datacenter, member }: Trouble): bo
       return false;
     // A server that Consul has forgotten has no name.
     case "serverDown":
+    case "serverRestarts":
     case "serverLeft":
     case "notFollowing":
     case "farServerDown":

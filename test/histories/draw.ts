@@ -18,6 +18,8 @@ export interface History {
   readonly agents: readonly string[];
   /** The `bootstrap_expect` of fra, if it has more servers than that. */
   readonly expected?: number | undefined;
+  /** Whose Autopilot runs in fra, if not Consul's. */
+  readonly autopilot?: "nomad2" | undefined;
   /** Those of them that crashed long before the watch begins. */
   readonly longDead: readonly string[];
   readonly source: Source;
@@ -40,8 +42,11 @@ export interface Source {
 /** A fault with its repair, or one operation, such as `[{ atS: 60, kind: "freeze", … }, { atS: 200, kind: "thaw", … }]`. */
 export type Episode = readonly (Act & { readonly atS: number })[];
 
-/** The planned work of a history. `shrink` takes two of five servers away, `grow` adds two, and `retire` ends a datacenter. `merge` is an accident with `TWIN`. */
-type Plan = "none" | "shrink" | "grow" | "retire" | "merge";
+/**
+ * The planned work of a history. `shrink` takes two of five servers away, `grow` adds two, `replace` exchanges two of three,
+ * and `retire` ends a datacenter. `merge` is an accident with `TWIN`.
+ */
+type Plan = "none" | "shrink" | "grow" | "replace" | "retire" | "merge";
 
 const LENGTH_S = 900;
 /** Long enough for an acceptance to lapse, and for servers to count as retired. */
@@ -49,6 +54,7 @@ const LONG_S = 1_500;
 /** The last minutes have no acts, so that every incident can end. */
 const CALM_S = 240;
 const RESTARTS_SEED = 1_000_000_000;
+const SERVERS_SEED = 2_000_000_000;
 const CLIENTS = 12;
 const SPARE_SERVERS = servers(HOME, 5).slice(3);
 
@@ -77,6 +83,8 @@ function drawRestarts(seed: number, lengthS: number): NonNullable<History["resta
 
 class Drawing {
   private readonly random: SeededRandom;
+  /** For what was added to the drawing later, so that most seeds keep their acts. */
+  private readonly later: SeededRandom;
   /** Those that run when the watch begins. */
   private readonly running: readonly string[];
   private readonly leftovers: readonly string[];
@@ -90,6 +98,7 @@ class Drawing {
 
   constructor(private readonly seed: number) {
     this.random = new SeededRandom(seed);
+    this.later = new SeededRandom(seed + SERVERS_SEED);
     const others = DATACENTERS.slice(1, this.pick([1, 2, 2, 3, 3]));
     const retired = this.chance(0.4) ? others.pop() : undefined;
     this.plan = this.pick([
@@ -110,6 +119,9 @@ class Drawing {
       ...clients(HOME, CLIENTS),
       ...others.flatMap((name) => [...servers(name, this.pick([1, 3])), ...clients(name, 2)]),
     ];
+    const hasThree = within(this.running, HOME, "server").length === 3;
+    if (this.plan === "none" && hasThree && this.later.float() < 0.4) this.plan = "replace";
+
     this.leftovers = clients(HOME, this.pick([0, 0, 2, 4]), CLIENTS + 1);
     this.retired = retired === undefined ? [] : servers(retired, 1);
     this.doomed = {
@@ -117,6 +129,7 @@ class Drawing {
       grow: [],
       merge: [],
       shrink: SPARE_SERVERS,
+      replace: servers(HOME, 3).slice(1),
       retire: within(this.running, others.at(-1) ?? ""),
     }[this.plan];
     this.asked = this.pick(["fra-srv-1", "fra-srv-2", "fra-web-1"]);
@@ -147,6 +160,7 @@ class Drawing {
       seed,
       agents: [...this.running, ...longDead],
       expected,
+      autopilot: this.later.float() < 0.25 ? "nomad2" : undefined,
       longDead,
       source,
       episodes,
@@ -195,13 +209,22 @@ class Drawing {
       case "none":
         return [];
       case "grow":
-        return SPARE_SERVERS.map((name, index) => [
-          { atS: index === 0 ? atS : secondS, kind: "start", agents: [name] },
-        ]);
+        return [
+          ...SPARE_SERVERS.map((name, index): Episode => [
+            { atS: index === 0 ? atS : secondS, kind: "start", agents: [name] },
+          ]),
+          ...(this.later.float() < 0.5
+            ? [pair("crash", "start", SPARE_SERVERS, secondS + 120, secondS + 400)]
+            : []),
+        ];
+      case "replace":
+        return this.doomed.map((name, index) =>
+          this.replacement(name, SPARE_SERVERS.slice(index, index + 1), atS + 200 * index),
+        );
       case "merge":
         return [this.merge(atS)];
       case "shrink": {
-        const kind = this.pick(["crash", "crash", "leave"]);
+        const kind = this.pick(["crash", "leave", "leave"]);
         const stops = SPARE_SERVERS.map((name, index) => ({
           atS: index === 0 ? atS : secondS,
           kind,
@@ -216,6 +239,16 @@ class Drawing {
         ];
       }
     }
+  }
+
+  /** The new server comes before the old one leaves, or after it. */
+  private replacement(old: string, agents: readonly string[], atS: number): Episode {
+    const afterS = 30 + this.later.below(90);
+    const isNewFirst = this.later.float() < 0.5;
+    return [
+      { atS: isNewFirst ? atS : atS + afterS, kind: "start", agents },
+      { atS: isNewFirst ? atS + afterS : atS, kind: "leave", agents: [old] },
+    ];
   }
 
   /** One of the other cluster's servers may die meanwhile. Its clients leave first, and then one server after the other. */
@@ -339,7 +372,7 @@ class Drawing {
   }
 
   private get everybody(): readonly string[] {
-    const added = this.plan === "grow" ? SPARE_SERVERS : this.plan === "merge" ? TWIN : [];
+    const added = ["grow", "replace"].includes(this.plan) ? SPARE_SERVERS : this.plan === "merge" ? TWIN : [];
     return [...this.running, ...added, ...this.retired, ...clients(HOME, 5, 31), STRAY];
   }
 

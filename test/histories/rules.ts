@@ -21,6 +21,7 @@ export interface Failure {
     | "wrongAllClear"
     | "wrongRow"
     | "silentAllClear"
+    | "wrongServer"
     | "missedPage"
     | "pagedTwice"
     | "wrongPlace"
@@ -64,6 +65,7 @@ export function findFailures(source: Source, course: Course): Failure[] {
 
   return [
     ...checks.flatMap((check) => wrongGoodNews(check, spansAtUrl, source)),
+    ...checks.flatMap((check) => wrongServers(check, spansAtUrl, momentsAtUrl)),
     ...pageable.flatMap((span) => missingPage(span, pages, spans, source)),
     ...unfoundedPages(incidents, pageable, spans),
     ...pageable.flatMap((span) => earlyEnd(span, pages)),
@@ -99,6 +101,27 @@ function wrongGoodNews({ fromS, atS, code, said }: Check, spans: readonly Span[]
     const ruledOut = datacenter === HOME ? like && ROWS[like] : ["wan"];
     return overlap(okRows, ruledOut ?? []) ? { rule: "wrongRow", about, atS } : [];
   });
+}
+
+/** Rule 1: a check beside the watcher names the servers that are down, and none that runs or was retired. */
+function wrongServers(
+  { fromS, atS, findings = [] }: Check,
+  spans: readonly Span[],
+  moments: readonly Moment[],
+): Failure[] {
+  const troubles = moments.slice(Math.max(0, fromS - LAG_S), atS + 1).flat();
+  const hides = (trouble: Trouble): boolean => hindersReading(trouble) || trouble.kind === "twinMerged";
+  if (findings.length === 0 || troubles.some(hides)) return [];
+
+  const isUnnamed = ({ trouble, shownForS, fromS: sinceS }: Span): boolean =>
+    trouble.kind === "serverDown" &&
+    !trouble.isInDoubt &&
+    (shownForS[atS - sinceS] ?? 0) > LAG_S + atS - fromS &&
+    !findings.some(({ members }) => members.includes(trouble.member ?? ""));
+  const isNeedless = (name: string): boolean =>
+    identify(name).datacenter === HOME && !troubles.some(({ member }) => member === name);
+  const down = findings.flatMap(({ kind, members }) => (kind === "serversDown" ? members : []));
+  return spans.some(isUnnamed) || down.some(isNeedless) ? [{ rule: "wrongServer", about: "check", atS }] : [];
 }
 
 /** Rule 2: a lasting trouble pages in time. */
@@ -172,6 +195,8 @@ function assignOne(
 
 /** Rule 3: of the pages that have told of a trouble, one stays open until the repair. They may be reworded meanwhile. */
 function earlyEnd({ trouble, fromS, untilS }: Span, pages: readonly Page[]): Failure[] {
+  if (trouble.isUnlisted) return [];
+
   // Until then, the page of an earlier trouble may still end.
   const noticedAtS = fromS + TROUBLES[trouble.kind].noticedS;
   const telling = new Set<Page>();

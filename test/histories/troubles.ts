@@ -20,7 +20,7 @@ export const RESTART_S = 20;
 /** An error pages up to 25 s after it is found (alerts.md). */
 const USUAL_S = RESTART_S + 25;
 /** For one server that was seen to leave (rolling-restart.md). */
-const LEAVE_S = 300;
+export const LEAVE_S = 300;
 /** Just after an outage, some errors wait this much longer (alerts.md). */
 export const AFTER_OUTAGE_S = 90;
 /** An incident ends after 30 s of good readings, and a merge after 60 s (alerts.md). A silent agent is asked each minute. */
@@ -48,6 +48,9 @@ const ROWS = {
   /** The same, if the asked agent is that leader. Only another server can show it. */
   askedLeaderUnreachable: { like: "leaderUnreachable", shownBy: ["cidr"], noticedS: 20, waitS: USUAL_S },
   serverDown: { like: "serverDown", shownBy: ALL, noticedS: 20, waitS: USUAL_S },
+  /** It has left gracefully, in the last five minutes and under the watcher's eyes, and nothing else is wrong. */
+  serverRestarts: { like: "serverDown", shownBy: ALL, noticedS: 20 },
+  /** It has left gracefully, but the watcher may have missed how. */
   serverLeft: { like: "serverDown", shownBy: ALL, noticedS: 20, waitS: LEAVE_S + USUAL_S },
   /** It gossips, but gets no entries. */
   notFollowing: { like: "notFollowing", shownBy: ALL, noticedS: 30, waitS: USUAL_S },

@@ -4,7 +4,8 @@ import type { Source } from "./draw.ts";
 import type { Datacenter } from "./model/datacenter.ts";
 import type { Federation } from "./model/federation.ts";
 import { isStopped, type Host } from "./model/network.ts";
-import { LAPSES_AFTER_S, OUTAGES, RESTART_S, RETIRED_AFTER_S, type TroubleKind } from "./troubles.ts";
+import { ServerTruth } from "./serverTruth.ts";
+import { LAPSES_AFTER_S, OUTAGES, RESTART_S, type TroubleKind } from "./troubles.ts";
 
 export interface Trouble {
   readonly kind: TroubleKind;
@@ -15,7 +16,9 @@ export interface Trouble {
   readonly isHidden?: boolean;
   /** It was removed on purpose, but the asked agent may have no proof of that. Its page may end, or stay. */
   readonly mayBeOver?: boolean;
-  /** One reading can't be sure, so a check may only ask: four servers run where three are expected, or six do. */
+  /** It is about a server that the watcher has never seen vote in its cluster. That may page, but the page may end. */
+  readonly isUnlisted?: boolean;
+  /** One reading can't be sure, so a check may only ask, as when six servers run. */
   readonly isInDoubt?: boolean;
   /** `lapsing`: it has been back for ten minutes, but the watcher couldn't see all of them. */
   readonly acceptance?: "holds" | "lapsing" | "lapsed";
@@ -35,8 +38,7 @@ export class Truth {
   /** How long the accepted datacenter has been back, and how much of that a watcher could read. */
   private readonly back = { forS: 0, awayS: 0, shownS: 0 };
   private acceptance: NonNullable<Trouble["acceptance"]> = "holds";
-  /** For the servers that are gone: since when the rest has been a full set, with and without breaks, and whether it was ever too few. */
-  private readonly fullSince = new Map<Host, { firstS: number; unbrokenS: number; wasShort: boolean }>();
+  private readonly servers: ServerTruth;
   /** For each stopped server: the run of the asked agent that has listed it since. */
   private readonly witnesses = new Map<Host, object>();
 
@@ -46,6 +48,7 @@ export class Truth {
   ) {
     this.asked = model.network.host(source.asked);
     this.home = model.datacenterOf(this.asked);
+    this.servers = new ServerTruth(model, this.home);
     this.usualClients = [...coreOf(this.home)].filter(isClient).length;
   }
 
@@ -55,7 +58,12 @@ export class Truth {
     const outages = this.outages();
     const atHome = [
       ...outages,
-      ...this.withRetirements(this.ofServers(), outages.length === 0),
+      ...this.servers.judge(this.ofServers(), {
+        asked: this.asked,
+        isWatched,
+        outages,
+        sawRemoval: (server) => this.sawRemoval(server, this.home.lan),
+      }),
       ...this.ofOtherMembers(),
     ];
     const outage = atHome.find(({ kind }) => OUTAGES.includes(kind));
@@ -109,45 +117,6 @@ export class Truth {
 
       const follows = leader === undefined || this.model.network.calls(leader, server);
       return follows ? [] : { kind: "notFollowing", ...place };
-    });
-  }
-
-  /** Five servers may become three, if three are expected. Two of three never are a full set. */
-  private withRetirements(troubles: Trouble[], isLed: boolean): Trouble[] {
-    const { asked, home, fullSince } = this;
-    const { network } = this.model;
-    const leader = home.raft.workingLeader;
-    const voters = leader === undefined ? [] : home.raft.votersOf(leader);
-    const serverOf = ({ member = "" }: Trouble): Host => network.host(member);
-
-    const rest = home.raft.servers.filter((server) => !hasGoneHome(server)).length - troubles.length;
-    const isEnough = rest >= home.expected;
-    const isFull = isEnough && rest % 2 === 1 && !troubles.some((each) => voters.includes(serverOf(each)));
-    for (const server of fullSince.keys())
-      if (!troubles.map(serverOf).includes(server)) fullSince.delete(server);
-
-    return troubles.flatMap((trouble): Trouble | [] => {
-      const server = serverOf(trouble);
-      const since = fullSince.get(server) ?? { firstS: Infinity, unbrokenS: network.nowS, wasShort: false };
-      fullSince.set(server, since);
-      since.wasShort ||= !isEnough;
-      if (isFull) since.firstS = Math.min(since.firstS, network.nowS);
-      const isRetired = network.nowS - since.unbrokenS >= RETIRED_AFTER_S;
-      if (!isRetired && !(isFull && isLed)) since.unbrokenS = network.nowS;
-
-      const isPruned =
-        server.removal === "prune" &&
-        home.raft.servers.filter((each) => each.removal !== "prune" && !hasGoneHome(each)).length >=
-          home.expected;
-      // Autopilot may have marked it as left, so that state doesn't show that the prune has arrived.
-      const isListed = home.lan.listOf(asked).has(server);
-      if (isRetired || (isPruned && !isListed && this.sawRemoval(server, home.lan))) return [];
-
-      // A check can't tell a finished replacement from a loss.
-      const isHidden = since.firstS < Infinity || (isEnough && !isListed);
-      const isReplaced = isEnough && since.wasShort && trouble.kind !== "notFollowing";
-      const mayBeOver = isPruned || isReplaced || network.nowS - since.firstS >= RETIRED_AFTER_S;
-      return { ...trouble, isHidden, mayBeOver, isInDoubt: isEnough };
     });
   }
 

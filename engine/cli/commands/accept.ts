@@ -1,6 +1,6 @@
 /**
  * `lanekeeper accept CLUSTER [CONDITION]`: adds to the answers in a cluster's folder, takes one back, or lists them. It
- * contacts nobody. Exit codes: 0 done, 2 wrong use, or nothing to accept.
+ * reads the cluster only if no watcher runs, to refuse what is well. Exit codes: 0 done, 2 wrong use, or nothing to accept.
  */
 import { userInfo } from "node:os";
 import path from "node:path";
@@ -20,9 +20,10 @@ import {
   type Choice,
 } from "../../observe/monitor/decision.ts";
 import { Decisions } from "../../observe/monitor/decisions.ts";
-import { withShortNames } from "../../observe/monitor/knownNames.ts";
-import type { StoredParts } from "../../observe/monitor/store.ts";
+import { isWell, withShortNames } from "../../observe/monitor/knownNames.ts";
+import type { StoredNames, StoredParts } from "../../observe/monitor/store.ts";
 import { parseCondition, type Condition } from "../../view/report/background.ts";
+import { currentNames } from "../input/currentNames.ts";
 import { findKept, parseDuration, type KeptOptions } from "../input/keptArguments.ts";
 import type { ClusterIndex } from "../../service/state/folderIndex.ts";
 import { clustersFileOption, stateDirOption } from "../options.ts";
@@ -45,6 +46,9 @@ const NOTHING_TO_ANSWER: Readonly<Record<string, string>> = {
     "the watcher has seen no new ID. If a single check has, use the command that it prints",
 };
 
+/** Without a watcher, nothing sees a member return, and an old acceptance would hide its next failure. */
+const MEMBER_ACCEPTED_MS = 7 * 24 * 3_600_000;
+
 type Folder = FolderStore<StoredParts & { index: ClusterIndex }>;
 
 export function addCommand(program: Command): void {
@@ -58,7 +62,11 @@ export function addCommand(program: Command): void {
     .description(
       "tell a cluster's watchers and checks what you already know, so that they report only what is new",
     )
-    .option("--for <duration>", "accept it only this long, such as 4h", parseDuration)
+    .option(
+      "--for <duration>",
+      "accept it only this long, such as 4h; needed before planned work (default for a member: 7d)",
+      parseDuration,
+    )
     .option("--why <text>", "the reason, which the list shows")
     .option("--undo", "stop accepting it")
     .addOption(stateDirOption())
@@ -90,7 +98,12 @@ async function accept(
   }
 
   const words = condition.split(",").map((word) => word.trim());
-  const change = options.undo === true ? () => takeBack(words, store) : () => give(words, store, options);
+  const isOpenEnded = options.undo !== true && options.for === undefined && words.some(isAbsence);
+  const names = isOpenEnded
+    ? await currentNames(cluster, kept.value, store.read("names"), options)
+    : undefined;
+  const change =
+    options.undo === true ? () => takeBack(words, store) : () => give(words, store, options, names);
   if (index === undefined && options.undo !== true)
     store.write("index", { name: cluster, ways: [], readAtMs: 0 });
   if (!index?.ways.length)
@@ -105,7 +118,18 @@ async function accept(
     : fail(t`cannot write ${folder}: ${failure ?? ""}`);
 }
 
-function give(words: readonly string[], store: Folder, options: AcceptOptions): Result<string[], string> {
+function isAbsence(word: string): boolean {
+  const condition = parseCondition(word);
+  return condition.ok && condition.value.kind !== "leftovers" && !Object.hasOwn(NOTHING_TO_ANSWER, word);
+}
+
+/** `names` says who runs now, if that is known and no end was given. */
+function give(
+  words: readonly string[],
+  store: Folder,
+  options: AcceptOptions,
+  names: StoredNames | undefined,
+): Result<string[], string> {
   const statements: Choice[] = [];
   for (const word of words) {
     const meant = statementsOf(word, store);
@@ -115,13 +139,31 @@ function give(words: readonly string[], store: Folder, options: AcceptOptions): 
   if (options.for !== undefined && statements.some(({ kind }) => kind === "change" || kind === "newId"))
     return fail(t`a new ID, or members of another cluster, are accepted for good. Leave out --for`);
 
+  const well = statements.filter(
+    (each) => each.kind === "condition" && names && isWell(each.condition, names),
+  );
+  if (well.length > 0)
+    return fail(
+      t`nothing was accepted: ${listed(well.map(acceptArgument))} ${well.length}{is|are} well, so that would hide a future failure. Before planned work, add how long it may take, such as --for 4h`,
+    );
+
+  const { places = [] } = (names ?? store.read("names"))?.home ?? {};
+  const endOf = (choice: Choice): { untilMs?: number } => {
+    const isMember =
+      choice.kind === "condition" &&
+      choice.condition.kind === "name" &&
+      !places.includes(choice.condition.name);
+    const forMs = options.for ?? (isMember ? MEMBER_ACCEPTED_MS : undefined);
+    return forMs === undefined ? {} : { untilMs: atMs + forMs };
+  };
+
   const atMs = Date.now();
   const [known, another] = store.read("clusters") ?? [];
   const given = statements.map((statement) => ({
     ...statement,
     ...(known && !another && { clusterId: known.id }),
     ...(options.why !== undefined && { why: options.why }),
-    ...(options.for !== undefined && { untilMs: atMs + options.for }),
+    ...endOf(statement),
     by: userName(),
     atMs,
   }));

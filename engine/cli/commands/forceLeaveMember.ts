@@ -114,7 +114,6 @@ function nextCommand({ member, source: { view }, options }: Listed, { kind }: No
   // A stray server may have taken over Raft, so only a runbook can say that it is safe to stop.
   const plan = `lanekeeper unmix plan --from URL --a OTHER_MEMBERS --b ${quoteIfNeeded(member.name)} -o unmix`;
   if (kind === "serverRuns") return [t`If it joined by mistake, a runbook removes it: \`${plan}\`.`];
-  if (kind === "serverLeft") return [t`A runbook checks that: \`${plan}\`.`];
 
   const from = sourcesOf(options);
   const check =

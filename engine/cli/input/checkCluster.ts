@@ -151,6 +151,7 @@ function knownFrom(cluster: WatchedCluster, whole: WholeCluster | undefined) {
   return {
     seeds: gossipSeeds(cluster),
     missingServers: missingIn(whole),
+    expectedServers: cluster.given[0] && cluster.monitor.expectedServersOf(cluster.given[0]),
     observers: whole?.own.observers?.map(({ name }) => name),
     refusingClusters: cluster.given.flatMap(({ reader }) => reader?.refusingClusters?.() ?? []),
     readRaft: () => raftIn(cluster),

@@ -7,6 +7,7 @@ import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import type { FindingKind } from "../../view/kinds/findingKinds.ts";
 import type { Refused } from "../../view/kinds/kindRow.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
+import type { ExpectedServers } from "../../view/pool/serverList.ts";
 import type { LinkTrial } from "./linkTrial.ts";
 import type { Member } from "./member.ts";
 import type { PoolKind, Plane } from "../../view/pool/poolView.ts";
@@ -73,8 +74,8 @@ export interface States {
   readonly nonVoters?: ReadonlySet<string>;
   /** The servers of a second set that has wholly gone again. They may be another cluster's, so nobody must start them. */
   readonly goneAgain?: readonly string[];
-  /** The servers that have run since a watch found one that doesn't follow its leader. Empty once all follow. */
-  readonly ranDuringLag?: readonly string[];
+  /** What a monitor remembers of each datacenter's servers. Without it, their number is guessed from this list. */
+  readonly expectedServers?: readonly ExpectedServers[] | undefined;
 }
 
 /** A cluster was found without a leader, and none has been seen since. `id` and `kind` are those of the finding. */
@@ -148,6 +149,8 @@ export interface HealthMember extends Member {
   readonly ageMs?: number | undefined;
   /** A watch saw it leave gracefully, less than five minutes ago. */
   readonly mayBeRestarting?: boolean;
+  /** Of a server that had left before the first reading: it has left the WAN pool too, or has announced its leave. */
+  readonly hasLeftWan?: boolean;
   /** It is a client that an earlier watch saw replaced. */
   readonly wasReplaced?: boolean;
 }

@@ -42,7 +42,7 @@ import { missingKey } from "../health/missingKey.ts";
 import { notReporting } from "../health/notReporting.ts";
 import { notJoined, split, viewsDiffer } from "../health/partitions.ts";
 import { brokenPaths, commitsStalled, repeatedElections } from "../health/failingWrites.ts";
-import { deadPeers, noLeader, notFollowing } from "../health/raftTroubles.ts";
+import { deadPeers, movedVoters, noLeader, notFollowing } from "../health/raftTroubles.ts";
 import { crashLoop, flapping } from "../health/restarts.ts";
 import {
   alwaysSuspected,
@@ -104,6 +104,7 @@ export const DETECTORS: readonly Detector[] = [
   { inSignals: silentWanServer }, //       is suspected in the WAN pool, and answers nothing
   { inSignals: serversDown }, //           fewer servers run than the cluster should have
   { inSignals: notFollowing }, //          a server gossips, but gets nothing from the leader
+  { inSignals: movedVoters }, //           Raft has a running voter at an old address
   { inSignals: deadPeers }, //             Raft counts on a server that the pool doesn't list
   { inSignals: vanished }, //              is no longer listed, and wasn't replaced
   { inSignals: silentAddress }, //         is in DNS, but was never seen

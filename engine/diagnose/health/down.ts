@@ -2,9 +2,10 @@
 import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf, rpcPortOf } from "../../base/products.ts";
+import { withoutDatacenter } from "../../view/kinds/subject.ts";
 import { noLeaderSentence } from "../../view/pool/raft.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
-import { isPresent, isWanSelf } from "../evidence/member.ts";
+import { isClient, isPresent, isWanSelf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
@@ -48,6 +49,8 @@ export function quorumLost(tally: Tally, servers: Servers): NamedDetection[] {
     {
       ...found,
       kind: "quorumLost",
+      isClientAlone:
+        servers.running.length === 0 && servers.raft === undefined && states.members.some(isRunningClient),
       toBeCertain: joinMessages([
         found.missing === "majority" && network === undefined
           ? msg`That command also shows which servers vote.`
@@ -63,6 +66,10 @@ export function quorumLost(tally: Tally, servers: Servers): NamedDetection[] {
       ...(network && { scope: "network", host: network.range }),
     },
   ];
+}
+
+function isRunningClient(member: HealthMember): boolean {
+  return isClient(member) && isPresent(member);
 }
 
 /** kv-2 gossips again after a lost quorum, but no leader has been seen since. The outage keeps its finding. */
@@ -136,7 +143,7 @@ export function serversDown(tally: Tally): NamedDetection[] {
     // kv-1 lists kv-2 and kv-3 as failed, but kv-2 is named as the leader.
     if (isListOfMinority(tally, servers)) return minorityCutOff(tally, servers);
 
-    return isPlannedRestart(tally, servers) ? restarting(tally, servers) : tooFew(tally, servers);
+    return isPlannedWork(servers) ? restarting(tally, servers) : tooFew(tally, servers);
   });
 }
 
@@ -167,23 +174,38 @@ function minorityCutOff(tally: Tally, { running, down, attempts, raft }: Servers
   };
 }
 
-/** Whether the only missing server has just left gracefully, while the others have a leader that works. */
-function isPlannedRestart({ pool }: Tally, { down, running, size, raft, attempts }: Servers): boolean {
-  if (size - running.length > 1 || down.length !== 1 || down[0]?.mayBeRestarting !== true) return false;
-  if (attempts.some(({ proof }) => proof?.outcome === "broken")) return false;
-
-  // A WAN pool rarely knows who leads. The source that does reports a lost leader by itself.
-  return raft?.leader === undefined ? isWanPool(pool.kind, pool.plane) : raft.leader !== "";
+/**
+ * Whether the servers that have been missing for a while have all just left gracefully, and most still run. A lost leader
+ * has a finding of its own.
+ */
+function isPlannedWork(servers: Servers): boolean {
+  const { down, running, size } = servers;
+  const left = justLeft(servers);
+  if (left.length === 0 || running.length + down.length < size || 2 * running.length <= size) return false;
+  return down.every((server) => left.includes(server) || !hasSettled(server));
 }
 
-/** A finding that is only possible is a warning, and pages nobody. */
+function justLeft({ cluster, down, states }: Servers): HealthMember[] {
+  const { servers = [] } = states.expectedServers?.find(({ datacenter }) => datacenter === cluster) ?? {};
+  // The monitor's list outlasts a restart of the watch, and a move to another agent.
+  const names = servers.filter(({ mayBeRestarting }) => mayBeRestarting).map(({ name }) => name);
+  return down.filter(
+    ({ name, mayBeRestarting }) => mayBeRestarting || names.includes(withoutDatacenter(name, [cluster])),
+  );
+}
+
+/** A finding that is only possible is a warning, and alerts nobody. */
 function restarting(tally: Tally, servers: Servers): NamedDetection {
-  const server = tally.described(sortedNames(servers.down));
+  const left = sortedNames(justLeft(servers));
+  const count = left.length;
   return {
     ...tooFew(tally, servers),
     certainty: "possible",
-    sentence: joinMessages([msg`Server ${server} has left, and may be restarting.`, whatIsLeft(servers)]),
-    evidence: [msg`It was seen to leave without failing first.`],
+    sentence: joinMessages([
+      msg`${count}{Server|Servers} ${tally.described(left)} ${count}{has|have} left, and may be restarting.`,
+      whatIsLeft(servers),
+    ]),
+    evidence: [msg`${count}{It was|They were} seen to leave without failing first.`],
     toBeCertain: msg`It counts as down once it has been away for five minutes.`,
   };
 }
@@ -230,7 +252,8 @@ function isLasting({ down, running }: Servers): boolean {
 }
 
 /** Whether there may be an extra server, added as a replacement: the expected number run, and none was seen to go. */
-function isOneTooMany({ running, expected, down }: Servers): boolean {
+function isOneTooMany({ cluster, running, expected, down, states }: Servers): boolean {
+  if (states.expectedServers?.some(({ datacenter }) => datacenter === cluster)) return false;
   const isOld = ({ state, forMs }: HealthMember): boolean => state === "left" && forMs === undefined;
   return running.length >= Math.max(3, expected) && expected > 0 && down.every(isOld);
 }

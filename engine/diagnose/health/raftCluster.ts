@@ -54,6 +54,12 @@ export function haveAllMoved({ peers }: Pick<RaftAnswer, "peers">): boolean {
   return peers.length > 0 && peers.every(({ node, leader }) => node === UNKNOWN_NODE && !leader);
 }
 
+/** Whether the only voter leads from another address than Raft has for it. No new server can get a vote then. */
+export function isLoneMovedLeader({ peers, moved, leader }: RaftCluster): boolean {
+  const [only, other] = peers.filter(({ voter }) => voter);
+  return only?.node === UNKNOWN_NODE && other === undefined && moved.some(({ name }) => name === leader);
+}
+
 /** Undefined without answers. `isComplete`: no server is missing from `servers`. */
 export function raftClusterOf(
   answers: readonly RaftAnswer[],

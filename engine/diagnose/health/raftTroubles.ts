@@ -5,12 +5,12 @@ import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/pool/raft.ts";
 import { isWhole, mayHaveLeader } from "../census/census.ts";
 import { expectedServers } from "../evidence/member.ts";
-import { isSameServer, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
+import { isSameServer, peerName, rpcAddressOf, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
 import type { NamedDetection } from "../model/detector.ts";
 import { namesOf } from "../model/words.ts";
 import { hasSettled, outageGoesOn, quorumLost, rpcPort } from "./down.ts";
-import type { RaftCluster } from "./raftCluster.ts";
+import { isLoneMovedLeader, serverOf, type RaftCluster } from "./raftCluster.ts";
 import { allServers, knownVoters, whyNoLeader, type Servers } from "./servers.ts";
 import { placeOf, whoIsDown, whomToStart } from "./serverWords.ts";
 import { sortedNames, type Tally } from "../model/tally.ts";
@@ -210,6 +210,41 @@ export function signsOfNotFollowing({ answers }: RaftCluster, count: number): Me
   return stuck.length > 0
     ? stuck
     : [msg`${count}{It knows|They know} no leader, or Autopilot calls ${count}{it|them} unhealthy.`];
+}
+
+/**
+ * kv-1 runs at 10.1.5.1, and Raft has it at 10.1.0.1. A leader corrects the address of a follower within seconds, but never
+ * its own.
+ */
+export function movedVoters(tally: Tally): NamedDetection[] {
+  return allServers(tally.pool).flatMap(({ cluster, raft, running }) => {
+    if (!raft?.leader || raft.isRecent) return [];
+
+    // Nomad may advertise another address for RPC than for gossip.
+    const ips = running.flatMap((server) => [server.ip, ipOf(rpcAddressOf(server))]);
+    const old = raft.peers
+      .filter(({ voter, address }) => voter && !ips.includes(ipOf(address)))
+      .filter((peer) =>
+        raft.areVotersRead ? peer.node === UNKNOWN_NODE && serverOf(peer, raft.moved) : true,
+      )
+      .map(({ address }) => address);
+    const moved = raft.moved.filter(hasSettled);
+    if (old.length === 0 || moved.length === 0) return [];
+
+    const isLeader = moved.some(({ name }) => name === raft.leader);
+    return {
+      id: `raft/moved/${old.toSorted().join("/")}`,
+      kind: "raftStranger",
+      subject: aboutDatacenter(cluster),
+      cause: "oldAddresses",
+      certainty: isLeader ? "likely" : "possible",
+      members: sortedNames(moved),
+      sentence: msg`Raft knows ${namesOf(moved)} at ${listed(old)}, but ${moved.length}{it runs|they run} at ${listed(moved.map(({ ip }) => ip))}.`,
+      evidence: [msg`${raft.answers[0]?.from ?? ""}: no member has the address of this voter.`],
+      toBeCertain: msg`Look again in a minute: a leader corrects the addresses of its followers.`,
+      isOnlyVoter: isLoneMovedLeader(raft),
+    };
+  });
 }
 
 /** A peer that isn't in the pool costs Raft a vote. Only a leader can remove it. */

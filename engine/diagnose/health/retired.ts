@@ -2,11 +2,10 @@
  * A server is retired if Raft's configuration lacks it, and it was replaced. It is not missing, and must not be started
  * with its data. "Left" alone proves nothing: Autopilot marks a crashed server so too.
  */
-import { isGone } from "../../view/members/memberStates.ts";
 import type { RebuiltServer } from "../../view/pool/raft.ts";
 import { expectedServers, isPresent, successorOf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
-import type { HealthMember, States } from "../evidence/signals.ts";
+import type { HealthMember } from "../evidence/signals.ts";
 import { isFullSet } from "./clusterSize.ts";
 import type { RaftCluster } from "./raftCluster.ts";
 
@@ -22,22 +21,6 @@ export function isRetired(
   const expected = Math.max(0, ...servers.map(expectedServers));
   const voters = (raft?.answers ?? []).map(({ peers }) => peers.filter(({ voter }) => voter).length);
   return [...voters, ...countsSince(server, servers)].some((count) => isFullSet(count, expected));
-}
-
-/**
- * The servers that went while another didn't follow the leader, and left too few that do. They are missing, however many
- * still run. One that was retired before the lag began stays retired.
- */
-export function stillNeeded(
-  servers: readonly HealthMember[],
-  raft: RaftCluster | undefined,
-  { ranDuringLag = [] }: States,
-): HealthMember[] {
-  if (raft === undefined || raft.notFollowing.length === 0) return [];
-  const following = servers.filter((server) => isPresent(server) && !raft.notFollowing.includes(server));
-  const expected = Math.max(0, ...servers.map(expectedServers));
-  if (isFullSet(following.length, expected)) return [];
-  return servers.filter(({ name, state }) => isGone(state) && ranDuringLag.includes(name));
 }
 
 /** The retired servers whose address a voter has taken over. None unless every voter is known to run. */

@@ -128,10 +128,18 @@ export function signsOfMissing(tally: Tally, servers: Servers): Message[] {
   const signs: Message[] = [];
 
   const left = down.filter(({ state }) => state === "left");
+  const forgotten = sortedNames(down.filter(({ state }) => state === "reaped"));
   if (left.length > 0)
     signs.push(msg`${tally.names(sortedNames(left))} ${left.length}{is|are} listed as left, which Autopilot also does
       to a server that crashed.`);
-  else if (down.length > 0) signs.push(msg`The pool lists ${names} as failed.`);
+  else if (down.length > forgotten.length)
+    signs.push(
+      msg`The pool lists ${tally.names(sortedNames(down).filter((name) => !forgotten.includes(name)))} as failed.`,
+    );
+  if (forgotten.length > 0)
+    signs.push(
+      msg`The pool no longer lists ${tally.names(forgotten)}, but a watcher has seen ${forgotten.length}{it|them} run.`,
+    );
 
   if (expected > 1) signs.push(msg`The servers expect ${expected} (\`bootstrap_expect\`).`);
 

@@ -23,8 +23,9 @@ import {
 import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { intendedSize } from "./clusterSize.ts";
+import { rememberedServers } from "./rememberedServers.ts";
 import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
-import { isRetired, rebuiltServers, stillNeeded } from "./retired.ts";
+import { isRetired, rebuiltServers } from "./retired.ts";
 import { unreadyServers } from "./unready.ts";
 
 export interface Servers {
@@ -38,6 +39,8 @@ export interface Servers {
   readonly gone: readonly HealthMember[];
   /** Those of the missing servers that are known by name. None is known to be retired. */
   readonly down: readonly HealthMember[];
+  /** Those that are gone, and that the monitor saw replaced or removed. */
+  readonly retired: readonly HealthMember[];
   /** Members that are gone, and of which gossip has only the names. Any of them may have been a server. */
   readonly untagged: readonly HealthMember[];
   /** How many more may fail. Negative without a quorum. */
@@ -79,6 +82,7 @@ export function summaryOf(servers: Servers): ServerSummary {
   const [server] = whyNoLeader(servers) === "portBlocked" ? running : [];
   const unready = unreadyServers(running, servers.expected, raft);
   const rebuilt = rebuiltServers([...running, ...gone], raft);
+  const retired = servers.retired.filter(({ state }) => state === "failed").map(({ name }) => name);
   const peerings = servers.attempts.find((answer) => answer.peerings)?.peerings;
 
   return {
@@ -100,6 +104,7 @@ export function summaryOf(servers: Servers): ServerSummary {
       raft.unheard.every((server) => healthOf(server, raft.answers).includes(true)),
     ...(unready.length > 0 && { unready }),
     ...(rebuilt.length > 0 && { rebuilt }),
+    ...(retired.length > 0 && { retired }),
     ...(peerings && { peerings }),
     ...proofOf(servers),
   };
@@ -212,13 +217,23 @@ function countServers(
 ): Omit<Servers, "attempts"> {
   const { isComplete } = states;
   const running = servers.filter(isPresent);
-  const gone = servers.filter(({ state }) => isGone(state));
   const voters = raft?.peers.filter(({ voter }) => voter) ?? [];
-  const needed = stillNeeded(servers, raft, states);
+  const known = rememberedServers(cluster, [...servers, ...allUntagged], states);
+  const gone = [
+    ...new Set([...servers.filter(({ state }) => isGone(state)), ...known.missing, ...known.retired]),
+  ];
+
+  // A server that Raft has as a voter counts, whatever is remembered.
+  const isKnownVoter = (server: HealthMember): boolean => voters.some((peer) => isSameServer(peer, server));
+  const knownRetired = known.retired.filter((server) => !isKnownVoter(server));
   const hasGoneAgain = (server: HealthMember): boolean =>
     states.goneAgain?.includes(server.name) === true && !isStillVoter(server, raft);
+  const needed = known.missing.filter((server) => !hasGoneAgain(server));
   const retired = gone.filter(
-    (server) => hasGoneAgain(server) || (!needed.includes(server) && isRetired(server, servers, raft)),
+    (server) =>
+      hasGoneAgain(server) ||
+      knownRetired.includes(server) ||
+      (!needed.includes(server) && isRetired(server, servers, raft)),
   );
   const missed = gone.filter((server) => !retired.includes(server));
   const untagged = allUntagged.filter((member) => !retired.includes(member));
@@ -228,18 +243,18 @@ function countServers(
   // How many there should be. A filtered list says nothing about that.
   const expected = isComplete ? Math.max(0, ...running.map(expectedServers)) : 0;
   const left = new Set([...removed, ...(running.length < 3 ? untagged : [])]).size;
-  const intended = isComplete
-    ? intendedSize({ running, gone, failed: goneVoters.length, left, expected })
-    : 0;
+  const guessed = isComplete ? intendedSize({ running, gone, failed: goneVoters.length, left, expected }) : 0;
+  const intended = known.size === undefined ? guessed : known.size - (known.missing.length - needed.length);
+  const surelyDown = [...new Set([...goneVoters, ...needed])];
   const size = Math.max(
     intended,
-    running.length + new Set([...goneVoters, ...needed]).size,
+    running.length + surelyDown.length,
     raft?.leader === "" ? voters.length : 0,
   );
 
-  // Which are missing: the voters that are gone, else all that aren't retired, else as many members without tags.
+  // Which are missing: those that surely are, else all that aren't retired, else as many members without tags.
   const missing = size - running.length;
-  const knownDown = goneVoters.length < missing ? missed : goneVoters;
+  const knownDown = surelyDown.length < missing ? missed : surelyDown;
   const down = knownDown.length === 0 && untagged.length === missing ? untagged : knownDown;
 
   // How many more may fail. A filtered list may lack the servers that run, so it can't show a lost quorum.
@@ -248,7 +263,19 @@ function countServers(
   const estimate = isComplete && size > 0 ? spare : Math.max(0, spare);
   const tolerance = raft === undefined || voters.length === 0 ? estimate : toleranceOf(raft);
 
-  return { cluster, size, expected, running, gone, down, untagged, tolerance, raft, states };
+  return {
+    cluster,
+    size,
+    expected,
+    running,
+    gone,
+    down,
+    retired: knownRetired,
+    untagged,
+    tolerance,
+    raft,
+    states,
+  };
 }
 
 /** Whether a server that is gone still counts for the quorum. Autopilot marks those that it removes as left. */

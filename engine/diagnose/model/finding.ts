@@ -101,6 +101,10 @@ export interface StepSituation extends StepFacts {
   readonly isReadFromAfar?: boolean;
   /** All servers of the cluster are listed as gone. */
   readonly isNoneLeft?: boolean;
+  /** Those were read from a client, which has asked no server. */
+  readonly isClientAlone?: boolean;
+  /** The server is Raft's only voter. */
+  readonly isOnlyVoter?: boolean;
   /** The nodes that hold the names of `members`. */
   readonly oldNodes?: readonly OldNode[];
   /** The new name of a member that was renamed. */

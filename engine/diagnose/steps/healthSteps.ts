@@ -73,10 +73,22 @@ function whileMissing(situation: StepSituation, ...step: Parts): Parts {
   const { kind, whoCount = 0 } = situation;
   if (kind === "quorumLost")
     return [
+      ...joinFirst(situation),
       ...step,
       ...asAlternative(recover(msg`Only if ${whoCount}{it is|they are} lost for good:`, situation)),
     ];
   return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
+}
+
+/** A client that has lost all its servers never hears that they run at other addresses, as pods do after a restart. */
+function joinFirst({ isClientAlone, program, who = "", whoCount = 0 }: StepSituation): Parts {
+  if (isClientAlone !== true) return [];
+  return [
+    say(
+      msg`This client knows no living server. If ${who} ${whoCount}{runs|run} at another address, restart the client, or run this there:`,
+      `${raftProductOf(program).commands.join} ADDRESS_OF_A_SERVER`,
+    ),
+  ];
 }
 
 /**
@@ -249,6 +261,12 @@ export const HEALTH_STEPS = {
     ),
   restoreAddresses: (situation) =>
     recover(msg`Give the servers their old addresses back. If they must keep the new ones:`, situation),
+  pinAddress: (situation) => [
+    say(
+      msg`Give ${situation.who ?? ""} the old address back, and pin it with ${advertiseSetting(situation.program)}.`,
+    ),
+    ...(situation.isOnlyVoter ? asAlternative(recover(msg`If it must keep the new one:`, situation)) : []),
+  ],
   awaitAddresses: ({ port = 0 }) => [
     say(
       msg`Wait a minute: Consul follows servers that have moved. If \`consul info\` on them then shows no leader, open TCP port ${port} between them.`,

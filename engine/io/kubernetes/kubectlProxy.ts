@@ -22,7 +22,7 @@ import { startWithTerminal, type Invocation } from "../programs.ts";
 import { KUBECTL_LIMITS, kubectlCall, type KubeRequest } from "./kubectlRuns.ts";
 
 const NAME = String.raw`\w[\w.:-]*`;
-const CONSUL_PAGES = `agent/(members|self|metrics)|operator/(raft/configuration|autopilot/health|keyring)|status/(leader|peers)|catalog/(node/none|datacenters)|coordinate/nodes|regions|peerings|peering/${NAME}|connect/ca/roots`;
+const CONSUL_PAGES = `agent/(members|self|metrics)|operator/(raft/configuration|autopilot/health|keyring)|status/(leader|peers)|catalog/(node/none|datacenters)|coordinate/(nodes|datacenters)|regions|peerings|peering/${NAME}|connect/ca/roots`;
 /** The only paths that the proxy forwards. Even a GET can have effects: `/ingester/shutdown` stops an ingester. */
 const PATHS = [
   "/version",

@@ -47,6 +47,7 @@ export interface CheckRequest extends Pick<
   readonly readRaft?: CheckOptions["readRaft"];
   readonly refusingClusters?: CheckOptions["refusingClusters"];
   readonly missingServers?: CheckOptions["missingServers"];
+  readonly expectedServers?: CheckOptions["expectedServers"];
   readonly observers?: CheckOptions["observers"];
   readonly onProgress?: CheckOptions["onProgress"];
   /** Addresses by member name from earlier observing, for failed members that the pool no longer lists. */
@@ -104,6 +105,7 @@ export async function checkPool(
       onlyLinks: request.onlyLinks,
       lastSeen: request.lastSeen ?? new Map(),
       missingServers: request.missingServers,
+      expectedServers: request.expectedServers,
       observers: request.observers,
       security: guestSecurity(request),
       confirmed: validCidrs(request.confirmedCidrs),

@@ -1,7 +1,7 @@
 /**
  * Keeps the old name of a rebuilt server from being reported as a problem. Say srv-0 was rebuilt as srv-3 at the same
  * address. Gossip still lists srv-0 as failed, which looks like a dead server, or like two members with one address. But
- * Raft is complete without srv-0, so that name is "retired".
+ * Raft is complete without srv-0, so that name is "retired". So is that of a server which a watcher saw replaced or removed.
  *
  * `makeReport` drops the problems (`reasons`) about a retired name, and prints one line instead: "Retired: srv-0 was rebuilt
  * as srv-3." This is done for the whole cluster, because the WAN pool lists the old name too, and can't read Raft. The
@@ -16,7 +16,7 @@ import { fullNamesIn, homeOf, type Gathered, type Reason } from "../reason.ts";
 
 const SIGNS_OF_OLD_NAME = ["failed", "renamed", "sharedAddress"] as const;
 
-export interface Retired extends RebuiltServer {
+export interface Retired extends Pick<RebuiltServer, "name">, Partial<Pick<RebuiltServer, "successor">> {
   readonly cluster: string;
   /** The reasons that the old name causes. */
   readonly reasons: readonly Reason[];
@@ -27,11 +27,19 @@ export interface Retired extends RebuiltServer {
  * srv-0 is harmlessly listed as left, because Nomad's Raft keeps dropping srv-3 for having the same address.
  */
 export function retiredIn({ reasons, survey }: Gathered): Retired[] {
-  const all = survey.servers.flatMap(({ cluster, rebuilt = [] }) =>
-    rebuilt.map((each) => ({ ...each, cluster })),
+  const all = survey.servers.flatMap(
+    ({ cluster, rebuilt = [], retired = [] }): Omit<Retired, "reasons">[] => [
+      ...retired.map((name) => ({ name, cluster })),
+      ...rebuilt.map((each) => ({ ...each, cluster })),
+    ],
   );
-  const byName = new Map(all.map((each) => [fullName(each.name, each.cluster), each]));
-  const successors = all.map(({ successor, cluster }) => fullName(successor, cluster));
+  // An entry with a successor wins.
+  const byName = new Map(
+    all
+      .toSorted((a, b) => Number(a.successor !== undefined) - Number(b.successor !== undefined))
+      .map((each) => [fullName(each.name, each.cluster), each]),
+  );
+  const successors = all.flatMap(({ successor, cluster }) => (successor ? fullName(successor, cluster) : []));
 
   const isSignOf = (old: string, reason: Reason): boolean => {
     const names = isKind(reason, ...SIGNS_OF_OLD_NAME) ? fullNamesIn(reason, homeOf(survey)) : [];
@@ -39,7 +47,10 @@ export function retiredIn({ reasons, survey }: Gathered): Retired[] {
   };
   return [...byName]
     .map(([old, server]) => ({ ...server, reasons: reasons.filter((reason) => isSignOf(old, reason)) }))
-    .filter((server) => server.reasons.length > 0 || raftProductOf(survey.kind).raft.removesByAddress);
+    .filter(
+      ({ reasons, successor }) =>
+        reasons.length > 0 || (successor && raftProductOf(survey.kind).raft.removesByAddress),
+    );
 }
 
 /** Removes the reasons that the retired names cause, and takes those names out of the members that are down. */

@@ -36,8 +36,10 @@ export function findingsOfPools(cluster: WholeCluster): Reason[] {
 
 function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
   const { view, finding, shown } = live;
-  const members = shown.members.map((row) => memberName(cluster.view, row));
   const names = finding.brief?.names ?? finding.members.map((id) => shownName(view, id));
+  const listed = shown.members.map((row) => memberName(cluster.view, row));
+  // A missing server has no row if the agent has forgotten it.
+  const members = countsServers(finding) && names.length > listed.length ? names : listed;
   const subject = finding.subject ?? recordedSubject(live, names);
   const { sides: _sides, ...words } = shown;
   const reason = ofFinding({ ...words, members }, isOver(view, finding));

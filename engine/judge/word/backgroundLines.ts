@@ -24,20 +24,31 @@ import type { Retired } from "../explain/retired.ts";
  * and only if there is no merge and no trouble with the servers, and the quorum can spare one.
  */
 export function retiredLine(
-  [first, ...others]: readonly Retired[],
+  retired: readonly Retired[],
   problems: readonly Problem[],
   survey: Survey,
 ): Message {
+  const first = retired.find(({ successor }) => successor !== undefined) ?? retired[0];
   if (first === undefined) return "";
-  const more =
-    others.length === 0 ? "" : msg`So ${others.length}{was|were} ${listed(others.map(({ name }) => name))}.`;
-  const what = joinMessages([msg`Retired: ${first.name} was rebuilt as ${first.successor}.`, more]);
+
+  const { name, successor, cluster } = first;
+  const others = retired.filter((each) => each !== first).map((each) => each.name);
+  const what = joinMessages([
+    successor === undefined
+      ? msg`Retired: ${cluster} has gone on without ${name}, which is still listed as failed.`
+      : msg`Retired: ${name} was rebuilt as ${successor}.`,
+    others.length === 0 ? "" : msg`${listed(others)} ${others.length}{is|are} retired too.`,
+  ]);
 
   const isBusy = problems.some(
     ({ check }) => check === "merges" || check === "servers" || check === "leader",
   );
-  if (isBusy || !leadershipOf(first.cluster, survey).mayFail) return what;
-  return msg`${what} To remove the old name, run \`${removalOf(first, survey.kind)}\` on a server of ${first.cluster}. ${afterRemoval(first, survey.kind)}`;
+  if (isBusy || !leadershipOf(cluster, survey).mayFail) return what;
+  return joinMessages([
+    what,
+    msg`To remove the old name, run \`${removalOf(first, survey.kind)}\` on a server of ${cluster}.`,
+    successor === undefined ? "" : afterRemoval({ name, successor }, survey.kind),
+  ]);
 }
 
 /**

@@ -15,8 +15,15 @@ import { listed, msg, type Message } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
 import { isKind, isLeftovers } from "../../view/kinds/problemKinds.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
+import { acceptedNote, withoutTolerance } from "../../view/report/acceptedNote.ts";
 import type { Hints } from "../../view/report/inputs.ts";
-import { checkTitle, type CheckRow, type Problem, type Report } from "../../view/report/report.ts";
+import {
+  checkTitle,
+  coversProblems,
+  type CheckRow,
+  type Problem,
+  type Report,
+} from "../../view/report/report.ts";
 import {
   arePeersKnown,
   hasUntriedLeader,
@@ -32,10 +39,25 @@ import { isAbout, isMergeInDoubt } from "../reason.ts";
 import { located, question, serversDown, trouble } from "./troubleWords.ts";
 
 type Headline = Pick<Report, "status" | "headline">;
-type Rated = Pick<Report, "problems" | "rows" | "survey" | "unproved">;
+type Rated = Pick<Report, "problems" | "rows" | "survey" | "unproved" | "accepted">;
 
 /** `problems` has the most urgent first. `sides` are the names of two pools that have or may have merged. */
-export function headlineOf(rated: Rated, { sides = [], isOneLook }: Hints): Headline {
+export function headlineOf(rated: Rated, hints: Hints): Headline {
+  const { status, headline, isPlain } = withoutAccepted(rated, hints);
+  // Accepted is not healthy. Any other bad news has the headline to itself, unless no server can be lost.
+  const note = acceptedNote(rated);
+  const isWorthSaying = status === "ok" || (status !== "error" && withoutTolerance(rated.survey).length > 0);
+  if (note === "" || !isWorthSaying) return { status, headline };
+
+  const isGoodNews = isPlain === true && status === "ok";
+  const rest = isGoodNews ? msg`Nothing new in ${placeOf(rated.survey)}` : headline;
+  return { status, headline: msg`${rest}. ${note}` };
+}
+
+function withoutAccepted(
+  rated: Rated,
+  { sides = [], isOneLook }: Hints,
+): Headline & { readonly isPlain?: true } {
   const { problems, rows, survey } = rated;
   const place = placeOf(survey);
   const status = worstMark(rows.map((row) => row.status));
@@ -216,7 +238,9 @@ function withoutTrouble(rated: Rated): Headline & { readonly isPlain?: true } {
   if (isLeaderOwnWitness(survey))
     return {
       status: "ok",
-      headline: msg`${place} ${count}{is|are} healthy, as far as the leader itself can tell`,
+      headline: rated.accepted.some(coversProblems)
+        ? msg`Nothing new in ${place}, as far as the leader itself can tell`
+        : msg`${place} ${count}{is|are} healthy, as far as the leader itself can tell`,
     };
 
   return { status: "ok", headline: allHealthy(rows, survey), isPlain: true };

@@ -32,6 +32,8 @@ interface Words {
   readonly isCertain: boolean;
   /** The servers of `place` say that they have no leader. */
   readonly isLeaderless: boolean;
+  /** Only clients of `place` were read, and they list no running server. */
+  readonly knowsNoServer: boolean;
 }
 
 /**
@@ -39,9 +41,11 @@ interface Words {
  * web-7".
  */
 const FINDINGS: Readonly<Partial<Record<ProblemKind, (words: Words) => Message>>> = {
-  quorumLost: ({ place, who, count, isCertain, isLeaderless }) => {
+  quorumLost: ({ place, who, count, isCertain, isLeaderless, knowsNoServer }) => {
     const why = count === 0 ? msg`too few servers run` : msg`${who} ${count}{is|are} down`;
     if (isCertain) return msg`${place} has lost its quorum, so writes fail: ${why}`;
+    if (knowsNoServer)
+      return msg`The asked client knows no living server of ${place}: ${why}, or ${count}{has|have} moved`;
     return isLeaderless
       ? msg`${place} has no leader, so writes fail: ${why}`
       : msg`${place} has probably lost its quorum: ${why}`;
@@ -167,11 +171,18 @@ function ofFinding(
     ({ cluster, leader, mayHaveLeader }) =>
       datacentersIn(subject).includes(cluster) && leader === "" && mayHaveLeader !== true,
   );
+  const knowsNoServer =
+    count > 0 &&
+    datacentersIn(subject).some((name) => {
+      const { running, leader } = leadershipOf(name, survey);
+      return survey.clusters.includes(name) && running === 0 && leader === undefined;
+    });
   const pool = live?.view.info.plane === "wan" && hasWanPool(survey.kind) ? msg`the WAN pool` : place;
   const effect =
     kind === "serversDown" && count > 0
       ? serversDown(problem, survey)
-      : (FINDINGS[kind]?.({ place, pool, who, whoWhere, count, isCertain, isLeaderless }) ?? title);
+      : (FINDINGS[kind]?.({ place, pool, who, whoWhere, count, isCertain, isLeaderless, knowsNoServer }) ??
+        title);
   return problem.because === undefined ? effect : msg`${effect}: ${problem.because}`;
 }
 

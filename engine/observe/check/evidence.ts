@@ -56,7 +56,13 @@ function signalsOf(results: Results): PoolSignals {
     members,
     signals: [
       ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),
-      { kind: "states", members, isComplete: true, raft: results.raft },
+      {
+        kind: "states",
+        members,
+        isComplete: true,
+        raft: results.raft,
+        expectedServers: target.expectedServers,
+      },
       ...lists.map(listSignal),
       ...missingSignals(results),
       ...refusalSignals(results),

@@ -6,6 +6,7 @@ import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import { isPresent, isServer } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { planeOf } from "../../diagnose/model/pools.ts";
+import type { ExpectedServers } from "../../view/pool/serverList.ts";
 import type { RaftAnswer } from "../../view/pool/raft.ts";
 import { timingsOf } from "../../view/members/timings.ts";
 import type { PoolKind, Plane } from "../../view/pool/poolView.ts";
@@ -41,6 +42,8 @@ export interface CheckTarget {
   readonly observers?: readonly string[] | undefined;
   /** The servers that an API misses. They are asked even if gossip lists them as left, since they may run. */
   readonly missingServers?: readonly (Address & { readonly name: string })[] | undefined;
+  /** Which servers should run, as a watcher remembers it. */
+  readonly expectedServers?: readonly ExpectedServers[] | undefined;
 }
 
 /** Yields the requests of each step, and gets the results so far. */

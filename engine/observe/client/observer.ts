@@ -216,7 +216,7 @@ export class Observer {
     this.contact.answered(nowMs, reporter);
     const wasPartial = this.reporters.lastOf(reporter).partial !== undefined;
     const isPartial = partial !== undefined;
-    this.findings.signals.departures.confirmed = rest.leftGracefully;
+    this.findings.signals.departures.confirm(rest.leftGracefully, this.viewBuilder.table.count === 0);
     if (members !== undefined) this.handleList(nowMs, reporter, members, isPartial, rest.hasAgentRun);
     else this.reporters.repeatAnswer(reporter, nowMs);
     this.handleUnlisted(nowMs, reporter, rest.catalog, isPartial);
@@ -400,6 +400,7 @@ export class Observer {
 
       // For speed: nearly all rows repeat what is believed.
       if (this.viewBuilder.isBelieved(id, state, incarnation)) continue;
+      const before = this.viewBuilder.state(id);
       this.apply(nowMs, id, reporter, {
         kind: "row",
         state,
@@ -409,6 +410,8 @@ export class Observer {
         isMentioned: this.reporters.isMentioned(id, nowMs, this.contact.pauses.at(-1)?.toMs),
         isSuspected: this.reporters.isSuspected(id),
       });
+      if (serf !== undefined && rows.state(row) === "left" && this.viewBuilder.state(id) === "left")
+        this.findings.signals.departures.recordOwnLeave(nowMs, name, before);
     }
 
     return answer;

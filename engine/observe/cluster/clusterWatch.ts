@@ -17,6 +17,7 @@ import {
   type SharedRaft,
 } from "../../view/cluster/sameCluster.ts";
 import { isFromRpcPort } from "../../view/pool/raft.ts";
+import type { ExpectedServers, ServerList } from "../../view/pool/serverList.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { ClusterFinder, meantIn, rangesLeftOut } from "./clusterFinder.ts";
@@ -46,6 +47,9 @@ export interface WatchMemory<Own extends Session> {
   readonly clusters: KnownClusters;
   /** What is accepted for the cluster of this pool, and which of its waves and merges are open. */
   backgroundOf?(given: Own): Background;
+  /** The lists of servers of this pool's cluster, and what they say now. */
+  serversOf?(session: Own): readonly ServerList[];
+  expectedServersOf?(session: Own): readonly ExpectedServers[];
   /** Whether the user has said that this change is right. */
   acceptsChange?(session: Own, surprise: Surprise): boolean;
 }
@@ -83,10 +87,12 @@ export class ClusterWatch<Own extends Session> {
         groups.find((group) => group.includes(session))?.filter((each) => each !== session) ?? [];
       const surprises = this.surprisesOf(session);
       const acceptedId = this.acceptedIds.get(givenId(session.pool.id));
+      const expectedServers = (session.view && this.past.expectedServersOf?.(session)) ?? [];
       this.shareWith(session, {
         ...(acceptedId && { acceptedId }),
         ...this.raftFor(session),
         ...(surprises.length > 0 && { surprises }),
+        ...(expectedServers.length > 0 && { expectedServers }),
         ...(others.length > 0 && { rings: ringsOf(others) }),
       });
     }
@@ -119,7 +125,8 @@ export class ClusterWatch<Own extends Session> {
     ]);
     const gaps = [...(readings.gaps ?? []), ...strangers.map((session) => inAnotherCluster(session, main))];
     const background = this.past.backgroundOf?.(givenIn(group));
-    return { ...group, readings: { ...readings, gaps, background }, whole: readings.cluster };
+    const serverLists = this.past.serversOf?.(givenIn(group));
+    return { ...group, readings: { ...readings, gaps, background, serverLists }, whole: readings.cluster };
   }
 
   /** The pools of this cluster that aren't read. */

@@ -43,7 +43,7 @@ interface Search<Own> {
   /** When to try next. Infinity while a request is pending, and after a problem that only the user can fix. */
   dueAtMs: number;
   session?: Own | undefined;
-  /** It was started with the named pool's earlier settings, and stays until `session` has answered. */
+  /** It has the named pool's earlier settings, or has lost its server. It stays until `session` has answered. */
   former?: Own | undefined;
   problem?: PoolProblem | undefined;
 }
@@ -85,6 +85,8 @@ export class FederatedPools<Own extends Session> {
       this.searches.set(each.wanted.pool.id, search);
 
       if (search.session?.hasEnded === true) this.tryLater(search);
+      else if (this.hasLostSeed(search))
+        Object.assign(search, { former: search.session, session: undefined, tries: 0, dueAtMs: 0 });
       // An API that gives no list is reported by itself. Its WAN list would fail alike, and that failure would outlast it.
       if (each.given.view !== undefined && isRaftOnly(each.given.view)) {
         if (search.dueAtMs < Infinity) Object.assign(search, { tries: 0, dueAtMs: 0, problem: undefined });
@@ -113,6 +115,14 @@ export class FederatedPools<Own extends Session> {
       const former = readers.find(({ pool }) => pool.id === id);
       this.searches.set(id, { given, wanted, former, tries: 0, dueAtMs: 0 });
     }
+  }
+
+  /** Whether a guest has fallen silent because the server that it asks is gone, as in a rolling restart, and another runs. */
+  private hasLostSeed(search: Search<Own>): boolean {
+    const { pool, view } = search.session ?? {};
+    if (pool === undefined || pool.api !== undefined || view === undefined || isAnswering(view)) return false;
+    const seeds = this.seedsOf(search);
+    return seeds.length > 0 && seeds.every(({ host }) => host !== pool.host);
   }
 
   private needsReader({ wanted, former }: Search<Own>): boolean {

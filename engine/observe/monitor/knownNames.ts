@@ -1,5 +1,5 @@
 /**
- * The names in a cluster. `lanekeeper accept` contacts nobody, so it needs them to tell a mistyped one. A restarted
+ * The names in a cluster. `lanekeeper accept` needs them to tell a mistyped one, and one that is well. A restarted
  * watcher needs them to tell who has failed meanwhile.
  */
 import type { Incident } from "../../incidents/incident.ts";
@@ -8,6 +8,7 @@ import { ownDatacenter, shownDatacenter } from "../../view/members/datacenters.t
 import { isActive } from "../../view/members/memberStates.ts";
 import { otherNamesIn } from "../../view/members/namedPeers.ts";
 import { allIds, memberName, shownName, stateOf } from "../../view/pool/poolView.ts";
+import type { Condition } from "../../view/report/background.ts";
 import { placesOf } from "../../view/report/places.ts";
 import type { Report } from "../../view/report/report.ts";
 import type { Store, StoredNames } from "./store.ts";
@@ -54,6 +55,23 @@ export class KnownNames {
   }
 }
 
+/** What a watcher would note of this one report. */
+export function namesFrom(cluster: Followed): StoredNames {
+  return { all: namesIn(cluster), home: homeOf([cluster]) };
+}
+
+/** Whether the member, datacenter or link is seen to work. Only a link of the cluster's own datacenter can be. */
+export function isWell(condition: Condition, { all, home }: StoredNames): boolean {
+  if (home === undefined || condition.kind === "leftovers") return false;
+
+  const known = withShortNames(all);
+  const works = (name: string): boolean =>
+    known.has(name) && !home.absent.some((each) => each === name || each.startsWith(`${name}.`));
+  if (condition.kind === "name") return works(condition.name);
+  const far = condition.between.filter((name) => name !== home.datacenter);
+  return far.length === 1 && far.every(works);
+}
+
 function homeOf([cluster, other]: readonly Followed[]): StoredNames["home"] {
   const view = cluster?.report.whole?.own;
   if (cluster === undefined || view === undefined || other !== undefined) return undefined;
@@ -61,7 +79,23 @@ function homeOf([cluster, other]: readonly Followed[]): StoredNames["home"] {
   const datacenter = ownDatacenter(view);
   const down = allIds(view).filter((id) => !isActive(stateOf(view.columns.state[id])));
   const absent = [...down.map((id) => fullName(memberName(view, id), datacenter)), ...missedIn(cluster)];
-  return { datacenter, absent: [...new Set(absent)] };
+  return { datacenter, absent: [...new Set(absent)], places: placesIn(cluster) };
+}
+
+function placesIn({ report: { survey, problems, accepted }, incidents }: Followed): string[] {
+  const troubles = [
+    ...problems,
+    ...accepted.flatMap((each) => each.problems),
+    ...incidents.flatMap(({ symptoms }) => symptoms),
+  ];
+  const places = [
+    ...survey.clusters,
+    ...survey.remote,
+    ...(survey.federated?.unlisted ?? []),
+    ...survey.servers.flatMap(({ peerings = [] }) => peerings.map(({ name }) => name)),
+    ...troubles.flatMap(({ subject }) => placesOf(subject)),
+  ];
+  return [...new Set(places)];
 }
 
 /** The members and datacenters that are in trouble, even if no list has them. */
@@ -79,15 +113,11 @@ function missedIn({ report, incidents }: Followed): string[] {
 
 /** Members as `name.datacenter`, datacenters, peers and peerings. */
 function namesIn(cluster: Followed): string[] {
-  const { survey, whole } = cluster.report;
-  const { view, pools = [] } = whole ?? {};
+  const { view, pools = [] } = cluster.report.whole ?? {};
   const members =
     view && allIds(view).map((row) => fullName(shownName(view, row), shownDatacenter(view, row)));
   return [
-    ...survey.clusters,
-    ...survey.remote,
-    ...(survey.federated?.unlisted ?? []),
-    ...survey.servers.flatMap(({ peerings = [] }) => peerings.map(({ name }) => name)),
+    ...placesIn(cluster),
     ...(members ?? []),
     ...pools.flatMap((pool) => otherNamesIn(pool.view)),
     ...missedIn(cluster),

@@ -6,6 +6,7 @@ import type { Decision } from "./decision.ts";
 import { Decisions } from "./decisions.ts";
 import { KnownNames } from "./knownNames.ts";
 import { PoolMemories } from "./poolMemories.ts";
+import { ServerLists } from "./serverLists.ts";
 import type { Store } from "./store.ts";
 import { Journals } from "./journals.ts";
 
@@ -14,6 +15,8 @@ export class Memory {
   readonly clusters: KnownClusters;
   /** Whom to ask, when members failed, and where they came from. */
   readonly pools: PoolMemories;
+  /** Which servers should run, and how the others went. */
+  readonly servers: ServerLists;
   /** Incidents and merges. */
   readonly journals: Journals;
   readonly decisions: Decisions;
@@ -27,6 +30,7 @@ export class Memory {
   ) {
     this.clusters = new KnownClusters(store.read("clusters"), (all) => store.write("clusters", all));
     this.pools = new PoolMemories(store);
+    this.servers = new ServerLists(store);
     this.journals = new Journals(store);
     this.decisions = new Decisions(store, options);
     this.names = new KnownNames(store);
@@ -44,6 +48,7 @@ export class Memory {
   forget(poolId: string): void {
     this.clusters.forget(poolId);
     this.pools.forget(poolId);
+    this.servers.forget(poolId);
     this.decisions.remove(({ pool }) => pool !== undefined && givenId(pool) === poolId);
   }
 }

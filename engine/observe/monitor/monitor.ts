@@ -14,6 +14,7 @@ import { shownReport } from "../../incidents/shownReport.ts";
 import { backgroundOf, takeOverIncidents, type Tracking } from "../../incidents/track.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { changeOf, isSameId, type Surprise } from "../../view/pool/clusterIds.ts";
+import type { ExpectedServers, ServerList } from "../../view/pool/serverList.ts";
 import type { Background, Condition } from "../../view/report/background.ts";
 import type { EarlierPings, Hints } from "../../view/report/inputs.ts";
 import { knownMergesIn, type Report } from "../../view/report/report.ts";
@@ -21,6 +22,7 @@ import type { KnownMerge } from "../../view/separation/knownMerge.ts";
 import { isOutgrown, type MeantPool } from "../../view/separation/declaredPools.ts";
 import { ClusterWatch, type ObservedCluster } from "../cluster/clusterWatch.ts";
 import {
+  givenId,
   givenIn,
   testClusterOf,
   type Session,
@@ -29,6 +31,7 @@ import {
 } from "../cluster/session.ts";
 import { choicesIn, decisionKey, type Decision, type Choice } from "./decision.ts";
 import type { Memory } from "./memory.ts";
+import { expectedAt } from "./serverList.ts";
 
 export interface MonitoredSession extends Session {
   setMeant(meant: readonly MeantPool[]): void;
@@ -41,6 +44,8 @@ export interface MonitorHost<Own extends Session> extends SessionHost<Own> {
   isStored(poolId: string): boolean;
   /** The commands for the advice about this cluster. */
   hintsFor?(cluster: ObservedCluster<Own>): Hints;
+  /** A single check. It takes less from the memory than a watch, never moves a session, and waits for no server to return. */
+  readonly isCheck?: boolean;
   /** The merges that runbooks separate in the cluster with these aliases, the newest first. */
   runbooksOf?(aliases: readonly string[]): readonly RunbookMerge[];
 }
@@ -70,6 +75,8 @@ export class Monitor<Own extends MonitoredSession> {
     this.watch = new ClusterWatch(host, clock, {
       clusters: memory.clusters,
       backgroundOf: (given) => this.backgroundOf(given),
+      serversOf: (session) => this.serversOf(session),
+      expectedServersOf: (session) => this.expectedServersOf(session),
       acceptsChange: (session, surprise) => this.acceptsChange(session, surprise),
     });
   }
@@ -77,6 +84,7 @@ export class Monitor<Own extends MonitoredSession> {
   /** Acts on what the sessions have read, and on new decisions. Resolves with false if there was no further pool to try. */
   read(): Promise<boolean> {
     this.applyDecisions();
+    if (this.host.isCheck === true) this.catchUpServers();
     return this.watch.renew();
   }
 
@@ -120,6 +128,7 @@ export class Monitor<Own extends MonitoredSession> {
     const observed = host.list().map(({ pool }) => pool.id);
     for (const id of this.pings.keys()) if (!observed.includes(id)) this.pings.delete(id);
     memory.decisions.prune(observed);
+    memory.servers.save(observed, (id) => host.isStored(id));
     memory.journals.save(observed, (id) => host.isStored(id), this.clock());
     if (JSON.stringify(this.choices) !== JSON.stringify(memory.store.read("questions") ?? []))
       memory.store.write("questions", this.choices);
@@ -157,6 +166,26 @@ export class Monitor<Own extends MonitoredSession> {
     };
   }
 
+  /** Which servers the detectors of this pool are to expect. */
+  expectedServersOf(session: Own): ExpectedServers[] {
+    const nowMs = this.host.isCheck === true ? Infinity : this.clock() + session.aheadMs;
+    return this.serversOf(session).map((list) => expectedAt(list, nowMs));
+  }
+
+  private serversOf({ pool }: Own): readonly ServerList[] {
+    return this.memory.servers.of(this.aliasesOf(givenId(pool.id)));
+  }
+
+  private catchUpServers(): void {
+    const { journals, servers } = this.memory;
+    if (this.host.list().every((session) => this.serversOf(session).length === 0)) return;
+
+    for (const cluster of this.watch.clusters()) {
+      const aliases = [cluster.main, ...cluster.parts].flatMap(({ pool }) => this.aliasesOf(pool.id));
+      if (cluster.whole) servers.catchUp(aliases, cluster.whole, journals.readAtMs(aliases), this.clock());
+    }
+  }
+
   private continueJournal(cluster: MonitoredCluster<Own>, earlier: readonly Incident[]): IncidentEvent[] {
     const { journals } = this.memory;
     const { id } = givenIn(cluster).pool;
@@ -170,6 +199,8 @@ export class Monitor<Own extends MonitoredSession> {
       (alias) => alias !== id && (partIds.includes(alias) || isFree(alias)),
     );
 
+    const given = [...new Set([id, ...partIds.map(givenId)])];
+    this.memory.servers.follow(given, others, cluster.report, this.timeOf(cluster));
     return journals.follow(id, others, cluster.report, this.timeOf(cluster), (tracking) =>
       this.withDecisions(earlier.length > 0 ? takeOverIncidents(tracking, earlier) : tracking, aliases),
     );

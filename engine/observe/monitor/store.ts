@@ -1,13 +1,28 @@
 /** Where a monitor keeps its memory: a folder, the state of a workspace, or a map. All of it is plain JSON. */
 import type { ClusterJournal } from "../../incidents/journal.ts";
+import type { ServerList } from "../../view/pool/serverList.ts";
 import type { PoolMemory } from "../../view/requests/poolProtocol.ts";
 import type { KnownCluster } from "../cluster/knownClusters.ts";
 import type { Decision, Choice } from "./decision.ts";
 
 export interface StoredNames {
   readonly all: readonly string[];
-  /** If one cluster is watched: its own datacenter, and the names in `all` that were gone or in trouble. */
-  readonly home?: { readonly datacenter: string; readonly absent: readonly string[] } | undefined;
+  /** Only if one cluster is watched. */
+  readonly home?:
+    | {
+        readonly datacenter: string;
+        /** The names in `all` that were gone or in trouble. */
+        readonly absent: readonly string[];
+        /** The names in `all` that are datacenters or peerings. Absent in what releases up to 0.6 have stored. */
+        readonly places?: readonly string[];
+      }
+    | undefined;
+}
+
+export interface StoredServers {
+  /** The ids of the cluster's pools that the user gave. */
+  readonly pools: readonly string[];
+  readonly lists: readonly ServerList[];
 }
 
 export interface StoredParts {
@@ -16,6 +31,7 @@ export interface StoredParts {
   /** By pool id, the latest first. */
   readonly pools: readonly (readonly [string, PoolMemory])[];
   readonly clusters: readonly KnownCluster[];
+  readonly servers: readonly StoredServers[];
   /** Read again in each round, since another process may add to it. */
   readonly answers: readonly Decision[];
   /** The keys of the decisions that no longer hold. */

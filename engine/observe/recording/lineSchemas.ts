@@ -159,6 +159,7 @@ const serverSummary = v.object({
   isNoneBehind: v.exactOptional(v.boolean()),
   unready: v.exactOptional(v.array(v.object({ name: text, why: v.picklist(UNREADY_REASONS) }))),
   rebuilt: v.exactOptional(v.array(v.object({ name: text, successor: text }))),
+  retired: v.exactOptional(v.array(text)),
   proof: v.exactOptional(v.picklist(PROOF_OUTCOMES)),
   isProofOwn: v.exactOptional(v.boolean()),
   isForwarded: v.exactOptional(v.boolean()),

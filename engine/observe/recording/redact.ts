@@ -170,6 +170,7 @@ export class Redactor {
     gone,
     unready,
     rebuilt,
+    retired,
     failure,
     peerings,
     ...counts
@@ -186,6 +187,7 @@ export class Redactor {
           successor: this.name(successor),
         })),
       }),
+      ...(retired && { retired: retired.map(this.name) }),
       ...(failure !== undefined && { failure: "" }),
       ...(peerings && {
         peerings: peerings.map(({ name, state }) => ({ name: this.datacenter(name), state })),

@@ -40,6 +40,7 @@ const NOT_RECORDED = {
   named: undefined,
   peers: undefined,
   replaced: undefined,
+  serverReadings: undefined,
   kube: undefined,
   arePodsListed: undefined,
   links: undefined,

@@ -17,6 +17,7 @@ import {
   parseJson,
   type JsonRecord,
 } from "../../base/foreignJson.ts";
+import { wanName } from "./wanNames.ts";
 
 /** Most members that are taken from one answer. */
 export const LISTED_MEMBERS_MAX = 100_000;
@@ -321,6 +322,22 @@ export function readCoordinates(
       const node = asText(field(record, "Node"));
       const coordinate = readCoordinate(asRecord(field(record, "Coord")));
       return node === undefined || coordinate === undefined ? [] : [[node, coordinate] as const];
+    }),
+  );
+}
+
+/** `/v1/coordinate/datacenters`: the servers that have a coordinate, by their WAN names, such as `srv-1.fra`. */
+export function readWanCoordinates(text: string): Result<readonly string[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const list = asList(json.value);
+  if (list === undefined) return fail(t`the body is no list of coordinates`);
+  return ok(
+    list.map(asRecord).flatMap((map) => {
+      // Consul strips the datacenter from the names. Source: consul coordinate_endpoint.go, ListDatacenters.
+      const datacenter = asText(field(map, "Datacenter")) ?? "";
+      const entries = asList(field(map, "Coordinates")) ?? [];
+      return entries.map((entry) => wanName(asText(field(asRecord(entry), "Node")) ?? "", datacenter));
     }),
   );
 }

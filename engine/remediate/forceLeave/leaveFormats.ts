@@ -31,8 +31,10 @@ export function defaultFormat(kind: PoolKind): LeaveFormat {
 export function forceLeaveLine(
   { kind, plane, partition }: Pick<LeavePlan, "kind" | "plane" | "partition">,
   name: string,
+  isPrune = false,
 ): string {
   const flags = [
+    ...(isPrune ? ["-prune"] : []),
     ...(isWanPool(kind, plane) ? ["-wan"] : []),
     ...(partition === "" ? [] : ["-partition", quoteIfNeeded(partition)]),
     ...(name.startsWith("-") ? ["--"] : []),

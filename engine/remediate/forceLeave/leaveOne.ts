@@ -145,8 +145,11 @@ function leaveMember(
     return ok({ line, advice: t`${cost} If ${name} is gone for good, force-leave it:`.trimStart() });
   }
 
-  const advice = t`${cost} If ${name} is gone for good, run this on ${where}:`.trimStart();
-  return ok({ line: forceLeaveLine(plan, member.name), advice });
+  // Only a prune changes anything for a server that has left. It also ends a watcher's alert for it.
+  const isPrune = member.state === "left" && facts.isServer;
+  const ifStray = t`If it had joined by mistake, it may have changed or copied Raft's data, so use \`lanekeeper unmix plan\` instead.`;
+  const advice = t`${isPrune ? t`${cost} ${ifStray}` : cost} If ${name} is gone for good, run this on ${where}:`;
+  return ok({ line: forceLeaveLine(plan, member.name, isPrune), advice: advice.trimStart() });
 }
 
 /** The step of the report, for the old name of an agent that runs under a new one. */

@@ -21,9 +21,7 @@ const symptom = v.object({
   subject,
   names: texts,
   sampleOf: v.optional(v.number()),
-  servers: v.optional(v.number()),
   clients: v.optional(v.number()),
-  uncounted: v.optional(texts),
   harms: texts,
   needs: v.array(v.tuple([v.picklist(FACTS), v.string()])),
 });

@@ -19,8 +19,6 @@ import { Failover, type MovableSession } from "./failover.ts";
 export interface WatchHost<Own extends MovableSession> extends Omit<MonitorHost<Own>, "list" | "memoryOf"> {
   /** Starts a session, in this thread or in another. */
   attach(pool: Own["pool"], request: AttachRequest): Own;
-  /** A single check, which takes less from the memory than a watch, and never moves a session. */
-  readonly isCheck?: boolean;
 }
 
 export class Watch<Own extends MovableSession> {

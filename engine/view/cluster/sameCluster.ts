@@ -21,6 +21,7 @@ import { rpcAddressOf } from "../members/role.ts";
 import type { ClusterId, Surprise } from "../pool/clusterIds.ts";
 import type { RaftAnswer } from "../pool/raft.ts";
 import { findMember, memberRow, type MemberRow, type PoolView, type ReportedRaft } from "../pool/poolView.ts";
+import type { ExpectedServers } from "../pool/serverList.ts";
 
 /** What the APIs of a cluster last said about Raft. */
 export interface SharedRaft {
@@ -33,6 +34,8 @@ export interface SharedRaft {
   readonly surprises?: readonly Surprise[];
   /** The cluster's new ID, once the user has accepted it. A named cluster's URL that shows it gets the token again. */
   readonly acceptedId?: ClusterId;
+  /** Which servers should run, as the monitor remembers it. */
+  readonly expectedServers?: readonly ExpectedServers[];
 }
 
 /**

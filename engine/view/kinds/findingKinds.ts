@@ -207,6 +207,7 @@ export const KINDS = {
     title: msg`A Raft peer that isn't a member`,
     check: "servers",
     nature: "fault",
+    when: [{ cause: "oldAddresses", step: "pinAddress" }],
     step: "askRaftPeer",
   },
   mixedPeerIds: {

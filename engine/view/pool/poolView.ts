@@ -23,6 +23,7 @@ import type { Certainty } from "../kinds/findingKinds.ts";
 import { peerName } from "./peerName.ts";
 import type { RingCopy, UnreadRing } from "./ringCopy.ts";
 import type { LinkCount, RaftAnswer, RaftPeer, ServerSummary } from "./raft.ts";
+import type { ServerReading } from "./serverList.ts";
 import type { PathFault } from "../kinds/kindRow.ts";
 import type { Subject } from "../kinds/subject.ts";
 import type { Brief } from "../kinds/reportParts.ts";
@@ -403,6 +404,8 @@ export interface PoolView {
   readonly named?: NamedHost;
   /** Only for a pool that forgets its dead. Absent in recordings. */
   readonly peers?: KnownPeers | undefined;
+  /** What the monitor's lists of servers are made from. Absent in recordings. */
+  readonly serverReadings?: readonly ServerReading[];
   /** The failed clients that were seen to be replaced. Absent in recordings. */
   readonly replaced?: readonly string[] | undefined;
   /** The ring instances whose heartbeats have stopped. Present while a ring is read. */

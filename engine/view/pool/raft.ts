@@ -191,6 +191,8 @@ export interface ServerSummary {
    * servers without them.
    */
   readonly rebuilt?: readonly RebuiltServer[];
+  /** Servers that are listed as failed, but that a watcher saw replaced or removed. Absent if there are none. */
+  readonly retired?: readonly string[];
   /** The worst outcome of the requests that only the leader can answer. Absent if no API was sent one. */
   readonly proof?: LeaderProof["outcome"];
   /** True if all those requests went to the leader's own API. */

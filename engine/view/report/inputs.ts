@@ -17,6 +17,7 @@ import type { Subject } from "../kinds/subject.ts";
 import type { FindingWords, NamedHost, PoolProblem } from "../pool/poolView.ts";
 import type { WholeCluster } from "../cluster/wholeCluster.ts";
 import type { Effect, Step } from "../kinds/reportParts.ts";
+import type { ServerList } from "../pool/serverList.ts";
 import type { TestClusterInfo } from "../pool/testClusterInfo.ts";
 
 /** A finding with its members by name. */
@@ -86,6 +87,8 @@ export interface LiveReadings {
   /** One gap for each source that hasn't answered yet, or has failed. */
   readonly gaps?: readonly Gap[] | undefined;
   readonly background?: Background | undefined;
+  /** The monitor's list for each datacenter. The pools' findings were made with them. */
+  readonly serverLists?: readonly ServerList[] | undefined;
   /** There has been no answer, and a problem keeps the observer from asking. */
   readonly isFailing?: boolean | undefined;
   /** The problem behind `isFailing`, such as a wrong gossip key. */

@@ -20,6 +20,7 @@ import { hasNature, isKind, type ProblemKind } from "../kinds/problemKinds.ts";
 import type { Survey } from "../cluster/survey.ts";
 import { datacentersIn, type Subject } from "../kinds/subject.ts";
 import type { FindingWords, PoolProblem, PoolView } from "../pool/poolView.ts";
+import type { ServerList } from "../pool/serverList.ts";
 import type { PoolFinding, WholeCluster } from "../cluster/wholeCluster.ts";
 import type { PlainFinding } from "./inputs.ts";
 import type { Check, Effect, Step } from "../kinds/reportParts.ts";
@@ -64,6 +65,8 @@ export interface Report {
   readonly whole?: WholeCluster;
   /** That of the report's `Hints`, for advice that is worded later, as in an alert. */
   readonly acceptCommand?: string | undefined;
+  /** Only for a cluster that a monitor follows: which servers should run, and what has become of the others. */
+  readonly serverLists?: readonly ServerList[] | undefined;
   /** For a cluster of several pools: the part of this report that concerns each pool, by pool id. */
   readonly shares: ReadonlyMap<string, Report>;
 }
@@ -74,7 +77,7 @@ export interface Report {
  * - `silent`: no source of the cluster answers.
  * - `doubt`: something may be wrong, or wasn't checked.
  * - `recovering`: the trouble has just ended. Only `incidents/shownReport.ts` sets this tone.
- * - `known`: it needs no attention, like a few leftovers.
+ * - `known`: it needs no attention, like a few leftovers, or what the user has accepted.
  */
 export const TONES = [
   "outage",
@@ -137,6 +140,11 @@ export interface Accepted {
   readonly problems: readonly Problem[];
 }
 
+/** Whether something is wrong that the report would show without this acceptance. */
+export function coversProblems({ problems, datacenter }: Accepted): boolean {
+  return problems.length > 0 || datacenter !== undefined;
+}
+
 export interface CheckRow extends Effect {
   /** A few words of fact, such as `41 alive, 1 failed`. Empty if nothing was checked. */
   readonly lines: readonly RowLine[];
@@ -182,7 +190,10 @@ export function checkTitle(check: Check, { kind }: Survey): Message {
 const STATUS_TONES = { error: "outage", warning: "trouble", unchecked: "doubt", ok: "well" } as const;
 
 /** The tone of a whole report or row, on every screen. Without a problem, it is `well` only if it was checked. */
-export function overallTone({ problems, status }: Report | CheckRow): Tone {
+export function overallTone(judged: Report | CheckRow): Tone {
+  const { problems, status } = judged;
+  if (status === "ok" && "accepted" in judged && judged.accepted.some(coversProblems)) return "known";
+
   // The status can be worse than all problems: a row says that there is no leader, and its only problem is a silent
   // API.
   const isOwnError = status === "error" && problems.every((problem) => problem.status !== "error");

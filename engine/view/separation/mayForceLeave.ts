@@ -30,7 +30,7 @@ export interface LeaveFacts {
   readonly hasNamesake: boolean;
   /** Whether the servers of two merged pools may share one Raft cluster. */
   readonly mayShareRaft: boolean;
-  /** Whether a force-leave is of use even after it has left, such as to prune its name. */
+  /** Whether a force-leave is of use even after it has left, such as to prune its name. For a server, it always is. */
   readonly mayHaveLeft: boolean;
   /** Whether a finding says that the agent runs under a new name, and that this one must be pruned. */
   readonly isOldName?: boolean;
@@ -68,12 +68,13 @@ export function refuseForceLeave(facts: LeaveFacts): LeaveRefusal | undefined {
 
   if (isServer && facts.mayShareRaft) return { kind: "sharedRaft" };
   if (
+    !isServer &&
     !facts.mayHaveLeft &&
     !facts.isOldName &&
     listings.length > 0 &&
     listings.every(({ state }) => hasLeft(state))
   )
-    return { kind: isServer ? "serverLeft" : "left" };
+    return { kind: "left" };
 
   if (inBulk === undefined) return undefined;
   if (inBulk.noAgent !== undefined) return { kind: inBulk.noAgent };
@@ -127,10 +128,6 @@ const REFUSALS = {
   left: ({ n }) => ({
     reason: msg`${n}{it has|they have} already left`,
     advice: msg`To erase a name from the list at once, force-leave it with \`-prune\`. To keep a member from rejoining, remove its join and set its data folder aside, or rotate the gossip key.`,
-  }),
-  serverLeft: ({ n }) => ({
-    reason: msg`${n}{it has|they have} already left`,
-    advice: msg`A server can rejoin when it starts. If it had joined by mistake, it may have changed or copied Raft's data.`,
   }),
   namesake: ({ n }) => ({
     reason: msg`${n}{this name means|each name means} more than one member`,

@@ -6,6 +6,7 @@ import { takeOverIncidents, startTracking } from "../../../engine/incidents/trac
 import { endSentence, whatEnds } from "../../../engine/incidents/words.ts";
 import type { Report } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
+import { isRetired, type ListedServer } from "../../../engine/view/pool/serverList.ts";
 import { askedAt, idsOf, numbered, poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { reportOn, wholeOf } from "../view/judged.ts";
 import { Playback } from "./playback.ts";
@@ -25,11 +26,6 @@ function fra(members: string, running = 3): PoolView {
 
 function withClients(state: string, others = numbered("web-", 6)): PoolView {
   return fra(`${SERVERS} ${others} ${DEAD.replaceAll(/\d/g, `$&:${state}`)}`);
-}
-
-function pruned(view: PoolView): PoolView {
-  view.columns.wasRemoved.fill(1);
-  return view;
 }
 
 /** What is said in the 100 s after the trouble has left the report. */
@@ -85,60 +81,50 @@ describe("a wave of failed clients", () => {
 
 describe("two failed servers of five", () => {
   const subject = { kind: "datacenter", name: "fra" } as const;
-  const down = reportOn(
-    withFinding(fra(`${SERVERS} fra-s4:failed fra-s5:failed`, 5), "serversDown", /s[45]/, { subject }),
-  );
+  const failed = (kind: "serversDown" | "quorumLost"): Report =>
+    reportOn(withFinding(fra(`${SERVERS} fra-s4:failed fra-s5:failed`, 5), kind, /s[45]/, { subject }));
+  const down = failed("serversDown");
 
-  it("aren't over because Autopilot has marked them as left", () => {
-    expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`)))).toEqual(["unread"]);
+  /** A report without a finding, and with a list that has fra-s4 and fra-s5 in these states. */
+  function withList(states: ListedServer["state"][], sinceMs = 0): Report {
+    const all = ["running", "running", "running", ...states] as const;
+    const servers = all.map((state, at) => ({ name: `fra-s${at + 1}`, ip: "", state, sinceMs }));
+    const running = servers.filter(({ state }) => state === "running").map(({ name }) => name);
+    const size = servers.filter((server) => !isRetired(server)).length;
+    const report = reportOn(fra(running.join(" "), running.length));
+    return { ...report, serverLists: [{ datacenter: "fra", size, servers }] };
+  }
+
+  it.each<[ListedServer["state"][], string]>([
+    [["crashed", "crashed"], "unread"],
+    [["replaced", "left"], "unread, eased"],
+    [["running", "replaced"], "Over"],
+    [["removed", "replaced"], "No longer listed"],
+  ])("that the list has as %j are: %s", (states, said) => {
+    expect(after(down, withList(states)).join(", ")).toBe(said);
   });
 
-  it("keep a lost quorum's incident open under their own name, once a leader is back, and end it as a lost quorum", () => {
-    const lost = reportOn(
-      withFinding(fra(`${SERVERS} fra-s4:failed fra-s5:failed`, 5), "quorumLost", /s[45]/, { subject }),
-    );
-    const playback = new Playback();
-    expect(after(lost, reportOn(fra(SERVERS)), playback)).toEqual(["unread"]);
-    expect(playback.tracking.open.map(({ label }) => textOf(label))).toEqual(["Too few servers in fra"]);
-
-    const ends = playback.see(reportOn(fra(`${SERVERS} fra-s4 fra-s5`, 5)), 100);
-    expect(ends.flatMap((event) => (event.kind === "ended" ? textOf(endSentence(event)) : []))).toEqual([
-      "Over: Quorum lost in fra. fra-s4 and fra-s5 are back.",
-    ]);
-  });
-
-  it("end when they are pruned, with what remains", () => {
+  it("end with what remains if they were gone before the list began, as in an incident of an earlier release", () => {
     const playback = new Playback();
     playback.see(down, 30);
-    const ends = playback.see(reportOn(pruned(fra(`${SERVERS} fra-s4:reaped fra-s5:reaped`))), 40);
+    const ends = playback.see(withList([]), 40);
     expect(ends.map((event) => event.kind === "ended" && textOf(endSentence(event)))).toEqual([
       expect.stringMatching(/^No longer listed, .*\. fra now has 3 servers\.$/),
     ]);
   });
 
-  it("end when the rest has been a full set for ten minutes without a break", () => {
+  it("keep a lost quorum's incident open under their own name, once a leader is back, and end it as a lost quorum", () => {
     const playback = new Playback();
-    const three = reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`));
-    after(down, three, playback);
-    playback.see(reportOn(fra("fra-s1 fra-s2 fra-s3:left fra-s4:left fra-s5:left", 2)), 1);
+    expect(after(failed("quorumLost"), withList(["crashed", "crashed"]), playback)).toEqual(["unread"]);
+    expect(playback.tracking.open.map(({ label }) => textOf(label))).toEqual(["Too few servers in fra"]);
 
-    expect(playback.see(three, 600)).toEqual([]);
-    expect(playback.see(three, 1)).toMatchObject([{ kind: "ended", isUnlisted: true }]);
+    const ends = playback.see(withList(["running", "running"]), 100);
+    expect(ends.flatMap((event) => (event.kind === "ended" ? textOf(endSentence(event)) : []))).toEqual([
+      "Over: Quorum lost in fra. fra-s4 and fra-s5 are back.",
+    ]);
   });
 
-  it("don't begin their ten minutes anew when the watcher restarts", () => {
-    const playback = new Playback();
-    const three = reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left`));
-    playback.see(down, 30);
-    playback.see(three, 500);
-    playback.tracking = takeOverIncidents(startTracking("prod"), playback.tracking.open);
-    playback.see(makeReport({}), 5);
-
-    expect(playback.see(three, 90)).toEqual([]);
-    expect(playback.see(three, 10)).toMatchObject([{ kind: "ended", isUnlisted: true }]);
-  });
-
-  it("get an end each, and page again after it", () => {
+  it("get an end each, and alert again after it", () => {
     const playback = new Playback();
     const one = reportOn(
       withFinding(fra(`${SERVERS} fra-s4 fra-s5:failed`, 4), "serversDown", /s5/, { subject }),
@@ -149,39 +135,17 @@ describe("two failed servers of five", () => {
     expect(playback.see(down, 30)).toMatchObject([{ kind: "worsened" }]);
   });
 
-  it("aren't replaced by a server that had gone before them, and returns", () => {
-    const view = fra(`${SERVERS} fra-s4 fra-s5:failed fra-s6:left`);
-    const servers = (view.servers ?? []).map((each) => ({
-      ...each,
-      size: 5,
-      running: 4,
-      gone: ["fra-s5", "fra-s6"],
-    }));
-    const one = reportOn(withFinding({ ...view, servers }, "serversDown", /s5/, { subject }));
+  it("end and alert again although the watcher restarts every ten seconds", () => {
+    const playback = new Playback();
+    playback.see(down, 30);
+    const back = withList(["running", "running"], playback.nowMs);
 
-    expect(after(one, reportOn(fra(`${SERVERS} fra-s4 fra-s5:left fra-s6`, 5)))).toEqual(["unread"]);
-    expect(after(one, reportOn(fra(`${SERVERS} fra-s4 fra-s5:left fra-s6:left fra-s7`, 5)))).toEqual([
-      "Over",
-    ]);
+    const events = [1, 2, 3, 4].flatMap(() => {
+      playback.tracking = takeOverIncidents(startTracking("prod"), playback.tracking.open);
+      return playback.see(back, 10);
+    });
+    expect([...events, ...playback.see(down, 30)].map(({ kind }) => kind)).toEqual(["ended", "opened"]);
   });
-
-  it("are over when Raft is as large as before", () => {
-    expect(after(down, reportOn(fra(`${SERVERS} fra-s4:left fra-s5:left fra-s6 fra-s7`, 5)))).toEqual([
-      "Over",
-    ]);
-  });
-});
-
-it("two of three servers never end the page of the third, even if that is pruned", () => {
-  const subject = { kind: "datacenter", name: "fra" } as const;
-  const playback = new Playback();
-  playback.see(
-    reportOn(withFinding(fra("fra-s1 fra-s2 fra-s3:failed"), "serversDown", /s3/, { subject })),
-    30,
-  );
-
-  const two = reportOn(pruned(fra("fra-s1 fra-s2 fra-s3:reaped", 2)));
-  expect(playback.see(two, 1_000).map(({ kind }) => kind)).toEqual(["unread"]);
 });
 
 describe("a datacenter that the asked agent no longer lists", () => {

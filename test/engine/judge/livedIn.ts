@@ -3,6 +3,9 @@ import assert from "node:assert";
 import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
+import { expectedAt } from "../../../engine/observe/monitor/serverList.ts";
+import { ServerLists } from "../../../engine/observe/monitor/serverLists.ts";
+import { storeInRam } from "../../../engine/observe/monitor/store.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
 import { parseCondition, type Condition } from "../../../engine/view/report/background.ts";
 import { backgroundOf, takeOverIncidents, startTracking, track } from "../../../engine/incidents/track.ts";
@@ -26,6 +29,7 @@ export class LivedIn {
   private readonly states = new Map<string, ListedMember["status"]>();
   private pools = new Map<Plane, Observer>();
   private tracking = startTracking("watch");
+  private readonly servers = new ServerLists(storeInRam());
   private nowMs = Date.UTC(2026, 0, 1);
 
   constructor(clients: number, ...otherDatacenters: string[]) {
@@ -67,7 +71,10 @@ export class LivedIn {
     const [lan, wan] = [...this.pools].map(([plane, observer]) => this.read(plane, observer));
     assert(lan && wan);
 
-    this.report = makeReport({ cluster: wholeOf(lan, wan), background: backgroundOf(this.tracking) });
+    const serverLists = this.servers.of(["lan"]);
+    const background = backgroundOf(this.tracking);
+    this.report = makeReport({ cluster: wholeOf(lan, wan), background, serverLists });
+    this.servers.follow(["lan"], [], this.report, this.nowMs);
     const { tracking, events } = track(this.tracking, this.report, this.nowMs);
     this.tracking = tracking;
 
@@ -100,6 +107,8 @@ export class LivedIn {
 
     const self = plane === "wan" ? "srv-1.fra" : "srv-1";
     const rest = { partial: undefined, isEncrypted: true, problems: [], coordinates: [] };
+    const expectedServers = this.servers.of(["lan"]).map((list) => expectedAt(list, this.nowMs));
+    observer.findings.handleExpectedServers(expectedServers);
     observer.handleReading(this.nowMs, { reporter: "http://10.1.0.1:8500", self, members, ...rest });
     return observer.viewBuilder.snapshot(this.nowMs);
   }

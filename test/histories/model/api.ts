@@ -41,6 +41,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   "/v1/catalog/node/none": { by: "leader", answer: bodies.noNode },
   "/v1/catalog/nodes": { by: "leader", answer: bodies.nodes, anonymous: json([]) },
   "/v1/connect/ca/roots": { by: "leader", answer: bodies.roots },
+  "/v1/coordinate/datacenters": { by: "server", answer: bodies.wanCoordinates },
   "/v1/coordinate/nodes": { by: "leader", answer: bodies.emptyList },
   "/v1/health/state/critical": { by: "leader", answer: bodies.criticalChecks, anonymous: json([]) },
   "/v1/internal/federation-states": { by: "leader", answer: bodies.federationStates, anonymous: DENIED },

@@ -74,6 +74,15 @@ export const emptyList: Route = () => json([]);
 export const datacenters: Route = (model, server) =>
   json([...model.datacenters.keys()].filter((name) => model.routesTo(name, server).length > 0));
 
+/** Real Consul also leaves out a server that this one hasn't pinged yet. */
+export const wanCoordinates: Route = (model, server) =>
+  json(
+    [...model.datacenters.keys()].map((Datacenter) => ({
+      Datacenter,
+      Coordinates: model.routesTo(Datacenter, server).map(({ name }) => ({ Node: name })),
+    })),
+  );
+
 /** The leader drops a datacenter that it doesn't know only once an hour, and no history lasts that long. */
 export const federationStates: Route = (model) =>
   json([...model.datacenters.keys()].map((Datacenter) => ({ Datacenter })));

@@ -24,6 +24,8 @@ export class Datacenter {
   readonly lan: Pool;
   readonly raft: Raft;
   figures: ReadonlyMap<Host, Figures> = new Map();
+  /** Nomad 2's Autopilot drops a crashed server from Raft, and leaves it failed in gossip. */
+  autopilot: "consul" | "nomad2" = "consul";
 
   constructor(
     private readonly network: Network,
@@ -60,9 +62,13 @@ export class Datacenter {
     )
       return;
 
+    this.dropPeer(server, leader);
+    if (server === leader) this.raft.leader = undefined;
+  }
+
+  private dropPeer(server: Host, leader: Host): void {
     const peers = new Map(this.replicaOf(leader).peers);
     if (peers.delete(server)) this.raft.commit(leader, { peers });
-    if (server === leader) this.raft.leader = undefined;
   }
 
   /** The leader drops whom it doesn't list. So after its restart, the catalog has forgotten the dead too. */
@@ -117,8 +123,8 @@ export class Datacenter {
 
       if (status !== "failed" || (isVoter && spare === 0)) continue;
       if (isVoter) spare -= 1;
-      this.lan.announceLeave(peer, leader);
-      this.wan.announceLeave(peer, leader);
+      if (this.autopilot === "nomad2") this.dropPeer(peer, leader);
+      else for (const pool of [this.lan, this.wan]) pool.announceLeave(peer, leader);
     }
   }
 

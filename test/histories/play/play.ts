@@ -30,6 +30,8 @@ export interface Check {
   /** With `--fail-on error`. */
   readonly code: number;
   readonly said: Assessment;
+  /** Its findings, with the members that they name. */
+  readonly findings?: readonly { readonly kind: string; readonly members: readonly string[] }[];
 }
 
 /** What happened, and what we said. Times count from the start of the watch. */
@@ -75,6 +77,7 @@ async function run(
 ): Promise<Course> {
   const { source } = history;
   const model = new Federation(history.agents, history.seed, history.expected);
+  model.datacenterOf(model.network.host(source.asked)).autopilot = history.autopilot ?? "consul";
   model.perform({ kind: "crash", agents: history.longDead });
   model.advance(LONG_AGO_S);
 
@@ -107,7 +110,7 @@ async function run(
     for (let atS = 0; atS < history.lengthS; atS += 1) {
       for (const act of acts) if (act.atS === atS) model.perform(act);
       moments.push(truth.look(!isDownAt(restarts, atS)));
-      momentsAtUrl.push(truthAtUrl.look());
+      momentsAtUrl.push(truthAtUrl.look(!isDownAt(restarts, atS)));
       if (history.checksAtS.includes(atS)) checks.push(check(source));
       await sleep(1_000);
       model.advance(1);
@@ -163,12 +166,10 @@ async function check(source: Source): Promise<Check> {
   const code = await redirectedStreams.run(streamsTo(stdout), () =>
     runCheckPool([urlOf(source)], command.opts(), new Promise(() => undefined)),
   );
-  return {
-    fromS,
-    atS: secondsSoFar(),
-    code,
-    said: assess({ sources: ["url"], json: await text(stdout.end()) }),
-  };
+  const atS = secondsSoFar();
+  const json = await text(stdout.end());
+  const { findings = [] } = JSON.parse(json || "{}") as Partial<Check>;
+  return { fromS, atS, code, said: assess({ sources: ["url"], json }), findings };
 }
 
 /** Leaves out the command's action, which would take the signals and the exit code of this process. */

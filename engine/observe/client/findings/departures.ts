@@ -7,18 +7,18 @@
  *     alive, leaving for 30 s, left          crashed: Autopilot removed it before the WAN pool missed it
  */
 import { takesPart } from "../../../view/members/memberStates.ts";
+import { RESTART_MS } from "../../../view/members/namedPeers.ts";
 import type { Departure } from "../../../view/pool/census.ts";
 import type { PoolEvent } from "../../../view/pool/event.ts";
 import type { MemberState } from "../../../view/pool/poolView.ts";
 import type { Contact } from "../connection/contact.ts";
 import { LEAVE_MS_MAX } from "../members/belief.ts";
 
-/** How long a planned restart may take, ms. A pod may have to wait for its volume and its image. */
-const RESTART_MS_MAX = 300_000;
-
 export class Departures {
   /** The `leftGracefully` of an API's latest reading. If it is set, no other member counts. */
-  confirmed: readonly string[] | undefined;
+  private confirmed: readonly string[] | undefined;
+  /** The members that had left before the first reading, which showed a sign of a graceful leave. */
+  readonly earlier = new Set<string>();
   /** How the members that are gone went, where we saw it. Unlike `recent`, it takes a leave without proof. */
   readonly seen = new Map<string, Departure>();
   private readonly leavingSinceMs = new Map<string, number>();
@@ -26,11 +26,24 @@ export class Departures {
 
   constructor(private readonly contact: Contact) {}
 
+  /** Takes an API's `leftGracefully`, before the member list of the same reading. */
+  confirm(names: readonly string[] | undefined, isFirstReading: boolean): void {
+    this.confirmed = names;
+    if (isFirstReading) for (const name of names ?? []) this.earlier.add(name);
+  }
+
+  /** Takes that memberlist has the member as left. Only the member itself can cause that, and no force-leave. */
+  recordOwnLeave(atMs: number, member: string, before: MemberState): void {
+    if (before === "unknown") this.earlier.add(member);
+    else if (takesPart(before)) this.leftAtMs.set(member, atMs);
+  }
+
   /** Takes a change of a member that was in the state `before`. */
   record({ atMs, kind, member, by }: PoolEvent, before: MemberState): void {
     const leavingMs = atMs - (this.leavingSinceMs.get(member) ?? -Infinity);
     this.leavingSinceMs.delete(member);
     this.leftAtMs.delete(member);
+    this.earlier.delete(member);
 
     if (kind === "memberJoined") this.seen.delete(member);
     if (kind === "memberFailed" && takesPart(before))
@@ -51,7 +64,7 @@ export class Departures {
   /** The members that left gracefully, and so recently that they may be restarting. */
   recent(nowMs: number): Set<string> {
     for (const [member, atMs] of this.leftAtMs)
-      if (nowMs - atMs >= RESTART_MS_MAX) this.leftAtMs.delete(member);
+      if (nowMs - atMs >= RESTART_MS.announced) this.leftAtMs.delete(member);
     return new Set(this.leftAtMs.keys());
   }
 }

@@ -16,6 +16,7 @@ import type { PodList } from "../../../diagnose/evidence/pods.ts";
 import { configurationsOf, votersSoFar } from "../../../diagnose/evidence/raft.ts";
 import type { PoolSignals } from "../../../diagnose/evidence/signals.ts";
 import { outagesAfter } from "../../../diagnose/health/outages.ts";
+import { serverReadings } from "../../../diagnose/health/serverReadings.ts";
 import { examine } from "../../../diagnose/examine/examine.ts";
 import { isWanCut, type Finding } from "../../../diagnose/model/finding.ts";
 import { poolsOf, type Pool } from "../../../diagnose/model/pools.ts";
@@ -23,6 +24,7 @@ import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
 import { isOnePartition } from "../../../view/members/poolFacts.ts";
 import type { SecondSet } from "../../../view/pool/census.ts";
 import type { Surprise } from "../../../view/pool/clusterIds.ts";
+import type { ExpectedServers } from "../../../view/pool/serverList.ts";
 import { NO_RINGS, type RingCopy } from "../../../view/pool/ringCopy.ts";
 import type { FindingRow, MemberId, MergeSides, NamedHost, PoolView } from "../../../view/pool/poolView.ts";
 import { LiveSignals } from "./liveSignals.ts";
@@ -129,6 +131,14 @@ export class LiveFindings {
   handleSurprises(surprises: readonly Surprise[]): boolean {
     if (JSON.stringify(surprises) === JSON.stringify(this.surprises)) return false;
     this.surprises = surprises;
+    this.hurry();
+    return true;
+  }
+
+  /** Takes the monitor's lists of servers. Returns whether they are news. */
+  handleExpectedServers(expected: readonly ExpectedServers[] = []): boolean {
+    if (JSON.stringify(expected) === JSON.stringify(this.signals.expectedServers)) return false;
+    this.signals.expectedServers = expected;
     this.hurry();
     return true;
   }
@@ -268,7 +278,7 @@ export class LiveFindings {
 
     const { all, findings, servers } = examine(evidence);
     this.signals.outages = outagesAfter(this.signals.outages, findings, servers);
-    this.signals.handleServers(servers, findings);
+    this.signals.noteNonVoters(servers);
     this.signals.handleCuts(findings.filter(isWanCut));
 
     // The census and the edges cover the whole view, even if its members are in several pools.
@@ -285,6 +295,7 @@ export class LiveFindings {
     const shown = this.shown.update(nowMs, findings, this.heardAtMs).map(this.withSides);
     this.show("findings", withTestSteps(shown, testCluster));
     this.show("servers", servers);
+    this.show("serverReadings", signals.flatMap(serverReadings));
     this.show("deadInstances", ringsIn(evidence).length > 0 ? deadInstances(evidence) : undefined);
     this.show("hasLoneIngester", hasLoneIngester(evidence) || undefined);
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
@@ -335,6 +346,7 @@ export class LiveFindings {
     Part extends
       | "findings"
       | "servers"
+      | "serverReadings"
       | "edges"
       | "census"
       | "kube"

@@ -3,7 +3,7 @@ import { formatAddress } from "../../../base/address.ts";
 import { areSame } from "../../../base/collections.ts";
 import { hasForceLeave, hasRaft } from "../../../base/products.ts";
 import type { LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
-import { isPresent, isServer, placedByName, type Member } from "../../../diagnose/evidence/member.ts";
+import { isPresent, placedByName, type Member } from "../../../diagnose/evidence/member.ts";
 import {
   spansDatacenters,
   THIS_MACHINE,
@@ -23,6 +23,7 @@ import type { PoolMemory } from "../../../view/requests/poolProtocol.ts";
 import { isRaftOnly, mayLackMembers } from "../../../view/members/poolFacts.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/members/ringRoles.ts";
 import type { ServerSummary } from "../../../view/pool/raft.ts";
+import type { ExpectedServers } from "../../../view/pool/serverList.ts";
 import { SETTLED_MS, timingsOf } from "../../../view/members/timings.ts";
 import type { MemberId, MemberState, PoolKind } from "../../../view/pool/poolView.ts";
 import type { Contact } from "../connection/contact.ts";
@@ -66,13 +67,13 @@ export class LiveSignals {
   private readonly unlisted = new UnlistedAddresses();
   outages: readonly Outage[] = [];
   trials: readonly LinkTrial[] = [];
+  expectedServers: readonly ExpectedServers[] = [];
   readonly coordinates: StoredCoordinates;
   readonly departures: Departures;
   private recorded: Recorded[] = [];
   /** The servers behind the cuts that are, or have been, at least likely. */
   private behindCuts: readonly string[] = [];
   private nonVoters: ReadonlySet<string> = new Set();
-  private ranDuringLag: readonly string[] = [];
   private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
   private last: Gathered = { listed: [], recorded: [], input: "", pools: [] };
@@ -225,9 +226,9 @@ export class LiveSignals {
     const changedAtMs = this.viewBuilder.table.columns.stateSinceMs.reduce((a, b) => Math.max(a, b), 0);
     const knownUntilMs = this.contact.knownUntilMs(nowMs);
     const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, isWide ? WAN_SETTLED_MS : SETTLED_MS)];
-    const { last, outages, ranDuringLag } = this;
+    const { last, outages, expectedServers } = this;
     const restarting = this.departures.recent(nowMs);
-    const states = { isComplete, raft, outages, ranDuringLag, goneAgain: this.goneAgain(listed) };
+    const states = { isComplete, raft, outages, expectedServers, goneAgain: this.goneAgain(listed) };
     const input = JSON.stringify([info, signals, states, pods, age, [...restarting]]);
 
     // A new array would have the pool examined again.
@@ -236,6 +237,7 @@ export class LiveSignals {
     const members = this.withAges(knownUntilMs, listed, kind, new Map(pods)).map((member) => {
       if (isPresent(member)) this.replacedEarlier.delete(member.name);
       if (this.replacedEarlier.has(member.name)) return { ...member, wasReplaced: true };
+      if (this.departures.earlier.has(member.name)) return { ...member, hasLeftWan: true };
       return restarting.has(member.name) ? { ...member, mayBeRestarting: true } : member;
     });
     this.showReplaced(members);
@@ -305,26 +307,12 @@ export class LiveSignals {
       : recorded;
   }
 
-  /** Takes what an examination has concluded. */
-  handleServers(servers: readonly ServerSummary[], findings: readonly Finding[]): void {
-    this.noteNonVoters(servers);
-    this.noteLag(findings);
-  }
-
   /** While Raft shows that all voters run, notes who is gone. Should Raft become unreadable, those can't cost the quorum. */
-  private noteNonVoters(servers: readonly ServerSummary[]): void {
+  noteNonVoters(servers: readonly ServerSummary[]): void {
     const [own, other] = servers.filter(({ running }) => running > 0);
     if (own?.mayFail === undefined || other !== undefined || own.running < own.size) return;
     if (own.mayFail < Math.floor((own.size - 1) / 2)) return;
     this.nonVoters = new Set(this.last.listed.filter(({ ip }) => ip === "").map(({ name }) => name));
-  }
-
-  /** While a server doesn't follow its leader, notes which servers run. */
-  private noteLag(findings: readonly Finding[]): void {
-    if (findings.some(({ kind }) => kind === "notFollowing")) {
-      const running = this.last.listed.filter((member) => isServer(member) && isPresent(member));
-      this.ranDuringLag = [...new Set([...this.ranDuringLag, ...running.map(({ name }) => name)])];
-    } else this.ranDuringLag = [];
   }
 
   /** When a cut ends, forgets who failed and came back during it. That would count as flapping for ten more minutes. */

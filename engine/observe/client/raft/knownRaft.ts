@@ -53,11 +53,17 @@ export class KnownRaft {
   }
 
   /** Takes what other APIs of the same cluster have said. */
-  handleShared(nowMs: number, { configurations, answers, surprises = [] }: SharedRaft): void {
+  handleShared(
+    nowMs: number,
+    { configurations, answers, surprises = [], expectedServers }: SharedRaft,
+  ): void {
     if (this.viewBuilder.get("info").attach !== "api") this.viewBuilder.set("raft", configurations);
     this.shared = answers;
-    const isNews = this.findings.handleSurprises(surprises);
-    if (this.publish(nowMs) || isNews) this.findings.evaluate(nowMs);
+    const news = [
+      this.findings.handleSurprises(surprises),
+      this.findings.handleExpectedServers(expectedServers),
+    ];
+    if (this.publish(nowMs) || news.includes(true)) this.findings.evaluate(nowMs);
   }
 
   /** Takes a round of answers from the servers' RPC ports. */

@@ -21,7 +21,7 @@ import {
   peerName,
   rpcAddressOf,
 } from "../../../diagnose/evidence/raft.ts";
-import type { RaftCluster } from "../../../diagnose/health/raftCluster.ts";
+import { isLoneMovedLeader, type RaftCluster } from "../../../diagnose/health/raftCluster.ts";
 import { whyNoLeader, type Servers } from "../../../diagnose/health/servers.ts";
 import { listPeers } from "../../../diagnose/model/checks.ts";
 import { NEVER_RETURN } from "../../../diagnose/steps/layerSteps.ts";
@@ -84,8 +84,10 @@ export function planRecovery(
     (member) => isServer(member) && isPresent(member) && clusterName(member) === cluster,
   );
 
+  // It leads, but only peers.json can give Raft its new address.
+  const hasLeaderMoved = raft !== undefined && isLoneMovedLeader(raft) && running.length === 1;
   const objection = joinMessages([
-    namedLeader(servers, leaders),
+    hasLeaderMoved ? "" : namedLeader(servers, leaders),
     raft?.answers.some(({ isOfSeveral }) => isOfSeveral) ? OWN_URLS : "",
   ]);
   if (textOf(objection) !== "") return fail(objection);
@@ -105,7 +107,8 @@ export function planRecovery(
     raft.answers.some(({ member, peers }) => member === name && peers.length === 0),
   );
   const recovery = { survivors: running.filter((server) => !empty.includes(server)), empty, raft };
-  const refusal = wrongCause(kind, servers) ?? wrongSurvivors(kind, servers, recovery);
+  const refusal =
+    (hasLeaderMoved ? undefined : wrongCause(kind, servers)) ?? wrongSurvivors(kind, servers, recovery);
   return refusal === undefined ? ok(recovery) : fail(refusal);
 }
 

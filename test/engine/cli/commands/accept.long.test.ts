@@ -125,6 +125,27 @@ it("checks heed an answer until it is taken back, and nothing is accepted that w
   expect((await run("accept staging")).err).toContain("It has prod.");
 });
 
+it.each(["runs", "has stopped"])(
+  "what is well is accepted only for a time, if the watcher %s",
+  async (state) => {
+    const { fra, variables, run, watch, kept } = await watchedCluster();
+    const kill = await watch();
+    await expect.poll(kept, PATIENCE).toContain('"fra-3.fra"');
+    if (state === "has stopped") await kill();
+    const accept = (words: string) => run(`accept ${variables.CONSUL_HTTP_ADDR} ${words}`);
+
+    expect(await accept("fra-3")).toMatchObject({ code: 2, err: expect.stringContaining("fra-3 is well") });
+    expect((await accept("fra-2 --for 1h")).code).toBe(0);
+
+    fra.agent("fra-3").status = "failed";
+    await expect
+      .poll(async () => (await accept("fra-3")).out, PATIENCE)
+      .toMatch(/^Accepted: fra-3, .*, until /);
+    const [, untilMs, fromMs] = /"untilMs":(\d+),"by":"[^"]*","atMs":(\d+)\}\]/.exec(kept()) ?? [];
+    expect(Number(untilMs) - Number(fromMs)).toBe(7 * 24 * 3_600_000);
+  },
+);
+
 it("a mistyped name is refused with the one that was meant, and so is all that came with it", async () => {
   const { run, watch, kept } = await watchedCluster();
   await watch();
@@ -141,7 +162,7 @@ it("a mistyped name is refused with the one that was meant, and so is all that c
       err: expect.stringContaining(hint) as string,
     });
   expect((await run("accept prod")).out).toContain("Nothing is accepted");
-  expect((await run("accept prod fra-2,fra-3.fra")).code).toBe(0);
+  expect((await run("accept prod fra-2,fra-3.fra --for 1h")).code).toBe(0);
 });
 
 it("a tunnel on loopback isn't remembered, and a folder that can't be written doesn't stop the pages", async () => {

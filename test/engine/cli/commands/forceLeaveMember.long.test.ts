@@ -29,13 +29,18 @@ it.each([
   expect(await forceLeave(name)).toEqual({ code: 1, out: "", err: expect.stringContaining(reason) });
 });
 
-it.each([
-  ["alive", /^(?!.*Stop or isolate).*can cost the quorum or data/s],
-  ["left", /may have changed or copied Raft's data/],
-])("sends the user to a runbook for a server that is %s", async (state, warning) => {
-  const { err } = await forceLeave("s3", LIST.replace("failed", state));
-  expect(err).toMatch(warning);
+it("sends the user to a runbook for a server that is alive", async () => {
+  const { err } = await forceLeave("s3", LIST.replace("failed", "alive"));
+  expect(err).toMatch(/^(?!.*Stop or isolate).*can cost the quorum or data/s);
   expect(err).toContain("--b s3");
+});
+
+it("prints the prune for a server that has left, and warns of one that had joined by mistake", async () => {
+  expect(await forceLeave("s3", LIST.replace("failed", "left"))).toEqual({
+    code: 0,
+    out: "consul force-leave -prune s3\n",
+    err: expect.stringMatching(/may have changed or copied Raft's data, so use `lanekeeper unmix plan`/),
+  });
 });
 
 it("refuses a name that a running agent has too", async () => {

@@ -82,7 +82,7 @@ describe("the answers on the RPC port", () => {
     ["two empty replacements", "a--aa", "1::123 4:: 5::", "quorumLost startPeers"],
     ["an empty replacement alone", "affa", "4::", "quorumLost startUnlessRecovered"],
     ["new addresses", "---aaa", "4::123 5::123 6::123", "noLeader awaitAddresses"],
-    ["a leader that Raft has at its old address", "---aaa", "5:4:156", ""],
+    ["a leader that Raft has at its old address", "---aaa", "5:4:156", "raftStranger pinAddress"],
     ["a leader after a recovery", "aff", "1:1:1", "serversDown addEmptyServers"],
     ["a follower that is cut off", "aaa", "1:1:123 2:1:123 3::123", "notFollowing reachFollower"],
     ["a leader that has yet to step down", "ffa", "3:3:23", "serversDown startUnlessRecovered"],
@@ -225,6 +225,31 @@ it.each([
   expect(
     plan?.ok === true ? plan.value.survivors.map(({ name }) => name).join() : textOf(plan?.error ?? ""),
   ).toMatch(expected);
+});
+
+it("reports the only voter if it leads from a new address, and lets peers.json correct that", () => {
+  const members = membersOf("a").map((each) => ({ ...each, agent: { ...each.agent, expect: 1 } }));
+  const id = members[0]?.agent.nodeId ?? "";
+  const peer = { id, node: "(unknown)", address: "10.8.0.1:8300", voter: true, leader: true };
+  const raft = [{ from: "s1", member: "s1", leader: peer.address, peers: [peer] }];
+  const states = { kind: "states", members, isComplete: true, raft } as const;
+  const signals = [{ kind: "consul", plane: "lan", members, signals: [states] }] as const;
+
+  const [found] = reported(evidence([list(members)], { signals })).findings;
+  expect(textOf(found?.sentence ?? "")).toBe("Raft knows s1 at 10.8.0.1:8300, but it runs at 10.1.0.1.");
+  expect(textOf(found?.firstStep ?? "")).toMatch(/^Give s1 the old address back.*peers-json/);
+  expect(serversIn(states).map((servers) => planRecovery("nomad", servers).ok)).toEqual([true]);
+});
+
+it("sends a client that knows no living server to a join, before any recovery", () => {
+  const [gone = memberByName("")] = membersOf("f");
+  const client = { ...gone, name: "web-1", ip: "10.1.0.9", state: "alive" } as const;
+  const members = [gone, { ...client, agent: { ...gone.agent, role: "client", nodeId: "" } } as const];
+
+  const [found] = reported(evidence([list(members)])).findings;
+  expect(textOf(found?.firstStep ?? "")).toMatch(
+    /^This client knows no living server.*consul join.*snapshot/,
+  );
 });
 
 describe.each<[string, (peer: RaftPeer) => Partial<RaftPeer>]>([

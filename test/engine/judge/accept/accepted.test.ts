@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
+import { clusterRow, rowsHeadline } from "../../../../engine/incidents/clusterRows.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { conditionText, parseCondition } from "../../../../engine/view/report/background.ts";
 import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
@@ -26,14 +27,10 @@ function reportWith(accepted: string[], own: PoolView, ...others: PoolView[]): R
 }
 
 function verdictsOf(report: Report): unknown[] {
-  return [report, ...report.shares.values()].map((each) => [
-    each.status,
-    textOf(each.headline),
-    outcomeOf(each),
-  ]);
+  return [report, ...report.shares.values()].map((each) => [each.status, outcomeOf(each)]);
 }
 
-it("what is accepted has one line, and changes no headline, verdict or page", () => {
+it("what is accepted has one line, and changes no verdict or alert", () => {
   const consul = new LivedIn(10, "ams", "old").set(
     "failed",
     ...RETIRED,
@@ -46,6 +43,18 @@ it("what is accepted has one line, and changes no headline, verdict or page", ()
   expect(textOf(consul.report.backgroundLines.accepted)).toBe(
     "Accepted: up to 12 leftovers (10 now); the absence of old and srv-3.ams.",
   );
+});
+
+it("an accepted server is in the headline, with a warning while no other can be lost", () => {
+  const consul = new LivedIn(10).set("failed", "srv-3");
+  consul.restart("srv-3").watch(1);
+  expect(textOf(consul.report.headline)).toMatch(/\. Accepted: srv-3\. Don't stop another server$/);
+
+  const read = { ...consul.report, status: "ok" } as const;
+  expect(rowsHeadline([clusterRow("prod", read)])).toBe("1 of 1 cluster has leftovers or accepted problems");
+
+  consul.set("alive", "srv-3").watch(2);
+  expect(textOf(consul.report.headline)).not.toContain("Accepted");
 });
 
 it("what a problem offers to accept sets it aside, and ends its incident as accepted", () => {

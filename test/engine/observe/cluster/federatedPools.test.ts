@@ -93,6 +93,18 @@ it.each([
   expect(window.note()).toContain("The WAN pool isn't read: No.");
 });
 
+it("asks another server for the WAN pool once the first has left", async () => {
+  const window = windowWith(["10.1.0.0/24"], WAN);
+  await window.run();
+  window.listed[1]?.handle({ kind: "snapshot", view: { ...WAN, isSilent: true } });
+  await window.run();
+  expect(window.asked).toHaveLength(1);
+
+  window.lan.handle({ kind: "snapshot", view: poolOf("lan", { east: "east-c1 east-s1:left east-s2" }) });
+  await window.run();
+  expect(window.listed.slice(1).map(({ pool }) => pool.host)).toEqual(["10.1.0.2"]);
+});
+
 it("reads the WAN pool through a server's API only until a guest reads it", async () => {
   const window = windowWith([], WAN, askedAt(EAST, "east-s1", "api"));
   await window.run();

@@ -365,6 +365,7 @@ describe("the servers and the subjects of findings", () => {
     areFollowersRead: true,
     isNoneBehind: true,
     unready: [{ name: "planted-restarted", why: "noVote" }],
+    retired: ["planted-retired"],
     rebuilt: [{ name: "planted-old", successor: "planted-new" }],
     proof: "failed",
     isProofOwn: true,

@@ -7,6 +7,7 @@ import { parseEarlierAlerts } from "../../../../engine/service/alerts/earlierAle
 import { Notifier } from "../../../../engine/service/alerts/notifier.ts";
 import { takeOverIncidents } from "../../../../engine/incidents/track.ts";
 import { MergedWatch, QUEUE } from "../../judge/gather/mergedWatch.ts";
+import type { ServerList } from "../../../../engine/view/pool/serverList.ts";
 import { Playback } from "../../incidents/playback.ts";
 import type { WebhookFailure } from "../../../../engine/io/network/http/webhook.ts";
 import type { FindingRow, PoolView } from "../../../../engine/view/pool/poolView.ts";
@@ -54,8 +55,13 @@ function watchWith(
     { warn: (warning) => warnings.push(warning), clock: { now: () => nowMs, dateMs: () => nowMs } },
   );
 
-  const see = async (findings: readonly FindingRow[], seconds: number, more: Partial<PoolView> = {}) => {
-    const report = reportOn({ ...view, findings, ...more });
+  const see = async (
+    findings: readonly FindingRow[],
+    seconds: number,
+    more: Partial<PoolView> = {},
+    serverLists?: ServerList[],
+  ) => {
+    const report = { ...reportOn({ ...view, findings, ...more }), serverLists };
     for (let second = 0; second < seconds; second += 1) {
       nowMs = playback.nowMs;
       for (const event of playback.see(report, 1))
@@ -303,12 +309,11 @@ describe("two servers of five that fail one after the other", () => {
   it("tell a chat once what would end their page, after they have vanished", async () => {
     const { see, sent } = await bothDown("slack");
     const pages = sent.length;
-    await see([], 300, fra("web-1", 3));
+    const servers = ["s4", "s5"].map((name) => ({ name, ip: "", state: "crashed" }) as const);
+    await see([], 300, fra("web-1", 3), [{ datacenter: "fra", size: 5, servers }]);
 
     expect(sent.slice(pages).map(({ text }) => text)).toEqual([
-      expect.stringMatching(
-        /Not read since .* This ends once the other servers have been healthy for 10 min\.$/,
-      ),
+      expect.stringMatching(/Not read since .* This ends when s5\.fra and s4\.fra are back\./),
     ]);
   });
 });

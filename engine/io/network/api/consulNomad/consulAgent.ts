@@ -12,6 +12,7 @@ import { fail, ok, type Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
 import { readPrintedPeers } from "../../../../diagnose/evidence/raft.ts";
 import type { ConsulSelf } from "../../../../protocol/products/agentJson.ts";
+import { wanName } from "../../../../protocol/products/wanNames.ts";
 import type { AgentReading } from "../../../../observe/client/members/answer.ts";
 import {
   allHidden,
@@ -253,17 +254,38 @@ export class ConsulAgent implements ApiAgent {
    *
    * The LAN list can't show that: a crashed server can also go from alive to left between two rounds. So a server
    * counts only if the WAN list has it as left too. One that shuts down leaves the WAN pool first, whereas that pool
-   * takes over 30 s to notice a crash. If the last round is too long ago for this reasoning, the result is empty.
+   * takes over 30 s to notice a crash. If the last round is too long ago for this reasoning, the result is empty. A watch's
+   * first round has all that have left both pools, since it may follow the last round of a server that has just left.
    */
   private async leftGracefully(now: Instant, members: readonly ListedMember[]): Promise<string[]> {
-    const before = leftServers(this.lastList ?? []).map(({ name }) => name);
-    const left = leftServers(members).filter(({ name }) => !before.includes(name));
-    if (left.length === 0 || now - (this.lastRound?.at ?? -Infinity) >= SETTLED_MS) return [];
+    const before = serversThatAre("left", this.lastList ?? []).map(({ name }) => name);
+    const left = serversThatAre("left", members).filter(({ name }) => !before.includes(name));
+    const isWatch = this.scope instanceof OtherServers && !this.raft.isOneLook;
+    const isInTime = this.lastRound === undefined ? isWatch : now - this.lastRound.at < SETTLED_MS;
+    if (left.length === 0 || !isInTime) return [];
 
-    const inWan = leftServers(await this.wanList(now)).map(({ name }) => name);
-    return left
-      .filter(({ name, tags }) => inWan.includes(`${name}.${tagValue(tags, "dc")}`))
-      .map(({ name }) => name);
+    const hasLeftWan = await this.wanLeaves(now, members);
+    return left.filter(hasLeftWan).map(({ name }) => name);
+  }
+
+  /**
+   * Tells whether a server has left the WAN pool. A client has no WAN list, but it passes on that pool's coordinates, which
+   * leave out those that have left. A server that has just started lacks coordinates too, so all running servers must have one.
+   * Source: consul router.go, GetDatacenterMaps.
+   */
+  private async wanLeaves(
+    now: Instant,
+    members: readonly ListedMember[],
+  ): Promise<(server: ListedMember) => boolean> {
+    const wan = await this.wanList(now);
+    if (wan.length > 0)
+      return (server) => serversThatAre("left", wan).some(({ name }) => name === wanNameOf(server));
+
+    const answer = await this.http.wanCoordinates();
+    const located = answer.ok ? answer.value : [];
+    const running = serversThatAre("alive", members).map(wanNameOf);
+    const isWhole = running.length > 0 && running.every((name) => located.includes(name));
+    return (server) => isWhole && !located.includes(wanNameOf(server));
   }
 
   /** The datacenters of the WAN list whose servers all have such a status there. */
@@ -370,8 +392,12 @@ export class ConsulAgent implements ApiAgent {
   }
 }
 
-function leftServers(members: readonly ListedMember[]): ListedMember[] {
-  return members.filter(({ status, tags }) => status === "left" && tagValue(tags, "role") === "consul");
+function serversThatAre(wanted: ListedMember["status"], members: readonly ListedMember[]): ListedMember[] {
+  return members.filter(({ status, tags }) => status === wanted && tagValue(tags, "role") === "consul");
+}
+
+function wanNameOf({ name, tags }: ListedMember): string {
+  return wanName(name, tagValue(tags, "dc") ?? "");
 }
 
 /** The Raft peers in the agent's own statistics, with their node names looked up in the member list. */

@@ -21,6 +21,7 @@ import {
   readClusterHealth,
   readClusterNames,
   readCoordinates,
+  readWanCoordinates,
   readFailedNodes,
   readHasRaftData,
   readIsServer,
@@ -471,6 +472,11 @@ export class ConsulHttp {
 
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
     return this.read(this.inPartition("/v1/coordinate/nodes?stale&"), readCoordinates, ASIDE_TIMEOUT_MS);
+  }
+
+  /** The names of the servers that have a coordinate in the WAN pool. A client knows them too. */
+  wanCoordinates(): Promise<Result<readonly string[], PoolProblem>> {
+    return this.read("/v1/coordinate/datacenters", readWanCoordinates, ASIDE_TIMEOUT_MS);
   }
 
   /**

@@ -25,3 +25,10 @@ it.each([
     expect(departures.recent(20_000).has("s1")).toBe(isGraceful);
   },
 );
+
+it("a member that memberlist has as left has left gracefully, however rarely the lists are read", () => {
+  const departures = new Departures(new Contact(new ViewBuilder(poolOf("lan", { fra: "s1" }).info)));
+  departures.recordOwnLeave(0, "s1", "alive");
+  departures.recordOwnLeave(0, "s2", "unknown");
+  expect([[...departures.recent(20_000)], [...departures.earlier]]).toEqual([["s1"], ["s2"]]);
+});

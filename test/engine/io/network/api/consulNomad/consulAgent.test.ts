@@ -52,6 +52,10 @@ class StandIn {
   critical: string[] = [];
   clientStatus = ALIVE;
   self = "srv-1";
+  /** It gives no WAN list, as a client doesn't. */
+  isClient = false;
+  /** The servers whose WAN coordinates the answering server hasn't got yet. */
+  unlocated: string[] = [];
   readonly requests: string[] = [];
 
   page({ pathname, searchParams }: URL): unknown {
@@ -92,6 +96,14 @@ class StandIn {
 
     const pages: Record<string, unknown> = {
       "/v1/agent/members": [...own, ...(isWan ? abroad : clients)],
+      "/v1/coordinate/datacenters": [
+        {
+          Datacenter: "fra",
+          Coordinates: servers
+            .filter(({ Node, wan }) => wan !== LEFT && !this.unlocated.includes(Node))
+            .map(({ Node }) => ({ Node })),
+        },
+      ],
       "/v1/agent/self": {
         Config: { NodeName: this.self, Datacenter: "fra", PrimaryDatacenter: this.primary, Server: true },
         DebugConfig: this.settings,
@@ -110,7 +122,7 @@ class StandIn {
       "/v1/catalog/datacenters": ["fra", ...this.others],
       "/v1/internal/federation-states": ["fra", ...this.recorded].map((Datacenter) => ({ Datacenter })),
     };
-    return pages[pathname] ?? [];
+    return isWan && this.isClient ? null : (pages[pathname] ?? []);
   }
 }
 
@@ -269,6 +281,16 @@ it.each([
   await after(10);
   await after(seconds, change);
   expect(await after(25, GONE)).toMatch(/^error: Server srv-3.* is down/);
+});
+
+it.each([
+  ["has left", GONE, [], /^warning: Server srv-3.* may be restarting/m],
+  ["has crashed", { ...GONE, wan: LEAVING }, [], /^error: Server srv-3.* is down/],
+  ["may have done either", { ...GONE, wan: LEAVING }, ["srv-2", "srv-3"], /^error: Server srv-3.* is down/],
+])("tells through a client that a server %s", async (_, change, unlocated, said) => {
+  const { after } = await watch({ isClient: true, unlocated });
+  await after(10);
+  expect(await after(30, change)).toMatch(said);
 });
 
 it("gives no extra time once a second server has left", async () => {
