@@ -53,7 +53,12 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ["consul", "a3", '"info"', '"warning"'],
     ["consul", "a3", '"deny"', '"Deny"'],
     ["consul", "a3", '"deny"', '"deny"\ndown_policy = "cache"'],
-    ["consul", "a3", "", 'connect { ca_provider = "valut", ca_config { token = "t" } }'],
+    [
+      "consul",
+      "a3",
+      "",
+      'connect { ca_provider = "valut", ca_config { token = "t", root_pki_path = "r", intermediate_pki_path = "i" } }',
+    ],
     ["consul", "a3", "", 'client_addr = "localhost"'],
     ["currentConsul", "a3", "", 'raft_logstore { backend = "bolt" }'],
     ["currentConsul", "a3", "defaults {", 'defaults {\ntls_min_version = "tls12"'],
