@@ -81,7 +81,9 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
       void warnBeforeMerge(problem.live.view, problem.live.finding, dashboards);
     if (interruption === "outage") {
       const { name = main.pool.name, story = [] } = statuses.get(main.pool.id) ?? {};
-      announceOutage(outageText(problem, name, startIn(story, incident)));
+      // Without a member list, only the asked pool is known to be out, and not each datacenter in its cluster's name.
+      const place = whole.own.count === 0 ? main.pool.name : name;
+      announceOutage(outageText(problem, place, startIn(story, incident)));
     }
   });
 }

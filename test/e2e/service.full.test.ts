@@ -290,7 +290,7 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
     await page.goto(`${DIRECT}?cluster=prod`);
     await page.getByRole("heading", { name: "quorum" }).waitFor();
     await page.getByRole("button", { name: "What to Do" }).click();
-    await page.getByText(/lanekeeper peers-json https:\S+ \S+:8301 --token-file/).waitFor();
+    await page.getByText(/lanekeeper peers-json prod\b/).waitFor();
     await look("outage");
     expect(await clickEverything()).toEqual(
       expect.arrayContaining(["Open Ports…", "List Keys", "Copy Events"]),

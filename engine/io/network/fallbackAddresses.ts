@@ -4,7 +4,7 @@ import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { judgeList, knownIdentity, type ListedAgent } from "../../observe/client/connection/identity.ts";
 import { strangerAt } from "../../observe/client/connection/identityProblems.ts";
 import type { PoolProblem, PoolView } from "../../view/pool/poolView.ts";
-import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
+import type { AttachRequest, ClusterIdentity, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 
 export interface ListsToJudge {
   /** What an address has just listed. */
@@ -19,18 +19,19 @@ export function addressText({ seed, api }: ReachableAgent): string {
   return `${api === undefined ? "" : "rpc://"}${withPort(seed.host, seed.port)}`;
 }
 
-/**
- * Says why the list that `asked` has given is a stranger's. Only the entry's own addresses are judged: any other
- * member was found through the cluster, and may be cut off from it.
- */
+/** Any other address was found through the cluster. It may be of another of its pools, or be cut off from it. */
+export function isSaved({ addresses }: ClusterIdentity, { seed: { host, port } }: ReachableAgent): boolean {
+  return addresses.some(({ seed }) => seed.host === host && seed.port === port);
+}
+
+/** Says why the list that `asked` has given is a stranger's. */
 export function strangerByList(
   request: AttachRequest,
   asked: ReachableAgent,
   readLists: () => ListsToJudge,
 ): PoolProblem | undefined {
   const { identity } = request;
-  const { host, port } = asked.seed;
-  if (!identity?.addresses.some(({ seed }) => seed.host === host && seed.port === port)) return undefined;
+  if (identity === undefined || !isSaved(identity, asked)) return undefined;
 
   const { members, listed } = readLists();
   const verdict = judgeList(knownIdentity(identity, request, listed), members, asked.seed);
@@ -44,7 +45,8 @@ export function doubtAbout(request: AttachRequest, view: PoolView): PoolProblem 
   const { identity, api, seed } = request;
   const problem = view.problems.find(({ kind }) => kind === "unproved") ?? view.reporters[0]?.problem;
   const isByProof = api?.kind === "consulHttp" && view.info.kind !== "ring";
-  if (problem !== undefined || identity === undefined || isByProof) return problem;
+  if (problem !== undefined || identity === undefined || isByProof || !isSaved(identity, request))
+    return problem;
 
   const { members } = new ViewReader().list(view);
   return judgeList(knownIdentity(identity, request), members, seed) === "unchallenged"

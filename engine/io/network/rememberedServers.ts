@@ -175,7 +175,7 @@ class Search {
     };
 
     reader.addStrangers(await strangersAmong(request, problemAt, true));
-    watchStrangers(reader, { ...request, ...address });
+    watchStrangers(reader, request, address);
     const own = problems.get(addressText(request));
     return { address, reader, why: own === undefined || isTransient(own) ? "silent" : "unproved" };
   }

@@ -9,7 +9,7 @@ import { isMisfit } from "../../observe/client/connection/problems.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import { attachPool, type LivePool } from "./attach.ts";
-import { addressText, doubtAbout, usableAddresses } from "./fallbackAddresses.ts";
+import { addressText, doubtAbout, isSaved, usableAddresses } from "./fallbackAddresses.ts";
 
 /** `problemAt` says why an address isn't read. `isRead` is set if the cluster is read, though perhaps at none of them. */
 export async function strangersAmong(
@@ -22,7 +22,7 @@ export async function strangersAmong(
 
   const misfits: { address: string; problem: PoolProblem }[] = [];
   const asStrangers = () => misfits.map(({ address, problem }) => misfitAt(address, identity, problem));
-  for (const address of usableAddresses(request)) {
+  for (const address of usableAddresses(request).filter((each) => isSaved(identity, each))) {
     const problem = await problemAt(address);
     if (problem === undefined) return asStrangers();
     if (isMisfit(problem)) misfits.push({ address: addressText(address), problem });
@@ -34,16 +34,21 @@ export async function strangersAmong(
     : misfits.flatMap(({ problem }) => (problem.kind === "stranger" && !problem.cause ? problem : []));
 }
 
-/** Has `reader`, which reads the address of `request`, look for strangers from time to time. */
-export function watchStrangers(reader: LivePool, request: AttachRequest): void {
-  if (request.identity === undefined) return;
+/** Has `reader`, which reads the address `read`, look for strangers from time to time. */
+export function watchStrangers(
+  reader: LivePool,
+  request: AttachRequest,
+  read: ReachableAgent = request,
+): void {
+  // A pool that is read along with the given one would repeat its strangers.
+  if (request.identity === undefined || request.watch === "listOnly") return;
 
   reader.watchStrangers((reporters, listed) => {
     const answering = reporters.filter(({ problem }) => problem === undefined).map(({ address }) => address);
     const isAnswering = (address: ReachableAgent): boolean =>
       address.api === undefined
         ? answering.includes(addressText(address))
-        : answering.length > 0 && addressText(address) === addressText(request);
+        : answering.length > 0 && addressText(address) === addressText(read);
 
     const problemAt = async (address: ReachableAgent) =>
       isAnswering(address) ? undefined : whyUnread({ ...request, ...address }, listed);

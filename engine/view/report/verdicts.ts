@@ -133,7 +133,7 @@ export function toCheckVerdict(report: Report, failOn?: "error" | "warning"): Ch
   const hasFailed =
     hasProblem(report, "election") || survey.servers.some(({ failure }) => failure !== undefined);
   const isSourceLost = report.problems.some(
-    (each) => each.status === "unchecked" && ["unheard", "unreached"].includes(each.kind),
+    (each) => each.status === "unchecked" && ["unheard", "unreached", "unproved"].includes(each.kind),
   );
   return unproved.length > 0 || hasFailed || isSourceLost ? "unknown" : "healthy";
 }

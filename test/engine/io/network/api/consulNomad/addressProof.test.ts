@@ -100,6 +100,12 @@ it("another ID among the known servers gets no token, and isn't passed over", as
   expect([...prod.tokens]).toEqual([]);
 });
 
+it("a server without a leader has the listed servers asked, also those that are no peers of it", async () => {
+  for (const agent of prod.agents) agent.raft = "removed";
+  const { raftAnswers = [] } = (await attach(await requestOf())).snapshot();
+  expect(raftAnswers.map(({ apiHost }) => apiHost)).toEqual(urls.map((url) => new URL(url).hostname));
+});
+
 it("a gateway that demands the token gets it, unless its URL showed its peers without one before", async () => {
   prod.hasProxy = true;
   expect(await attachAtAnyServer(await requestOf())).toMatchObject({ ok: false });
