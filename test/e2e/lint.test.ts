@@ -1,5 +1,5 @@
 /** A person sees in a real VS Code that two datacenters could merge, looks at both files, and fixes it. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
@@ -249,6 +249,25 @@ describe.skipIf(isSkipped)("two datacenters that could merge", () => {
     await workbench.row("could merge with").first().waitFor({ state: "detached" });
     await workbench.row(/^dc2(\d files?|not fully checked)$/).waitFor();
     await workbench.screenshot("lint-all-clear-dark");
+  });
+
+  it("are found in a folder that is moved in, and followed when it is renamed or deleted", async () => {
+    const outside = mkdtempSync(path.join(tmpdir(), "lk-lint-moved-"));
+    const text = 'datacenter = "oslo"\nbind_addr = "10.7.0.1"\nretry_join = ["10.7.0.2:8302"]\n';
+    writeFileSync(path.join(outside, "moved.hcl"), text);
+    await workbench.run("Problems: Focus on Problems View");
+    const inProblems = (name: string) =>
+      workbench.page.locator(".markers-panel .monaco-list-row", {
+        hasText: new RegExp(`moved\\.hcl.*${name}`),
+      });
+
+    renameSync(outside, path.join(folder, "first.d"));
+    await inProblems("first").waitFor();
+    renameSync(path.join(folder, "first.d"), path.join(folder, "second.d"));
+    await inProblems("second").waitFor();
+    await inProblems("first").waitFor({ state: "detached" });
+    rmSync(path.join(folder, "second.d"), { recursive: true });
+    await inProblems("second").waitFor({ state: "detached" });
   });
 
   it("have a rule page that opens without a network", async () => {
