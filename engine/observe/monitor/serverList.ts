@@ -80,7 +80,10 @@ export function expectedAt({ datacenter, size, servers }: ServerList, nowMs: num
 }
 
 function withStates(list: ServerList, reading: ClusterReading, nowMs: number): ServerList {
-  const servers = list.servers.map((server) => nextState(server, reading, nowMs));
+  // The clock may have been set back.
+  const servers = list.servers
+    .map((server) => ((server.sinceMs ?? nowMs) > nowMs ? { ...server, sinceMs: nowMs } : server))
+    .map((server) => nextState(server, reading, nowMs));
   // A retired server that returns is one more, and replaces nobody.
   const returned = list.servers.filter(isRetired).length - servers.filter(isRetired).length;
   return { ...list, size: list.size + returned, servers };
@@ -128,10 +131,10 @@ function withReplacements(list: ServerList, reading: ClusterReading): ServerList
     list.servers.some((other) => other.state === "running" && other.ip === ip);
   // A planned replacement must not end the alert for a crash.
   const rankOf = (server: ListedServer): number =>
-    hasLostAddress(server) ? 0 : server.state === "left" ? 1 : 2;
+    hasLostAddress(server) ? 0 : 1 + Number(server.state === "crashed");
 
   const replaced = list.servers
-    .filter((server) => isMissing(server))
+    .filter(isMissing)
     .toSorted((a, b) => rankOf(a) - rankOf(b))
     .slice(0, Math.max(0, surplus))
     .filter((server) => !hasVote(server, reading));
@@ -146,7 +149,7 @@ function withoutUnneeded(list: ServerList, reading: ClusterReading, nowMs: numbe
   const unnamed = Math.max(0, list.size - list.servers.filter((server) => !isRetired(server)).length);
 
   const isFull = isHealthy && isOddSet(voters) && missing.length + unnamed > 0;
-  const fullSinceMs = isFull ? (list.fullSinceMs ?? nowMs) : undefined;
+  const fullSinceMs = isFull ? Math.min(list.fullSinceMs ?? nowMs, nowMs) : undefined;
   const hasLasted = (sinceMs = -Infinity): boolean =>
     !mayBeMerged && voters >= expected && nowMs - Math.max(sinceMs, fullSinceMs ?? nowMs) >= NEWS_MS;
   // If one server leaves and another crashes, that three remain is nobody's plan.

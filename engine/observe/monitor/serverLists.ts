@@ -18,7 +18,7 @@ const WAN_SUSPICION_MS = 30_000;
 
 export class ServerLists {
   private all: readonly StoredServers[];
-  /** When each server last answered us itself, by `name.datacenter`. */
+  /** When each agent last answered us itself, by `name.datacenter`. An entry lasts for `WAN_SUSPICION_MS`. */
   private readonly heardAtMs = new Map<string, number>();
 
   constructor(private readonly store: Store) {
@@ -85,14 +85,15 @@ export class ServerLists {
     // LAN pools come first.
     const views = whole.pools.flatMap(({ view, isStale }) => (isStale ? [] : view));
     for (const view of views) this.noteAnswers(view);
+    for (const [key, atMs] of this.heardAtMs)
+      if (Math.abs(nowMs - atMs) >= WAN_SUSPICION_MS) this.heardAtMs.delete(key);
     const all = [
       ...views.flatMap(({ serverReadings = [] }) => serverReadings),
       ...(whole.federated?.datacenters ?? []).flatMap(forwardedReading),
     ];
 
     return [...Map.groupBy(all, ({ datacenter }) => datacenter)].flatMap(([datacenter, readings]) => {
-      const wasJustHeard = (name: string): boolean =>
-        nowMs - (this.heardAtMs.get(fullName(name, datacenter)) ?? -Infinity) < WAN_SUSPICION_MS;
+      const wasJustHeard = (name: string): boolean => this.heardAtMs.has(fullName(name, datacenter));
       // The second case is the server that a watch has read until it moved on to another.
       const leftGracefully = readings
         .flatMap(({ servers }) => servers)

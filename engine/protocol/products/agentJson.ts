@@ -342,6 +342,11 @@ export function readWanCoordinates(text: string): Result<readonly string[], stri
   );
 }
 
+/** A server has a tag for each segment's listener. Source: consul metadata/server.go, IsConsulServer. */
+export function namesSegment({ tags }: ListedMember): boolean {
+  return tags.some(([name]) => name.startsWith("sl_"));
+}
+
 /** Reads the fields directly: a list has thousands of members, and `field` would make this much slower. */
 function readMember(record: JsonRecord = {}): ListedMember | undefined {
   const name = asText(record["Name"]);

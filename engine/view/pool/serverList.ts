@@ -7,7 +7,6 @@
  *
  * Names have no `.datacenter`, whichever pool lists them.
  */
-import type { MemberState } from "./poolView.ts";
 
 /** Plain JSON, because it is stored. */
 export interface ServerList {
@@ -60,7 +59,8 @@ export interface ServerReading {
 export interface SeenServer {
   readonly name: string;
   readonly ip: string;
-  readonly state: MemberState;
+  /** Its state in the pool. */
+  readonly state: "unknown" | "alive" | "suspect" | "failed" | "leaving" | "left" | "reaped";
   /** Where Raft's votes weren't read, a failed server counts as a voter, and so does one that has run for a while. */
   readonly isVoter: boolean;
   /** It is gone, and may be one of the servers that `size` counts. */

@@ -97,6 +97,12 @@ describe("a server that leaves gracefully", () => {
     expect([299_000, 300_000, Infinity].map(mayReturn)).toEqual([true, false, false]);
   });
 
+  it("gets no more time when the clock is set back", () => {
+    const gone = reading("a b c:leaves");
+    const list = nextList(nextList(firstList(reading("a b c")), gone, 3_600_000), gone, 0);
+    expect(expectedAt(list, 300_000).servers.some((each) => each.mayBeRestarting)).toBe(false);
+  });
+
   it("stays so for a reader that hasn't seen how it went", () => {
     expect(after("a b c", "a b c:leaves", "a b c:left", "a b")).toBe("3, c left");
   });

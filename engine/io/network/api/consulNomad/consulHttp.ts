@@ -17,6 +17,7 @@ import { Secret } from "../../../../base/secret.ts";
 import { msg, textOf } from "../../../../base/message.ts";
 import type { RaftKind } from "../../../../base/products.ts";
 import {
+  namesSegment,
   readAgentMembers,
   readClusterHealth,
   readClusterNames,
@@ -719,11 +720,6 @@ function clusterQuery(product: RaftKind, cluster: string): string {
 /** A proxy may refuse a request, hide the agent, or redirect to its login page. */
 export function isTurnedAway(answer: Result<unknown, PoolProblem>): boolean {
   return !answer.ok && ["forbidden", "notAgent", "refused"].includes(answer.error.kind);
-}
-
-/** A server has a tag for each segment's listener. Source: consul metadata/server.go, IsConsulServer. */
-function namesSegment({ tags }: ListedMember): boolean {
-  return tags.some(([name]) => name.startsWith("sl_"));
 }
 
 function headerText(token: Secret): string {
