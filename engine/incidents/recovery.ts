@@ -13,9 +13,10 @@ import { lastAnswerMs, RETURNED_WITHIN_MS } from "../view/members/poolFacts.ts";
 import { isKind, isLeftovers, isPeering, PROBLEMS } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
 import { placesOf } from "../view/report/places.ts";
-import { hasProblem, isOrWasMerge, type Problem, type Report } from "../view/report/report.ts";
+import { hasProblem, isOrWasMerge, trackedIn, type Problem, type Report } from "../view/report/report.ts";
 import { leadershipOf, type Survey } from "../view/cluster/survey.ts";
 import { areFollowersKnown, isLeaderRead, type Leadership } from "../view/pool/raft.ts";
+import { currentRaftAnswers } from "../view/cluster/wholeCluster.ts";
 import { stateOf } from "../view/pool/poolView.ts";
 import {
   areAllFailed,
@@ -109,6 +110,7 @@ export function recoveryOf(
   // No member answers, or none has answered yet.
   const isSilent = hasProblem(report, "silent", "waiting");
   if (symptom.topic !== "blind" && isSilent) return "unread";
+  if (symptom.topic === "expiry") return renewalOf(symptom, report);
   if (isSilent || report.problems.some((problem) => keepsOpen(problem, symptom))) return "bad";
   // The symptom is still there if the report only lists it as the effect of another problem.
   if (report.explained.some((problem) => isSameSymptom(symptom, symptomOf(problem)))) return "bad";
@@ -127,6 +129,24 @@ export function recoveryOf(
     ([fact, place]) => !gone.includes(place) && !(fact === "links" && gone.length > 0),
   );
   return areRead(needs, report) ? "good" : "unread";
+}
+
+/** It takes a new date, or a server that is gone and isn't missed. One that is down shows no certificate. */
+function renewalOf(symptom: Symptom, report: Report): "bad" | "unread" | "good" {
+  if (trackedIn(report).some((problem) => isOneTrouble(symptom, symptomOf(problem)))) return "bad";
+
+  const answers = report.whole ? currentRaftAnswers(report.whole) : [];
+  const states =
+    symptom.names.length === 0
+      ? answers.flatMap(({ clientCertificate }) => clientCertificate?.state ?? [])
+      : answers
+          .flatMap(({ certificates = [] }) => certificates)
+          .flatMap(({ name, state }) => (symptom.names.includes(name) ? state : []));
+  if (states.includes("expired")) return "bad";
+
+  const isMissed = report.problems.some(({ names }) => names.some((name) => symptom.names.includes(name)));
+  const isRead = answers.some(({ proof }) => proof?.outcome === "reached");
+  return isRead && !isMissed && !states.includes("untested") ? "good" : "unread";
 }
 
 /**

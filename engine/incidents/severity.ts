@@ -5,7 +5,7 @@
 import { isKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import { roleOf } from "../view/members/role.ts";
 import { idsWith, stateCode, type MemberId, type PoolView } from "../view/pool/poolView.ts";
-import type { Problem } from "../view/report/report.ts";
+import { isAdvanceWarning, type Problem } from "../view/report/report.ts";
 
 export type Severity = "critical" | "warning";
 
@@ -34,9 +34,9 @@ export const MEMBER_TROUBLES = [
 /** More clients with one trouble have a common cause. */
 const SINGLE_CLIENTS_MAX = 3;
 
-/** Whatever isn't known to be a trouble of single clients is critical. */
+/** Whatever isn't known to be a trouble of single clients, or a certificate that will expire, is critical. */
 export function severityOf(problem: Problem): Severity {
-  return isOfSingleClients(problem) ? "warning" : "critical";
+  return isOfSingleClients(problem) || isAdvanceWarning(problem) ? "warning" : "critical";
 }
 
 function isOfSingleClients(problem: Problem): boolean {

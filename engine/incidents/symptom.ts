@@ -16,7 +16,7 @@ import {
   type ProblemKind,
 } from "../view/kinds/problemKinds.ts";
 import { placesOf } from "../view/report/places.ts";
-import { isAboutArrival, isOrWasMerge, type Problem } from "../view/report/report.ts";
+import { isAboutArrival, isAdvanceWarning, isOrWasMerge, type Problem } from "../view/report/report.ts";
 import { areOneCut, whereIs, withoutDatacenter, type Subject } from "../view/kinds/subject.ts";
 
 /**
@@ -26,8 +26,9 @@ import { areOneCut, whereIs, withoutDatacenter, type Subject } from "../view/kin
  * - `servers`: a datacenter's servers, its leader or its links to other datacenters; also any outage or split.
  * - `members`: any other trouble of members.
  * - `blind`: a pool or an API that Lanekeeper reads has stopped answering.
+ * - `expiry`: a certificate will expire.
  */
-export const TOPICS = ["merge", "nearMerge", "servers", "members", "blind"] as const;
+export const TOPICS = ["merge", "nearMerge", "servers", "members", "blind", "expiry"] as const;
 export type Topic = (typeof TOPICS)[number];
 
 export interface Symptom {
@@ -96,6 +97,7 @@ export function isPossibleCut({ kind, status }: Problem): boolean {
 
 function topicOf(problem: Problem): Topic {
   const { status, check } = problem;
+  if (isAdvanceWarning(problem)) return "expiry";
   // An "arrival" is a second full set of servers that appeared in the pool, which suggests a merge.
   if (isOrWasMerge(problem) || isAboutArrival(problem)) return "merge";
   // Something couldn't be read, which is `blind`. But failing requests to a datacenter are often the start of its outage,
@@ -119,6 +121,7 @@ function costsServers({ kind }: Problem): boolean {
 function harmsOf(problem: Problem, { topic, subject, names }: Symptom): string[] {
   if (topic === "merge") return harmsOfMerge(problem);
   if (topic === "blind") return unreadParts(problem);
+  if (topic === "expiry") return names.map((name) => `certificate/${name}`);
   if (hasNature(problem, "cut", "split")) return problem.tone === "outage" ? ["cut"] : [];
   // "The data of ams was replaced" has the tone of an outage while ams has no leader, but is still the same symptom.
   if (topic === "nearMerge") return [];
@@ -204,6 +207,8 @@ export function isOneTrouble(known: Symptom, next: Symptom): boolean {
   if (known.kind === "silent" && next.kind === "silent" && whereIs(next.subject).length === 0) return true;
   if (known.topic === "blind") return isSameSymptom(known, next) || isOneSource(known, next);
   if (known.topic === "merge") return isOneMerge(known, next);
+  // The servers' certificates are one trouble, and our own is another.
+  if (known.topic === "expiry") return known.subject.kind === next.subject.kind;
 
   const { check } = PROBLEMS[known.kind];
   const isOneRow = check === PROBLEMS[next.kind].check;

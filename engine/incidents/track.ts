@@ -21,8 +21,10 @@ import { hasNature } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
 import {
   isAboutArrival,
+  isAdvanceWarning,
   isOrWasMerge,
   isWordOfCutOffAgent,
+  trackedIn,
   type Problem,
   type Report,
 } from "../view/report/report.ts";
@@ -131,7 +133,7 @@ export function track(
   const events: IncidentEvent[] = [];
 
   // Each new problem opens an incident, joins an open one (`joined`), or stays pending until it has lasted.
-  for (const problem of outagesFirst(report.problems.filter((each) => opens(each, before.rowsRead)))) {
+  for (const problem of outagesFirst(trackedIn(report).filter((each) => opens(each, before.rowsRead)))) {
     const symptom = symptomOf(problem);
     const incidents = [...open.values()];
     if (incidents.some(({ symptoms }) => symptoms.some((known) => isSameSymptom(known, symptom)))) continue;
@@ -234,12 +236,8 @@ function endRecovered(
 }
 
 /** The worst of the report's problems that are part of the incident. */
-export function problemOf(
-  incident: Incident,
-  { problems }: Report,
-  opens = opensIncident,
-): Problem | undefined {
-  return problems.find((problem) => opens(problem) && belongsTo(incident, symptomOf(problem)));
+export function problemOf(incident: Incident, report: Report, opens = opensIncident): Problem | undefined {
+  return trackedIn(report).find((problem) => opens(problem) && belongsTo(incident, symptomOf(problem)));
 }
 
 /**
@@ -294,7 +292,7 @@ export function takeOverIncidents(
 
 /**
  * Whether a problem is serious enough for an incident. These are:
- * - every error;
+ * - every error, and a certificate that will expire;
  * - a merge that is at least likely, or a second set of servers that has arrived in the pool (`isAboutArrival`);
  * - a source or another datacenter that doesn't answer;
  * - a row of the report that was checked before (it is in `rowsRead`), but can't be any more.
@@ -303,7 +301,7 @@ export function opensIncident(
   { kind, status, check, finding, names }: Problem,
   rowsRead: readonly Check[] = [],
 ): boolean {
-  if (isAboutArrival({ kind, names })) return true;
+  if (isAboutArrival({ kind, names }) || isAdvanceWarning({ kind })) return true;
   if (status === "unchecked")
     return (
       kind === "silent" ||

@@ -22,7 +22,7 @@ import { NO_BACKGROUND } from "../view/report/background.ts";
 import { hasWanNames, isWanOff } from "../view/cluster/linkedPools.ts";
 import type { EarlierPings, Examined, Hints, LiveReadings } from "../view/report/inputs.ts";
 import type { Check, Step } from "../view/kinds/reportParts.ts";
-import type { Problem, Report } from "../view/report/report.ts";
+import { isAdvanceWarning, type Problem, type Report } from "../view/report/report.ts";
 import { EMPTY_SURVEY } from "../view/cluster/survey.ts";
 import { isReadFromMemory, type PoolView } from "../view/pool/poolView.ts";
 import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
@@ -30,7 +30,7 @@ import { conditionsFor } from "./accept/acceptable.ts";
 import { stillOpen, withoutAccepted } from "./accept/remainder.ts";
 import { setAside, type SetAside } from "./accept/setAside.ts";
 import { withAcceptAdvice } from "./word/acceptAdvice.ts";
-import { acceptedLine, leftoversLine, retiredLine } from "./word/backgroundLines.ts";
+import { acceptedLine, certificatesLine, leftoversLine, retiredLine } from "./word/backgroundLines.ts";
 import { withUntriedAddresses } from "./word/clientAddresses.ts";
 import { thisMachineLine, toOpenPorts, withClosedPaths } from "./word/closedPaths.ts";
 import { withoutDuplicates } from "./explain/duplicates.ts";
@@ -221,6 +221,7 @@ function compose(
     accepted,
     retired: rate({ survey, reasons: retired.flatMap(({ reasons }) => reasons) }).problems,
     backgroundLines: {
+      certificates: certificatesLine(notes),
       retired: retiredLine(retired, problems, survey),
       federated: federatedNews(survey),
       thisMachine: thisMachineLine({ problems, notes }, hints),
@@ -230,7 +231,10 @@ function compose(
     step: nextStep(problems, context, hints),
     steps: new Map([
       ...problems.map((first) => [first, stepFor(first)] as const),
-      ...notes.map((note) => [note, toOpenPorts(note, cluster, hints)] as const),
+      ...notes.map(
+        (note) =>
+          [note, isAdvanceWarning(note) ? (note.step ?? []) : toOpenPorts(note, cluster, hints)] as const,
+      ),
     ]),
     unproved,
     survey,

@@ -310,8 +310,16 @@ export const OUTPUT_SCHEMA = {
             "the ID that each running server has; with --cidr, the other servers are asked too",
             list(record({ name: text, isTested: { type: "boolean" }, clusterId: list(text) }, ["clusterId"])),
           ),
+          certificates: about(
+            "those whose date is known, the first to expire first; Lanekeeper's own has no server",
+            list(
+              record({ server: text, state: { enum: ["valid", "expiring", "expired"] }, expiresAt: text }, [
+                "server",
+              ]),
+            ),
+          ),
         },
-        ["otherDatacenters", "clusterId", "serverIds"],
+        ["otherDatacenters", "clusterId", "serverIds", "certificates"],
       ),
     ),
     history: about(

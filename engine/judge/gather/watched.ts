@@ -19,7 +19,7 @@ import { shownName, stateOf, type MemberId, type PoolView, type Reporter } from 
 import type { ClusterPool, WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { federatedProblems } from "./otherDatacenters.ts";
 import { statesInCluster } from "./memberStates.ts";
-import { expiredCertificates } from "./certificates.ts";
+import { certificateProblems } from "./certificates.ts";
 import { offWan } from "./offWan.ts";
 import { peersApart } from "./peersApart.ts";
 import { listedPeers } from "./listedPeers.ts";
@@ -43,7 +43,7 @@ export function gatherWatched(cluster: WholeCluster, gaps: readonly Gap[]): Gath
     ...listedPeers(cluster, gaps),
     ...statesInCluster(cluster),
     ...offWan(cluster),
-    ...expiredCertificates(cluster),
+    ...certificateProblems(cluster),
     ...federatedProblems(cluster),
   ];
   return { reasons: blameSlowMachine(reasons, cluster), survey: surveyCluster(cluster) };

@@ -12,7 +12,7 @@ import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { conditionText } from "../../view/report/background.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import type { Hints } from "../../view/report/inputs.ts";
-import type { Accepted, Problem } from "../../view/report/report.ts";
+import { isAdvanceWarning, type Accepted, type Problem } from "../../view/report/report.ts";
 import { leadershipOf, type Survey } from "../../view/cluster/survey.ts";
 import { afterRemoval, removalOf } from "../../view/pool/raft.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
@@ -130,4 +130,11 @@ function acceptedText({ condition, state, datacenter, problems }: Accepted): Mes
   if (condition.kind === "link" && datacenter !== undefined)
     return msg`${subject}, so an outage of ${datacenter} would go unseen`;
   return state === "back" ? msg`${subject} (not needed now)` : subject;
+}
+
+export function certificatesLine(notes: readonly Problem[]): Message {
+  const parts = notes
+    .filter(isAdvanceWarning)
+    .flatMap(({ sentence, step = [] }) => [sentence, ...step.map(({ text }) => text)]);
+  return parts.length === 0 ? "" : msg`Warning: ${joinMessages(parts)}`;
 }

@@ -1,4 +1,6 @@
 /** A check and its report, as `check-pool` has them in JSON. */
+import { currentRaftAnswers } from "../../view/cluster/wholeCluster.ts";
+import { datedCertificates, type DatedCertificate } from "../../view/pool/raft.ts";
 import { msg } from "../../base/message.ts";
 import { howToConfirm } from "../../diagnose/steps/findingText.ts";
 import { CLI } from "../../view/text/commandWords.ts";
@@ -32,8 +34,14 @@ export function checkJson(
     cost,
     clusterId: ids?.own,
     serverIds: ids?.servers.map(({ name, id }) => ({ name, isTested: id !== undefined, clusterId: id })),
+    certificates:
+      report.whole && datedCertificates(currentRaftAnswers(report.whole)).map(toPublicCertificate),
     otherDatacenters: report.survey.federated?.datacenters.map(toPublicDatacenter),
   };
+}
+
+function toPublicCertificate({ server, state, expiresAtMs }: DatedCertificate) {
+  return { server, state, expiresAt: new Date(expiresAtMs).toISOString() };
 }
 
 function toPublicDatacenter({

@@ -61,7 +61,14 @@ export function pingResult(run: PingRun, atMs: number, background?: Background):
             .filter(({ status, problems }) => status !== "unchecked" || problems.length > 0)
             .map((row) => ({ ...row, omissions: [] })),
         };
-  const backgroundLines = { retired: "", federated: "", thisMachine: "", leftovers: "", accepted: "" };
+  const backgroundLines = {
+    certificates: "",
+    retired: "",
+    federated: "",
+    thisMachine: "",
+    leftovers: "",
+    accepted: "",
+  };
   return {
     atMs,
     examined,

@@ -15,6 +15,7 @@ import { outcomeOf, OUTCOMES } from "../../view/report/verdicts.ts";
 import { hasProblem, mergesIn, shareOf, type Problem, type Report } from "../../view/report/report.ts";
 import { datacentersIn } from "../../view/kinds/subject.ts";
 import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/pool/poolView.ts";
+import { datedCertificates } from "../../view/pool/raft.ts";
 import type { Labels, MetricFamily, Sample } from "./exposition.ts";
 import type { PoolCounters } from "./poolMeter.ts";
 
@@ -87,6 +88,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
     findingFamily(seen.filter(({ report }) => !hasProblem(report, "silent"))),
     ...answerFamilies(seen),
     raftFamily(current),
+    certificateFamily(current),
     ...trafficFamilies(seen),
     ...eventFamilies(labelled.map(({ reading: { counters }, labels }) => ({ counters, labels }))),
     ...(withMembers ? memberFamilies(current) : []),
@@ -231,6 +233,22 @@ function raftFamily(seen: readonly ShownReading[]): MetricFamily {
     seen.flatMap(({ labels, view: { raft = [] } }) =>
       raft.length === 0 ? [] : [gauge(labels, Math.max(...raft.map(({ peers }) => peers.length)))],
     ),
+  );
+}
+
+function certificateFamily(seen: readonly ShownReading[]): MetricFamily {
+  return family(
+    "lanekeeper_certificate_expiry_timestamp_seconds",
+    "gauge",
+    "When a server's certificate expires, by its state: valid, expiring, or expired. Lanekeeper's own has no server.",
+    seen.flatMap(({ labels, view }) =>
+      distinct(
+        datedCertificates(view.raftAnswers).map(({ server = "", state, expiresAtMs }) =>
+          gauge({ ...labels, server: labelText(server), state }, expiresAtMs / 1_000),
+        ),
+      ).slice(0, FINDINGS_MAX),
+    ),
+    "seconds",
   );
 }
 

@@ -77,6 +77,7 @@ function redacted({ atMs, views, report, story, events }: ClusterState, redactor
       })),
       // The user may have accepted a name that no list has, and that therefore has no pseudonym.
       backgroundLines: {
+        certificates: "",
         retired: "",
         federated: "",
         thisMachine: "",

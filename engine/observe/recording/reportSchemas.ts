@@ -13,7 +13,7 @@ import { isProblemKind, type ProblemKind } from "../../view/kinds/problemKinds.t
 import { CHECKS } from "../../view/kinds/reportParts.ts";
 import { ringOfRole } from "../../view/members/ringRoles.ts";
 import type { FindingRow, PoolView } from "../../view/pool/poolView.ts";
-import { PEERING_STATES, PROOF_OUTCOMES } from "../../view/pool/raft.ts";
+import { CERTIFICATE_STATES, PEERING_STATES, PROOF_OUTCOMES } from "../../view/pool/raft.ts";
 import { TONES } from "../../view/report/report.ts";
 import type { RecordedFacts } from "../../view/requests/playback.ts";
 
@@ -120,6 +120,7 @@ function raftAnswerSchema(texts: Texts) {
   const { name, datacenter, address, id, message } = texts;
   const peer = v.object(peerFields(texts));
   const clusterId = v.optional(v.array(id));
+  const certificate = { state: v.picklist(CERTIFICATE_STATES), expiresAtMs: count };
   return v.object({
     from: address,
     peers: v.array(peer),
@@ -160,9 +161,8 @@ function raftAnswerSchema(texts: Texts) {
       }),
     ),
     asksServers: flag,
-    certificates: v.optional(
-      v.array(v.object({ name, state: v.picklist(["valid", "expired", "untested"]) })),
-    ),
+    certificates: v.optional(v.array(v.object({ name, ...certificate }))),
+    clientCertificate: v.optional(v.object(certificate)),
   });
 }
 

@@ -6,7 +6,7 @@ import { severityOf } from "../../incidents/severity.ts";
 import { belongsTo, opensIncident, problemOf } from "../../incidents/track.ts";
 import { isSameSymptom, isWorse, symptomOf } from "../../incidents/symptom.ts";
 import { easedSentence, endSentence, unreadSentence, whatEnds, alertText } from "../../incidents/words.ts";
-import type { Problem, Report } from "../../view/report/report.ts";
+import { trackedIn, type Problem, type Report } from "../../view/report/report.ts";
 import { isUpToUser } from "../../view/separation/knownMerge.ts";
 import { alertFinding, incidentIdOf, isSameAlert, labelsOf, type Alert } from "./alert.ts";
 import type { AlertOwner } from "./clusterLabel.ts";
@@ -136,7 +136,7 @@ export class Notifier {
     const isOwed = alerts.length === 0 || this.owed.has(incident.id);
     if (!isOwed && alerts.some(({ alert }) => alert.labels["severity"] === "critical")) return;
 
-    const known = report.problems.filter((problem) => {
+    const known = trackedIn(report).filter((problem) => {
       const symptom = opensIncident(problem, [problem.check]) && symptomOf(problem);
       return symptom && incident.symptoms.some((each) => isSameSymptom(each, symptom));
     });

@@ -120,6 +120,12 @@ groups:
         annotations:
           summary: Members of {{ $labels.pool }} fail and come back.
           description: Often one slow machine or link that accuses others. The dashboard's Timeline says who accuses whom.
+      - alert: GossipCertificateExpires
+        expr: lanekeeper_certificate_expiry_timestamp_seconds{state="expiring"}
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ or $labels.server `Lanekeeper` }} for {{ $labels.pool }} expires at {{ $value | humanizeTimestamp }}."
+          description: Renew it. Then reload the server, or replace Lanekeeper's files.
       - alert: GossipPoolUnwatched
         expr: lanekeeper_up == 0
         for: 5m

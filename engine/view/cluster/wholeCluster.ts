@@ -42,6 +42,7 @@ import {
   type MemberState,
   type PoolView,
 } from "../pool/poolView.ts";
+import type { RaftAnswer } from "../pool/raft.ts";
 
 export interface ObservedPool {
   readonly view: PoolView;
@@ -506,4 +507,9 @@ function withKnownNames(view: PoolView, own: PoolView): PoolView {
   if (known?.added === added) return { ...view, columns: { ...view.columns, name: known.name } };
   knownNames.set(own.columns.name, { added, name });
   return view;
+}
+
+/** What the agents that still answer say about Raft. */
+export function currentRaftAnswers({ pools }: WholeCluster): RaftAnswer[] {
+  return pools.flatMap(({ view, isStale }) => (isStale ? [] : (view.raftAnswers ?? [])));
 }

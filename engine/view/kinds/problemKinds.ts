@@ -49,6 +49,8 @@ const ROWS = {
   noServer: { nature: "fault", check: "servers" },
   /** A server's certificate has expired. It keeps its old connections, so nothing that the agents report shows that. */
   certificateExpired: { nature: "fault", check: "servers" },
+  /** A server's certificate, or our own, is due for renewal. Nothing is wrong yet, so it alerts but changes no exit code. */
+  certificateExpiring: { nature: "fault", check: "servers", status: "ok" },
   /** An agent's data directory remembers members of another pool, and the agent would join them at its next start. */
   joinsAtStart: { nature: "fault", check: "members" },
   /** A Consul cluster peering is failing. It is reported as a link from our datacenter to the peering's name. */

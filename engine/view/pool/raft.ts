@@ -74,12 +74,40 @@ export interface RaftAnswer {
   readonly asksServers?: boolean | undefined;
   /** For each running server that may use TLS for RPC. Absent if they weren't looked at. */
   readonly certificates?: readonly ServerCertificate[] | undefined;
+  /** The one that Lanekeeper shows to this agent. */
+  readonly clientCertificate?: CertificateDate | undefined;
+}
+
+export const CERTIFICATE_STATES = ["valid", "expiring", "expired", "untested"] as const;
+
+export interface CertificateDate {
+  /** `expiring`: it is still valid, and due for renewal. */
+  readonly state: (typeof CERTIFICATE_STATES)[number];
+  /** Absent unless it was seen while it was valid. */
+  readonly expiresAtMs?: number | undefined;
 }
 
 /** What a new connection to a server's RPC port has shown. */
-export interface ServerCertificate {
+export interface ServerCertificate extends CertificateDate {
   readonly name: string;
-  readonly state: "valid" | "expired" | "untested";
+}
+
+export interface DatedCertificate extends CertificateDate {
+  /** Undefined for Lanekeeper's own client certificate. */
+  readonly server: string | undefined;
+  readonly expiresAtMs: number;
+}
+
+/** One for each holder whose date is known, the first to expire first. */
+export function datedCertificates(answers: readonly RaftAnswer[] = []): DatedCertificate[] {
+  return answers
+    .flatMap(({ certificates = [], clientCertificate }) => [
+      ...certificates.map(({ name, ...date }) => ({ server: name, ...date })),
+      ...(clientCertificate ? [{ server: undefined, ...clientCertificate }] : []),
+    ])
+    .flatMap(({ expiresAtMs, ...rest }) => (expiresAtMs === undefined ? [] : { ...rest, expiresAtMs }))
+    .sort((a, b) => a.expiresAtMs - b.expiresAtMs)
+    .filter(({ server }, at, all) => all.findIndex((each) => each.server === server) === at);
 }
 
 export function withCertificate(

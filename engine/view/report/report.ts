@@ -27,7 +27,14 @@ import type { Check, Effect, Step } from "../kinds/reportParts.ts";
 import { isPoolOf, type SeparatedMerge } from "../separation/knownMerge.ts";
 
 /** The lines below the rows, in their order. */
-export const BACKGROUND_LINES = ["retired", "federated", "thisMachine", "leftovers", "accepted"] as const;
+export const BACKGROUND_LINES = [
+  "certificates",
+  "retired",
+  "federated",
+  "thisMachine",
+  "leftovers",
+  "accepted",
+] as const;
 
 export interface Report {
   /** The headline's mark, which decides the verdict. It is `ok` only if nothing is `unproved`. */
@@ -219,6 +226,16 @@ export function hasProblem(
 /** Whether the problem is only that this machine can't reach a member which the other members do reach. */
 export function isOnlyMissedHere({ kind, status }: Problem): boolean {
   return kind === "thisMachine" && status === "ok";
+}
+
+/** Whether the problem is only that a certificate will expire. It is one of the `notes`, and the only one that alerts. */
+export function isAdvanceWarning({ kind }: Pick<Problem, "kind">): boolean {
+  return kind === "certificateExpiring";
+}
+
+/** All that can be part of an incident, the worst first. */
+export function trackedIn({ problems, notes }: Report): Problem[] {
+  return [...problems, ...notes.filter(isAdvanceWarning)];
 }
 
 /** Whether pools are merged right now. */

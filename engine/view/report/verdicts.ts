@@ -12,6 +12,7 @@ import { toPublicKind } from "../kinds/publicNames.ts";
 import {
   hasMerge,
   hasProblem,
+  isAdvanceWarning,
   isOnlyMissedHere,
   mergesIn,
   type CheckRow,
@@ -38,7 +39,7 @@ export function outcomeOf(report: Report): Outcome {
 
 /** That alone is no all-clear, since something may not have been read. */
 export function isNothingFound(report: Report): boolean {
-  return reasonsOf(report).every(isOnlyMissedHere);
+  return reasonsOf(report).every((each) => isOnlyMissedHere(each) || isAdvanceWarning(each));
 }
 
 /** The report as the JSON of every command has it. */

@@ -27,8 +27,11 @@
   }
 </script>
 
-{#if backgroundLines.retired !== "" || accepted.length > 0}
+{#if backgroundLines.certificates !== "" || backgroundLines.retired !== "" || accepted.length > 0}
   <div class="other-lines">
+    {#if backgroundLines.certificates !== ""}
+      <p>⚠ <Sentence text={backgroundLines.certificates} /></p>
+    {/if}
     {#if backgroundLines.retired !== ""}
       <p class="quiet"><Sentence text={backgroundLines.retired} /></p>
     {/if}

@@ -27,6 +27,7 @@ export interface RaftReport extends Pick<
   | "clusterId"
   | "ids"
   | "certificates"
+  | "clientCertificate"
   | "asksServers"
 > {
   /** The address that was asked, as users see it. */
@@ -82,6 +83,7 @@ export class RaftAnswers {
         clusterId: report.clusterId,
         ids: report.ids,
         certificates: report.certificates,
+        clientCertificate: report.clientCertificate,
         asksServers: report.asksServers,
         elections: this.countElections(nowMs, report),
         hasOnlyAddresses: raft === undefined,

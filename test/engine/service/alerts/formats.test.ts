@@ -164,6 +164,12 @@ it("an alert about an expired certificate is called by its kind", () => {
   );
 });
 
+it("an alert about a certificate that will expire is a warning", () => {
+  expect(labelsFor(problemOf("certificateExpiring"))).toBe(
+    "GossipPoolWarning, warning, prod, fra LAN, certificateExpiring/fra",
+  );
+});
+
 it("no other problem pages without a finding", () => {
   const fromFindings = ["datacenterCut", "newFederation", "manyLeftovers", "unknownFinding"];
   const others = (Object.keys(PROBLEMS) as ProblemKind[]).filter(
@@ -172,6 +178,7 @@ it("no other problem pages without a finding", () => {
   // Only `diagnose` finds `joinsAtStart`, and it sends no alerts.
   expect(others.filter((kind) => opensIncident(problemOf(kind)))).toEqual([
     "certificateExpired",
+    "certificateExpiring",
     "joinsAtStart",
     "question",
   ]);

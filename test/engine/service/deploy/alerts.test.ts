@@ -35,7 +35,10 @@ const panelQueries = panels.flatMap(({ title, targets }) =>
   targets.map(({ expr }) => ({ alert: title, expr })),
 );
 const peer = { id: "a", node: "a", address: "10.1.0.1:8300", voter: true, leader: true };
-const view = { ...samplePool(500), raft: [{ reporter: "a", readAtMs: 0, peers: [peer] }] };
+const raftAnswers = [
+  { from: "a", peers: [peer], clientCertificate: { state: "valid", expiresAtMs: 1 } },
+] as const;
+const view = { ...samplePool(500), raftAnswers, raft: [{ reporter: "a", readAtMs: 0, peers: [peer] }] };
 const reading = { name: "dc1 LAN", id: "dc1", view, counters: new PoolMeter() };
 const served = [
   ...readOpenMetrics(

@@ -72,6 +72,8 @@ import {
   type HttpAnswer,
   type ProvingClient,
 } from "../../http/agentClient.ts";
+import { wallMs } from "../../../clock.ts";
+import { clientCertificateDate } from "../../http/certificateDates.ts";
 import { ClosedStreams } from "./closedStreams.ts";
 import type { Tunnel } from "../../transport/tunnel.ts";
 import type { HttpLogin, TlsFiles, TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
@@ -247,9 +249,12 @@ export class ConsulHttp {
     return haveFilesChanged || (wasWithheld && this.proof?.doubt === undefined);
   }
 
-  /** After a refusal, reads the files of token and certificates again. Returns whether one has changed. */
+  /** Reads the files of token and certificates again, after a refusal or when a renewal is due. Returns whether one has changed. */
   private async readSecretsAgain(): Promise<boolean> {
-    if (!this.wasRefused) return false;
+    if (!this.wasRefused) {
+      const state = clientCertificateDate(this.tls, wallMs())?.state;
+      return (state === "expiring" || state === "expired") && this.renewCertificates();
+    }
     const changes = await Promise.all([this.renewToken(), this.renewCertificates()]);
     this.wasRefused = !changes.includes(true);
     return !this.wasRefused;

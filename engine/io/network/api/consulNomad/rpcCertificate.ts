@@ -11,28 +11,31 @@ import { connect as connectTls } from "node:tls";
 import type { Address } from "../../../../base/address.ts";
 import { rpcPortOf, type RaftKind } from "../../../../base/products.ts";
 import type { Instant } from "../../../../base/time.ts";
-import type { ServerCertificate } from "../../../../view/pool/raft.ts";
+import type { CertificateDate, ServerCertificate } from "../../../../view/pool/raft.ts";
 import type { TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
+import { wallMs } from "../../../clock.ts";
 import { tlsOptions } from "../../http/agentClient.ts";
+import { dateOf } from "../../http/certificateDates.ts";
 import { TunnelError, type Tunnel } from "../../transport/tunnel.ts";
 import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
 import type { ListedServer } from "./otherServers.ts";
 import type { ServerPermit } from "./serverPermit.ts";
 
-type CertificateState = ServerCertificate["state"];
-
 /** Source: consul agent/pool/conn.go, RPCTLS; nomad helper/pool/conn.go, RpcTLS. */
 const TLS_START: Readonly<Record<RaftKind, number>> = { consul: 3, nomad: 4 };
 
 /** How long a result stands, ms. A server logs a handshake that fails, but a renewal should show soon. */
-const AGAIN_MS: Readonly<Record<CertificateState, number>> = {
+const AGAIN_MS: Readonly<Record<CertificateDate["state"], number>> = {
   valid: 600_000,
   untested: 600_000,
+  expiring: 60_000,
   expired: 30_000,
 };
 
+const UNTESTED: CertificateDate = { state: "untested" };
+
 export class CertificateReader {
-  private known = new Map<string, { readonly state: CertificateState; readonly dueAt: Instant }>();
+  private known = new Map<string, { readonly date: CertificateDate; readonly dueAt: Instant }>();
 
   constructor(
     private readonly named: Pick<ConsulHttp, "url" | "tls" | "tunnel">,
@@ -53,25 +56,36 @@ export class CertificateReader {
         const last = this.known.get(server.name);
         if (last !== undefined && now < last.dueAt) return [server.name, last] as const;
 
-        // A server that isn't reached doesn't show that an expired certificate was renewed.
-        const found = isTlsKnown ? await this.test(server, kind) : "untested";
-        const state = found === "unreached" ? (last?.state ?? "untested") : found;
-        return [server.name, { state, dueAt: now + AGAIN_MS[state] }] as const;
+        const date = latest(isTlsKnown ? await this.test(server, kind) : UNTESTED, last?.date);
+        return [server.name, { date, dueAt: now + standsForMs(date) }] as const;
       }),
     );
     this.known = new Map(entries);
-    return entries.map(([name, { state }]) => ({ name, state }));
+    return entries.map(([name, { date }]) => ({ name, ...date }));
   }
 
   private async test(
     { ip, agent, cluster }: ListedServer,
     kind: RaftKind,
-  ): Promise<CertificateState | "unreached"> {
+  ): Promise<CertificateDate | "unreached"> {
     const { tls, tunnel } = this.named;
     const to = { ip, port: rpcPortOf({ agent }, kind) };
-    if (!this.permit.mayAsk(to)) return "untested";
+    if (!this.permit.mayAsk(to)) return UNTESTED;
     return certificateAt(to, kind, { ...tls, serverName: `server.${cluster}.${kind}` }, tunnel);
   }
+}
+
+/** A handshake that fails doesn't show that a certificate was renewed. */
+function latest(found: CertificateDate | "unreached", last = UNTESTED): CertificateDate {
+  if (found === "unreached" || (found.state === "untested" && last.state === "expiring")) return last;
+  const hasPassed = (last.expiresAtMs ?? Infinity) <= wallMs();
+  return found.state === "expired" && hasPassed ? { ...last, ...found } : found;
+}
+
+/** No result outlasts its certificate by more than the second to which a date is exact. */
+function standsForMs({ state, expiresAtMs = Infinity }: CertificateDate): number {
+  const leftMs = expiresAtMs + 1_000 - wallMs();
+  return leftMs > 0 ? Math.min(AGAIN_MS[state], leftMs) : AGAIN_MS.expired;
 }
 
 /** A handshake that fails for another reason is no trouble: a firewall or the server may well keep this machine out. */
@@ -80,7 +94,7 @@ async function certificateAt(
   kind: RaftKind,
   tls: TlsIdentity,
   tunnel?: Tunnel,
-): Promise<CertificateState | "unreached"> {
+): Promise<CertificateDate | "unreached"> {
   const signal = AbortSignal.timeout(ASIDE_TIMEOUT_MS);
   const streams: Duplex[] = [];
   const opened = <Stream extends Duplex>(stream: Stream): Stream => {
@@ -97,13 +111,14 @@ async function certificateAt(
 
     const secure = opened(connectTls({ ...tlsOptions(tls), host: to.ip, socket }));
     await once(secure, "secureConnect", { signal });
+    const certificate = secure.getPeerX509Certificate();
 
     // The server logs a handshake whose last message was never sent.
     await once(secure.end(), "finish", { signal }).catch(() => undefined);
-    return "valid";
+    return certificate ? dateOf(certificate, wallMs()) : UNTESTED;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "CERT_HAS_EXPIRED") return "expired";
-    return error instanceof TunnelError || signal.aborted ? "unreached" : "untested";
+    if ((error as NodeJS.ErrnoException).code === "CERT_HAS_EXPIRED") return { state: "expired" };
+    return error instanceof TunnelError || signal.aborted ? "unreached" : UNTESTED;
   } finally {
     for (const stream of streams) stream.destroy();
   }

@@ -6,6 +6,7 @@ import { TLSSocket } from "node:tls";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { CertificateReader } from "../../../../../../engine/io/network/api/consulNomad/rpcCertificate.ts";
 import { ServerPermit } from "../../../../../../engine/io/network/api/consulNomad/serverPermit.ts";
+import * as clock from "../../../../../../engine/io/clock.ts";
 import { agentFacts } from "../../../../../../engine/protocol/products/agentFacts.ts";
 import { makeCertificates } from "../../../../../support/agents/certificates.ts";
 import { ShellFolder } from "../../../../../support/shell.ts";
@@ -91,10 +92,26 @@ it("looks again only after a while, and takes no closed port for a renewal", asy
   expect(await read(60_000)).toEqual([{ name: "srv-2", state: "expired" }]);
 });
 
+it("warns in the last tenth of a short life, and looks again as soon as that has ended", async () => {
+  const { read, firstBytes } = await stateFor({ port: "server" });
+  const [{ expiresAtMs = 0 } = {}] = await read(0);
+  const wallMs = vi.spyOn(clock, "wallMs");
+  onTestFinished(() => wallMs.mockRestore());
+
+  wallMs.mockReturnValue(expiresAtMs - 5 * 3_600_000);
+  expect(await read(600_000)).toMatchObject([{ state: "valid" }]);
+  wallMs.mockReturnValue(expiresAtMs - 9_000);
+  expect(await read(1_200_000)).toMatchObject([{ state: "expiring", expiresAtMs }]);
+  await read(1_210_000);
+  expect(firstBytes).toHaveLength(4);
+});
+
 it("needs no timeout to pass over a closed port, since nothing would keep a check alive until then", async () => {
   const { read, server } = await stateFor({ port: "server" });
   server.close();
   const never = vi.spyOn(AbortSignal, "timeout").mockReturnValue(new AbortController().signal);
   onTestFinished(() => never.mockRestore());
-  expect(await read(Infinity)).toEqual([{ name: "srv-2", state: "valid" }]);
+  expect(await read(Infinity)).toEqual([
+    { name: "srv-2", state: "valid", expiresAtMs: expect.any(Number) as number },
+  ]);
 });
