@@ -5,9 +5,11 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { systemClock } from "../../io/clock.ts";
 import { hashOf, usualClustersFile, usualStateFolder } from "../../io/files/stateFolder.ts";
 import { warn } from "../../io/log.ts";
+import { isMemoryShort } from "../../io/memory.ts";
 import { AlertFiles } from "../state/alertFiles.ts";
 import type { StateOptions } from "../state/clusterFolder.ts";
 import { parseHeartbeat, parseReceivers, type Receiver, type WebhookOptions } from "./receivers.ts";
+import { MemoryWarning } from "./memoryWarning.ts";
 import { parseMetricsAddress, PoolMetrics } from "./poolMetrics.ts";
 import { TICK_MS, Watchdog } from "./watchdog.ts";
 
@@ -63,7 +65,9 @@ export async function openOutputs(
     return metrics;
   }
 
+  const memory = new MemoryWarning(watchdog.alerts, hostname());
   const tick = (): void => {
+    memory.update(isMemoryShort(), systemClock.now());
     watchdog.tick();
     files.flush();
   };

@@ -1,7 +1,7 @@
 /** Reads `clusters.yaml`, in which a user gives clusters their names. A bad entry leaves the others usable. */
-import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { createReadStream, existsSync } from "node:fs";
 import path from "node:path";
+import { buffer } from "node:stream/consumers";
 import type { Document } from "yaml";
 import { t } from "../../../base/message.ts";
 import { newerFormat } from "../../../base/newerFormat.ts";
@@ -25,6 +25,10 @@ interface WrittenKey {
 /** A file without `version` at its top has this format. */
 const VERSION = 1;
 const BYTES_MAX = 1_048_576;
+/** A running service reads the file again, and the parser takes up to 1 kB for a token. An entry has about 100. */
+const TOKENS_MAX = 50_000;
+/** Each alias searches the whole file. */
+const ALIASES_MAX = 500;
 
 /** The failsafe schema reads every value as text, so the label 010 stays as it is. */
 export const YAML_OPTIONS = {
@@ -45,7 +49,7 @@ export async function readClustersFile(given?: string): Promise<Result<ClustersF
 
 async function readClustersText(file: string): Promise<Result<string, string>> {
   try {
-    const bytes = await readFile(file);
+    const bytes = await buffer(createReadStream(file, { end: BYTES_MAX }));
     return bytes.length > BYTES_MAX
       ? fail(t`cannot read ${file}: it has more than 1 MB`)
       : ok(requireText(bytes));
@@ -55,9 +59,12 @@ async function readClustersText(file: string): Promise<Result<string, string>> {
 }
 
 export async function parseClusters(saved: string, file: string): Promise<Result<ClustersFile, string>> {
-  const { isMap, isNode, isScalar, LineCounter, parseDocument } = await import("yaml");
+  const { isMap, isNode, isScalar, Lexer, LineCounter, parseDocument } = await import("yaml");
   // The library takes a lone CR for text, so a first comment would hide the whole file.
   const text = saved.replaceAll(/\r\n?/g, "\n");
+  const excess = excessIn(new Lexer().lex(text));
+  if (excess !== undefined) return fail(t`cannot read ${file}: ${excess}`);
+
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { ...YAML_OPTIONS, lineCounter });
   const at = (offset: number, fault: string): string =>
@@ -92,6 +99,18 @@ export async function parseClusters(saved: string, file: string): Promise<Result
     entries.set(name.text, entry.ok ? entry : fail(at(entry.error.offset, entry.error.fault)));
   }
   return ok({ path: file, entries });
+}
+
+function excessIn(tokens: Iterable<string>): string | undefined {
+  let count = 0;
+  let aliases = 0;
+  for (const token of tokens) {
+    count += 1;
+    if (token.startsWith("*")) aliases += 1;
+    if (count > TOKENS_MAX) return t`it holds too much. Keep it to about 400 clusters`;
+    if (aliases > ALIASES_MAX) return t`it has more than ${ALIASES_MAX} aliases`;
+  }
+  return undefined;
 }
 
 /** The library's own messages may quote the text. */

@@ -6,7 +6,7 @@
  * A failure is returned as a `HostError`, never thrown. For example, ECONNREFUSED becomes the kind "refused", which
  * `explainFailure` turns into a message with advice. An answer with a status such as 403 is not a failure here.
  */
-import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
+import { createPrivateKey, type KeyObject } from "node:crypto";
 import {
   request as plainRequest,
   type Agent,
@@ -33,6 +33,8 @@ import type { TlsIdentity } from "../../../view/requests/poolProtocol.ts";
 import type { ClusterId } from "../../../view/pool/clusterIds.ts";
 import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { lookupAs } from "../transport/addresses.ts";
+import { PROCESS_BUDGET, type AnswerBudget } from "./answerBudget.ts";
+import { certificateIn } from "./certificateDates.ts";
 import { machineTrust, TRUST_INTERMEDIATES } from "./machineCas.ts";
 import { agentFor, proxyFor, VERIFIED } from "./proxy.ts";
 import { agentThrough, silenceThrough, TunnelError, type Tunnel } from "../transport/tunnel.ts";
@@ -59,10 +61,14 @@ export interface HttpLimits {
   /** From the first byte sent to the last byte received, ms. */
   readonly timeoutMs: number;
   readonly bodyBytesMax: number;
+  /** The further limits that follow the memory. By default, all clients of the process share one. */
+  readonly budget?: AnswerBudget;
 }
 
 /** The size limit is enough for a list of about 250,000 members. */
 export const HTTP_LIMITS: HttpLimits = { timeoutMs: 10_000, bodyBytesMax: 64 * 1_048_576 };
+
+const NO_MEMORY: HostError = { kind: "tooLarge", message: msg`it doesn't fit into Lanekeeper's memory` };
 
 /** How many requests callers send to one agent in a batch, and how many idle connections are kept open. */
 export const SOCKETS_MAX = 4;
@@ -234,13 +240,17 @@ export class HttpClient {
 
   private collect(response: IncomingMessage, end: (result: Result<HttpAnswer, HostError>) => void): void {
     const connection = response.socket;
+    const { bodyBytesMax, budget = PROCESS_BUDGET } = this.limits;
     const chunks: Buffer[] = [];
-    let size = 0;
+    const download = { bytes: 0, refuse: () => end(fail(NO_MEMORY)) };
+    response.on("close", () => budget.release(download));
     response.on("data", (chunk: Buffer) => {
-      size += chunk.length;
+      if (response.destroyed) return;
+      download.bytes += chunk.length;
       this.traffic.bytesIn += chunk.length;
-      if (size <= this.limits.bodyBytesMax) chunks.push(chunk);
-      else end(fail({ kind: "tooLarge", message: msg`it is longer than ${this.limits.bodyBytesMax} bytes` }));
+      if (download.bytes > Math.min(bodyBytesMax, budget.bytesMax)) return end(fail(this.tooLong()));
+      chunks.push(chunk);
+      budget.count(download);
     });
 
     response.on("error", (error: NodeJS.ErrnoException) => {
@@ -250,7 +260,7 @@ export class HttpClient {
     response.on("end", () =>
       end(
         response.complete
-          ? this.unpack(response, Buffer.concat(chunks), connection)
+          ? this.unpack(response, Buffer.concat(chunks.splice(0)), connection)
           : fail({ kind: "cutOff", message: msg`the answer was cut off` }),
       ),
     );
@@ -261,20 +271,24 @@ export class HttpClient {
     bytes: Buffer,
     connection: object,
   ): Result<HttpAnswer, HostError> {
-    const { bodyBytesMax: maxOutputLength } = this.limits;
+    const { bodyBytesMax, budget = PROCESS_BUDGET } = this.limits;
     try {
       const isPacked = headers["content-encoding"] === "gzip" && bytes.length > 0;
-      return ok({
-        status: statusCode,
-        headers,
-        connection,
-        body: isPacked ? gunzipSync(bytes, { maxOutputLength }) : bytes,
-      });
+      const maxOutputLength = Math.min(bodyBytesMax, budget.bytesMax);
+      const body = isPacked ? gunzipSync(bytes, { maxOutputLength }) : bytes;
+      return budget.mayParse(body) ? ok({ status: statusCode, headers, connection, body }) : fail(NO_MEMORY);
     } catch (error) {
       return error instanceof RangeError
-        ? fail({ kind: "tooLarge", message: msg`it is longer than ${maxOutputLength} bytes` })
+        ? fail(this.tooLong())
         : fail({ kind: "failed", message: msg`its compressed answer is damaged` });
     }
+  }
+
+  private tooLong(): HostError {
+    const { bodyBytesMax, budget = PROCESS_BUDGET } = this.limits;
+    return budget.bytesMax < bodyBytesMax
+      ? NO_MEMORY
+      : { kind: "tooLarge", message: msg`it is longer than ${bodyBytesMax} bytes` };
   }
 }
 
@@ -405,14 +419,6 @@ function clientProblem(
         msg`Check this machine's clock.`,
       )
     : undefined;
-}
-
-function certificateIn(pem: string): X509Certificate | undefined {
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    return undefined;
-  }
 }
 
 function keyIn(pem: string): KeyObject | undefined {

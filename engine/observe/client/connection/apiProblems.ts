@@ -22,7 +22,7 @@ import {
 import { CHECK_MACOS, checkTunnel, outOfReach, problem, usualService } from "./problems.ts";
 import { checkHttpPort, raftProductsAt } from "./usualPorts.ts";
 
-const ASK_FOR_LESS = msg`Lanekeeper can't read a pool of this size. If most of its members have left or failed, have the agents drop them.`;
+const ASK_FOR_LESS = msg`Lanekeeper can't read a pool of this size. If most of its members have left or failed, have the agents drop them. If memory is the limit, give Lanekeeper more.`;
 
 type TlsFailure = "plainServer" | "untrusted" | "wrongName" | "expired" | "clientCertificate";
 

@@ -107,3 +107,20 @@ it("needs a file only if the user has named it", async () => {
   expect(await readClustersFile()).toMatchObject({ ok: true, value: { entries: new Map() } });
   expect(await readClustersFile(path.join(folder, "none.yaml"))).toMatchObject({ ok: false });
 });
+
+it.each([
+  ["brackets", "[".repeat(800_000), "holds too much"],
+  ["keys", `prod:\n${"  a: b\n".repeat(80_000)}`, "holds too much"],
+  ["aliases", `${PROD}${"other: *prod\n".repeat(1_000)}`, "more than 500 aliases"],
+  ["bytes", "#".repeat(2_000_000), "more than 1 MB"],
+])("refuses a file with too many %s before it is parsed", async (_, text, says) => {
+  writeFileSync(FILE, text);
+  expect(await readClustersFile(FILE)).toEqual({ ok: false, error: expect.stringContaining(says) as string });
+});
+
+it("reads 400 clusters", async () => {
+  const entry = PROD.slice(PROD.indexOf("\n  addresses"), PROD.indexOf("staging"));
+  writeFileSync(FILE, Array.from({ length: 400 }, (_, at) => `c${at}:${entry}`).join(""));
+  const file = await readClustersFile(FILE);
+  expect(file.ok && [...file.value.entries.values()].filter(({ ok }) => ok)).toHaveLength(400);
+});

@@ -10,6 +10,7 @@ import { Secret } from "../../../../../engine/base/secret.ts";
 import { ConsulAgent } from "../../../../../engine/io/network/api/consulNomad/consulAgent.ts";
 import { ConsulHttp } from "../../../../../engine/io/network/api/consulNomad/consulHttp.ts";
 import { HttpClient, tlsProblem } from "../../../../../engine/io/network/http/agentClient.ts";
+import { AnswerBudget } from "../../../../../engine/io/network/http/answerBudget.ts";
 import { SerfAgent } from "../../../../../engine/io/network/api/serfAgent.ts";
 import { greet, RpcConnection } from "../../../../../engine/io/network/api/serfRpc.ts";
 import { LOOPBACK } from "../../../../support/agents/loopback.ts";
@@ -77,6 +78,40 @@ it.each([
   ],
 ] as const)("a server that %s", async (_, answer, outcome) => {
   expect(await get(await raw(answer))).toBe(outcome);
+});
+
+describe("with a heap of 4 MB", () => {
+  const small = { timeoutMs: 10_000, bodyBytesMax: 64_000_000, budget: new AnswerBudget(4_000_000) };
+  const ask = async (body: string | Buffer, header = `Content-Length: ${body.length}`) => {
+    const port = await raw(
+      (socket) => (socket.write(`HTTP/1.1 200 OK\r\n${header}\r\n\r\n`), socket.write(body)),
+    );
+    const client = new HttpClient(new URL(`http://${IP}:${port}`), {}, small);
+    return { client, outcome: client.get("/", {}).then((each) => (each.ok ? "read" : each.error.kind)) };
+  };
+  const packed = gzipSync(`[${"{},".repeat(20_000)}{}]`);
+
+  it.each([
+    ["a long text", "read", `"${"x".repeat(300_000)}"`, undefined],
+    ["a longer one", "tooLarge", `"${"x".repeat(500_000)}"`, undefined],
+    ["many empty objects", "tooLarge", `[${"{},".repeat(20_000)}{}]`, undefined],
+    ["deep lists", "tooLarge", "[".repeat(20_000), undefined],
+    ["packed objects", "tooLarge", packed, `Content-Encoding: gzip\r\nContent-Length: ${packed.length}`],
+  ])("%s: %s", async (_, expected, body, header) => {
+    const { client, outcome } = await ask(body, header);
+    expect(await outcome).toBe(expected);
+    client.end();
+  });
+
+  it("unfinished answers end when they add up, and a small one still gets through", async () => {
+    const endless = await Promise.all(
+      [1, 2, 3].map(() => ask("x".repeat(390_000), "Content-Length: 9999999")),
+    );
+    expect(await Promise.race(endless.map(({ outcome }) => outcome))).toBe("tooLarge");
+    const other = await ask("[]");
+    expect(await other.outcome).toBe("read");
+    for (const { client } of [...endless, other]) client.end();
+  });
 });
 
 it("asks again if the server has closed a reused connection", async () => {
