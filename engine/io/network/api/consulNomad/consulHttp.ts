@@ -64,6 +64,7 @@ import type { ListedMember } from "../../../../protocol/serf/tags.ts";
 import type { ClusterId, IdReading } from "../../../../view/pool/clusterIds.ts";
 import { KEYRING_IN_CLEAR, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { Plane, PoolProblem } from "../../../../view/pool/poolView.ts";
+import type { CertificateDate } from "../../../../view/pool/raft.ts";
 import { readTlsAgain, readTokenAgain } from "../../rotatedSecrets.ts";
 import {
   HTTP_LIMITS,
@@ -228,6 +229,11 @@ export class ConsulHttp {
     return this.more.tunnel;
   }
 
+  /** Undefined without TLS, since nothing then depends on it. */
+  get clientCertificate(): CertificateDate | undefined {
+    return this.base.protocol === "https:" ? clientCertificateDate(this.tls, wallMs()) : undefined;
+  }
+
   get traffic(): HttpClient["traffic"] {
     return this.client.traffic;
   }
@@ -252,7 +258,7 @@ export class ConsulHttp {
   /** Reads the files of token and certificates again, after a refusal or when a renewal is due. Returns whether one has changed. */
   private async readSecretsAgain(): Promise<boolean> {
     if (!this.wasRefused) {
-      const state = clientCertificateDate(this.tls, wallMs())?.state;
+      const state = this.clientCertificate?.state;
       return (state === "expiring" || state === "expired") && this.renewCertificates();
     }
     const changes = await Promise.all([this.renewToken(), this.renewCertificates()]);

@@ -48,8 +48,6 @@ import { SOCKETS_MAX } from "../../http/agentClient.ts";
 import { briefly, LeaderProbe } from "./leaderProbe.ts";
 import { NomadRegion } from "./nomadRegion.ts";
 import { runningServers, type ListedServer, type OtherServers } from "./otherServers.ts";
-import { wallMs } from "../../../clock.ts";
-import { clientCertificateDate } from "../../http/certificateDates.ts";
 import { CertificateReader } from "./rpcCertificate.ts";
 import type { ServerPermit } from "./serverPermit.ts";
 
@@ -183,7 +181,7 @@ export class RaftReader {
       proof,
       ids,
       certificates,
-      clientCertificate: clientCertificateDate(this.http.tls, wallMs()),
+      clientCertificate: this.http.clientCertificate,
       asksServers: this.otherServers?.mayAskAny,
       apiHost: this.http.host,
       health: this.unhealthy,
