@@ -1,7 +1,8 @@
 /** A check and its report, as `check-pool` has them in JSON. */
+import { msg } from "../../base/message.ts";
+import { utcText } from "../../base/time.ts";
 import { currentRaftAnswers } from "../../view/cluster/wholeCluster.ts";
 import { datedCertificates, type DatedCertificate } from "../../view/pool/raft.ts";
-import { msg } from "../../base/message.ts";
 import { howToConfirm } from "../../diagnose/steps/findingText.ts";
 import { CLI } from "../../view/text/commandWords.ts";
 import type { IdReading } from "../../view/pool/clusterIds.ts";
@@ -41,7 +42,7 @@ export function checkJson(
 }
 
 function toPublicCertificate({ server, state, expiresAtMs }: DatedCertificate) {
-  return { server, state, expiresAt: new Date(expiresAtMs).toISOString() };
+  return { server, state, expiresAt: utcText(expiresAtMs).replace(" ", "T") };
 }
 
 function toPublicDatacenter({

@@ -2,6 +2,12 @@
 import { X509Certificate } from "node:crypto";
 import type { CertificateDate } from "../../../view/pool/raft.ts";
 import type { TlsIdentity } from "../../../view/requests/poolProtocol.ts";
+import { wallMs } from "../../clock.ts";
+
+interface Api {
+  readonly url: string;
+  readonly tls: TlsIdentity;
+}
 
 const NOTICE_MS = 14 * 24 * 3_600_000;
 
@@ -16,12 +22,18 @@ export function dateOf(
   return { state: expiresAtMs - nowMs < noticeMs ? "expiring" : "valid", expiresAtMs };
 }
 
-export function clientCertificateDate(
-  { clientCertificate }: TlsIdentity,
-  nowMs: number,
-): CertificateDate | undefined {
-  const certificate = clientCertificate === undefined ? undefined : certificateIn(clientCertificate);
-  return certificate && dateOf(certificate, nowMs);
+/** Undefined for a URL without TLS, which doesn't depend on that certificate. */
+export function clientCertificateDate({
+  url,
+  tls: { clientCertificate = "" },
+}: Api): CertificateDate | undefined {
+  if (clientCertificate === "" || !url.startsWith("https:")) return undefined;
+  const certificate = certificateIn(clientCertificate);
+  return certificate && dateOf(certificate, wallMs());
+}
+
+export function isRenewalDue(api: Api): boolean {
+  return (clientCertificateDate(api)?.state ?? "valid") !== "valid";
 }
 
 export function certificateIn(pem: string): X509Certificate | undefined {

@@ -64,7 +64,6 @@ import type { ListedMember } from "../../../../protocol/serf/tags.ts";
 import type { ClusterId, IdReading } from "../../../../view/pool/clusterIds.ts";
 import { KEYRING_IN_CLEAR, type KeyringAnswer } from "../../../../view/requests/keyring.ts";
 import type { Plane, PoolProblem } from "../../../../view/pool/poolView.ts";
-import type { CertificateDate } from "../../../../view/pool/raft.ts";
 import { readTlsAgain, readTokenAgain } from "../../rotatedSecrets.ts";
 import {
   HTTP_LIMITS,
@@ -73,8 +72,7 @@ import {
   type HttpAnswer,
   type ProvingClient,
 } from "../../http/agentClient.ts";
-import { wallMs } from "../../../clock.ts";
-import { clientCertificateDate } from "../../http/certificateDates.ts";
+import { isRenewalDue } from "../../http/certificateDates.ts";
 import { ClosedStreams } from "./closedStreams.ts";
 import type { Tunnel } from "../../transport/tunnel.ts";
 import type { HttpLogin, TlsFiles, TlsIdentity } from "../../../../view/requests/poolProtocol.ts";
@@ -229,11 +227,6 @@ export class ConsulHttp {
     return this.more.tunnel;
   }
 
-  /** Undefined without TLS, since nothing then depends on it. */
-  get clientCertificate(): CertificateDate | undefined {
-    return this.base.protocol === "https:" ? clientCertificateDate(this.tls, wallMs()) : undefined;
-  }
-
   get traffic(): HttpClient["traffic"] {
     return this.client.traffic;
   }
@@ -257,10 +250,7 @@ export class ConsulHttp {
 
   /** Reads the files of token and certificates again, after a refusal or when a renewal is due. Returns whether one has changed. */
   private async readSecretsAgain(): Promise<boolean> {
-    if (!this.wasRefused) {
-      const state = this.clientCertificate?.state;
-      return (state === "expiring" || state === "expired") && this.renewCertificates();
-    }
+    if (!this.wasRefused) return isRenewalDue(this) && this.renewCertificates();
     const changes = await Promise.all([this.renewToken(), this.renewCertificates()]);
     this.wasRefused = !changes.includes(true);
     return !this.wasRefused;

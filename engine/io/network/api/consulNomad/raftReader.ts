@@ -48,6 +48,7 @@ import { SOCKETS_MAX } from "../../http/agentClient.ts";
 import { briefly, LeaderProbe } from "./leaderProbe.ts";
 import { NomadRegion } from "./nomadRegion.ts";
 import { runningServers, type ListedServer, type OtherServers } from "./otherServers.ts";
+import { clientCertificateDate } from "../../http/certificateDates.ts";
 import { CertificateReader } from "./rpcCertificate.ts";
 import type { ServerPermit } from "./serverPermit.ts";
 
@@ -181,7 +182,7 @@ export class RaftReader {
       proof,
       ids,
       certificates,
-      clientCertificate: this.http.clientCertificate,
+      clientCertificate: clientCertificateDate(this.http),
       asksServers: this.otherServers?.mayAskAny,
       apiHost: this.http.host,
       health: this.unhealthy,
