@@ -705,9 +705,8 @@ export class ConsulHttp {
     const value = reader(body.toString("utf8"));
     if (!value.ok) {
       const { error } = value;
-      return fail(
-        typeof error === "string" ? notConsul(this.url, error) : tooManyMembers(this.url, error.members),
-      );
+      if (typeof error === "string") return fail(notConsul(this.url, error));
+      return fail(tooManyMembers(this.url, error.members));
     }
     this.kept.set(path, { body, value: value.value });
     return value;
