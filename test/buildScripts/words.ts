@@ -10,7 +10,7 @@ import { CAUSES } from "../../engine/diagnose/catalog/causes.ts";
 
 /** What only the command line prints, which is English. */
 const COMMAND_LINE =
-  /^engine\/(cli|service(?!\/watch\/healthCheck)|observe\/metrics|lint\/report)\/|\/(dataFolder|nextStart|assertion|webhook|metricsServer)\.ts$/;
+  /^engine\/(cli|service(?!\/watch\/healthCheck)|observe\/metrics|lint\/report)\/|\/(dataFolder|nextStart|assertion|webhook|metricsServer|healthz)\.ts$/;
 
 /** Files whose texts aren't translated, unless they ask for it. */
 const ENGLISH_ONLY = [

@@ -2,6 +2,7 @@
 import { hostname } from "node:os";
 import { msg } from "../../base/message.ts";
 import type { Incident } from "../../incidents/incident.ts";
+import { wallMs } from "../../io/clock.ts";
 import { warn } from "../../io/log.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import { givenIn } from "../../observe/cluster/session.ts";
@@ -132,7 +133,7 @@ export class ClusterAlerts {
         : msg`An alert wasn't delivered to ${receiver.name} (${reason}): ${what}`;
       this.watched.monitor.memory.journals.add(givenIn(cluster).pool.id, {
         kind: "undelivered",
-        fromMs: Date.now(),
+        fromMs: Math.round(wallMs()),
         label,
       });
     }

@@ -1,6 +1,7 @@
 /** The pages that are open in browsers. Each asks for its updates once a second. Nothing is made for a page that doesn't. */
 import { t, textOf } from "../../base/message.ts";
 import { unreadRow, worstFirst, type ClusterRow } from "../../incidents/clusterRows.ts";
+import { wallMs } from "../../io/clock.ts";
 import type { PageName } from "../../../webview/browser/contract.ts";
 import { answerRequest, encodePush } from "../../../webview/channel.ts";
 import type { FromExtension, PostedPush, Push } from "../../../webview/protocol.ts";
@@ -46,7 +47,7 @@ export class OpenPages implements Pages {
   updates(name: PageName): PostedPush[] {
     const { receivers, troubles } = this.watchdog;
     const alerts = { route: whereAlertsGo(receivers), troubles: troubles.map((each) => textOf(each)) };
-    const rows: Push = { kind: "clusters", rows: this.currentRows(), alerts, atMs: Date.now() };
+    const rows: Push = { kind: "clusters", rows: this.currentRows(), alerts, atMs: wallMs() };
     if (name.cluster === undefined) return [rows];
 
     const shown = this.shownOf(name);

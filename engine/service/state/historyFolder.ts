@@ -48,7 +48,10 @@ export class HistoryFolder {
   }
 
   /** The last `spanMs`, with at most `eventsMax` events, the latest. */
-  read(spanMs: number, nowMs: number, eventsMax: number): Result<ClusterHistory, string> {
+  read(spanMs: number, clockMs: number, eventsMax: number): Result<ClusterHistory, string> {
+    // A watcher's dates never go back, even if the system's time does.
+    const readAt = Object.values(this.store.read("stories") ?? {}).map(({ readAtMs = 0 }) => readAtMs);
+    const nowMs = Math.max(clockMs, ...readAt);
     const fromMs = nowMs - spanMs;
     try {
       const logged = this.entries.read(fromMs);

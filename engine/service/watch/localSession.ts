@@ -1,5 +1,6 @@
 /** One pool that a command reads, in the command's own thread. */
 import { t } from "../../base/message.ts";
+import { wallMs } from "../../io/clock.ts";
 import { warn } from "../../io/log.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { attachAtAnyServer, type MoveReason } from "../../io/network/rememberedServers.ts";
@@ -44,7 +45,6 @@ export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachR
 export class LocalSession implements MovableSession {
   readonly role = "guest";
   meant: readonly MeantPool[] = [];
-  readonly aheadMs = 0;
   readonly observation = {};
   problem: PoolProblem | undefined;
   hasEnded = false;
@@ -75,6 +75,12 @@ export class LocalSession implements MovableSession {
       onMove: (address, why) => isGiven(pool) && logMove(this.movedAddress ?? pool.name, address, why),
     });
     this.firstTry = this.connection.open();
+  }
+
+  /** A pool's clock never goes back, so it is ahead once the system's time was set back. Less than a second is drift. */
+  get aheadMs(): number {
+    const aheadMs = wallMs() - Date.now();
+    return aheadMs >= 1_000 ? aheadMs : 0;
   }
 
   /** For questions. Only this session may take its snapshots and deltas. */

@@ -120,3 +120,43 @@ it("pages for two names that are one pool", async () => {
   expect(alarms.map(({ cluster }) => String(cluster)).sort()).toEqual(["prod", "staging"]);
   expect(await (await PageClient.open(running)).rows()).toMatchObject([{ tone: "merge" }, { tone: "merge" }]);
 });
+
+it("says where alerts go, calls the heartbeat, and shows an alert that is refused wherever one looks", async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-dashboard-"));
+  const pool = new StandInCluster("fra", `${LOOPBACK}.4`);
+  writeFileSync(path.join(folder, "token"), pool.token);
+  // Two names for one pool alert at once.
+  const entry = async (agent: string) => `{ addresses: ["${await pool.serve(agent)}"], token-file: token }`;
+  const file = path.join(folder, "clusters.yaml");
+  writeFileSync(file, `prod: ${await entry("fra-1")}\nstaging: ${await entry("fra-2")}`);
+  const revoked = await serveApi((_, response) => response.writeHead(404).end("no_service"));
+  const beats: string[] = [];
+  const deadMansSwitch = await serveApi(({ url = "" }, response) => response.end(void beats.push(url)));
+
+  const folders = ["--clusters-file", file, "--state-dir", folder];
+  const running = await startDashboard([
+    ...["--all", ...folders, "--metrics", `${LOOPBACK}.4.99:9461`],
+    ...["--webhook", `${revoked}/S3CRET`, "--heartbeat", `${deadMansSwitch}/S3CRET`],
+  ]);
+  onTestFinished(() => killed(running.child).then(() => rmSync(folder, { recursive: true })));
+  const page = await PageClient.open(running);
+  const shown = async () => (await page.updates()).find((push) => push.kind === "clusters")?.alerts;
+  const soon = { timeout: 60_000, interval: 500 };
+
+  await expect.poll(shown, soon).toEqual({
+    route: "Alerts go to the webhook (json).",
+    troubles: [expect.stringMatching(/prod.* aren't delivered to the webhook: it answered with status 404/)],
+  });
+  await expect
+    .poll(async () => (await runBuilt(["history", "prod", ...folders])).out, soon)
+    .toContain("An alert wasn't delivered to the webhook");
+  await expect.poll(() => beats[0], soon).toBe("/S3CRET");
+
+  const metrics = /metrics at (\S+)/.exec(running.output())?.[1] ?? "";
+  expect(await (await fetch(metrics)).text()).toMatch(
+    /^lanekeeper_alerts_undelivered\{.*"critical"\} [12]$/m,
+  );
+  expect((await fetch(new URL("healthz", metrics))).status).toBe(200);
+  expect(running.output()).toMatch(/Alerts go to the webhook[^]*status 404, “no_service”/);
+  expect(running.output()).not.toContain("S3CRET");
+});
