@@ -78,11 +78,6 @@ export function readAgentMembers(text: string): Result<readonly ListedMember[] |
   return list === undefined ? fail(t`the body is no list of members`) : membersOf(list);
 }
 
-/** A server has a tag for each segment's listener. Source: consul metadata/server.go, IsConsulServer. */
-export function namesSegment({ tags }: ListedMember): boolean {
-  return tags.some(([name]) => name.startsWith("sl_"));
-}
-
 function membersOf(list: readonly unknown[]): Result<readonly ListedMember[], Unreadable> {
   if (list.length > LISTED_MEMBERS_MAX) return fail({ members: list.length });
   const members: ListedMember[] = [];
