@@ -332,12 +332,13 @@ export class Outbox {
       } else if (now - other.addedAt >= HOPELESS.ageMs) this.drop(other);
     }
 
-    const thread = this.threadOf(sent);
-    for (const other of this.queue.filter(({ alert }) => this.threadOf(alert) === thread)) {
-      if (other.order < entry.order) this.drop(other);
-      else if (sent.isLate && this.isAlertmanager)
-        Object.assign(other, { dueAt: now + LATE_FIRES_MS, failure: undefined });
-    }
+    const thread = this.queue.filter(({ alert }) => this.threadOf(alert) === this.threadOf(sent));
+    for (const earlier of thread.filter(({ order }) => order < entry.order)) this.drop(earlier);
+
+    // Of several late alerts with the same labels, it is enough that the last one fires.
+    const [end, further] = thread.filter(({ order }) => order > entry.order);
+    if (sent.isLate && this.isAlertmanager && end !== undefined && further === undefined)
+      Object.assign(end, { dueAt: now + LATE_FIRES_MS, failure: undefined });
     this.save();
   }
 
