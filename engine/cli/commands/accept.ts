@@ -1,15 +1,12 @@
 /**
- * `lanekeeper accept CLUSTER [CONDITION]`: adds to the answers in a cluster's folder, takes one back, or lists them. It
+ * `lanekeeper accept CLUSTER [CONDITION]`: adds to the decisions in a cluster's folder, takes one back, or lists them. It
  * reads the cluster only if no watcher runs, to refuse what is well. Exit codes: 0 done, 2 wrong use, or nothing to accept.
  */
-import { userInfo } from "node:os";
-import path from "node:path";
 import type { Command } from "commander";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { listed, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { utcText } from "../../base/time.ts";
-import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { closestName } from "../../lint/config/ruleNames.ts";
 import {
@@ -26,6 +23,7 @@ import { parseCondition, type Condition } from "../../view/report/background.ts"
 import { currentNames } from "../input/currentNames.ts";
 import { findKept, parseDuration, type KeptOptions } from "../input/keptArguments.ts";
 import type { ClusterIndex } from "../../service/state/folderIndex.ts";
+import { decisionOf, whileLocked } from "../../service/state/sharedAcceptances.ts";
 import { clustersFileOption, stateDirOption } from "../options.ts";
 import { streams, warn } from "../../io/log.ts";
 import { exitWith } from "../terminal.ts";
@@ -37,7 +35,7 @@ interface AcceptOptions extends KeptOptions {
   readonly undo?: boolean;
 }
 
-const NOTHING_TO_ANSWER: Readonly<Record<string, string>> = {
+const NOTHING_TO_DECIDE: Readonly<Record<string, string>> = {
   [DECISION_WORDS.onePool]:
     "the watcher has no doubt about this pool that one-pool would settle. A merge that is certain must be separated",
   [DECISION_WORDS.bothClean]:
@@ -45,9 +43,6 @@ const NOTHING_TO_ANSWER: Readonly<Record<string, string>> = {
   [DECISION_WORDS.newId]:
     "the watcher has seen no new ID. If a single check has, use the command that it prints",
 };
-
-/** Without a watcher, nothing sees a member return, and an old acceptance would hide its next failure. */
-const MEMBER_ACCEPTED_MS = 7 * 24 * 3_600_000;
 
 type Folder = FolderStore<StoredParts & { index: ClusterIndex }>;
 
@@ -111,16 +106,13 @@ async function accept(
       t`note: no watcher keeps ${cluster} in this state folder yet. To tell one that runs elsewhere, add its --state-dir, and run this as its user.`,
     );
 
-  const locked = await withLock(path.join(folder, "answers.lock"), change);
-  const failure = locked.ok ? store.failure : locked.error;
-  return locked.ok && failure === undefined
-    ? locked.value
-    : fail(t`cannot write ${folder}: ${failure ?? ""}`);
+  const locked = await whileLocked(store, change);
+  return locked.ok ? locked.value : locked;
 }
 
 function isAbsence(word: string): boolean {
   const condition = parseCondition(word);
-  return condition.ok && condition.value.kind !== "leftovers" && !Object.hasOwn(NOTHING_TO_ANSWER, word);
+  return condition.ok && condition.value.kind !== "leftovers" && !Object.hasOwn(NOTHING_TO_DECIDE, word);
 }
 
 /** `names` says who runs now, if that is known and no end was given. */
@@ -130,67 +122,67 @@ function give(
   options: AcceptOptions,
   names: StoredNames | undefined,
 ): Result<string[], string> {
-  const statements: Choice[] = [];
+  const choices: Choice[] = [];
   for (const word of words) {
-    const meant = statementsOf(word, store);
+    const meant = choicesOf(word, store);
     if (!meant.ok) return meant;
-    statements.push(...meant.value);
+    choices.push(...meant.value);
   }
-  if (options.for !== undefined && statements.some(({ kind }) => kind === "change" || kind === "newId"))
+  if (options.for !== undefined && choices.some(({ kind }) => kind === "change" || kind === "newId"))
     return fail(t`a new ID, or members of another cluster, are accepted for good. Leave out --for`);
 
-  const well = statements.filter(
-    (each) => each.kind === "condition" && names && isWell(each.condition, names),
-  );
+  const well = choices.filter((each) => each.kind === "condition" && names && isWell(each.condition, names));
   if (well.length > 0)
     return fail(
       t`nothing was accepted: ${listed(well.map(acceptArgument))} ${well.length}{is|are} well, so that would hide a future failure. Before planned work, add how long it may take, such as --for 4h`,
     );
 
   const { places = [] } = (names ?? store.read("names"))?.home ?? {};
-  const endOf = (choice: Choice): { untilMs?: number } => {
-    const isMember =
-      choice.kind === "condition" &&
-      choice.condition.kind === "name" &&
-      !places.includes(choice.condition.name);
-    const forMs = options.for ?? (isMember ? MEMBER_ACCEPTED_MS : undefined);
-    return forMs === undefined ? {} : { untilMs: atMs + forMs };
-  };
-
-  const atMs = Date.now();
-  const [known, another] = store.read("clusters") ?? [];
-  const given = statements.map((statement) => ({
-    ...statement,
-    ...(known && !another && { clusterId: known.id }),
+  const given = choices.map((choice) => ({
+    ...decisionOf(choice, store, places, options.for),
     ...(options.why !== undefined && { why: options.why }),
-    ...endOf(statement),
-    by: userName(),
-    atMs,
   }));
 
-  const answers = new Decisions(store);
-  for (const answer of given) answers.add(answer, true);
+  const decisions = new Decisions(store);
+  for (const decision of given) decisions.add(decision, true);
   return ok(linesOf(given).map((line) => t`Accepted: ${line}`));
 }
 
 function takeBack(words: readonly string[], store: Folder): Result<string[], string> {
-  const answers = new Decisions(store);
-  const isNamed = (answer: Decision, word: string): boolean =>
-    word === acceptArgument(answer) || word === decisionKey(answer);
-  const holding = answers.active(Date.now());
-  const unknown = words.find((word) => !holding.some((answer) => isNamed(answer, word)));
+  const decisions = new Decisions(store);
+  const names = new Set(store.read("names")?.all);
+  const isNamed = (decision: Decision, word: string): boolean =>
+    word === decisionKey(decision) || isSpellingOf(decision, word, names);
+  const holding = decisions.active(Date.now());
+  const unknown = words.find((word) => !holding.some((decision) => isNamed(decision, word)));
   if (unknown !== undefined)
     return fail(t`${unknown} isn't accepted. To see what is accepted, leave out the condition and --undo`);
 
-  answers.remove((answer) => words.some((word) => isNamed(answer, word)));
+  decisions.remove((decision) => words.some((word) => isNamed(decision, word)));
   return ok(words.map((word) => t`No longer accepted: ${word}`));
 }
 
-/** An answer about a merge or an ID covers what the watcher has last reported, and nothing that comes later. */
-function statementsOf(word: string, store: Folder): Result<Choice[], string> {
-  if (Object.hasOwn(NOTHING_TO_ANSWER, word)) {
+/** Whether `word` would accept the same. `names` has the datacenters, and the members as `web-7.ams`. */
+function isSpellingOf(decision: Decision, word: string, names: ReadonlySet<string>): boolean {
+  if (decision.kind !== "condition") return word.toLowerCase() === acceptArgument(decision);
+  const { condition } = decision;
+  const typed = parseCondition(word);
+  if (!typed.ok) return false;
+
+  const { value } = typed;
+  if (condition.kind === "link" && value.kind === "link")
+    return condition.between.every((end) => value.between.includes(end));
+  if (condition.kind !== "name" || value.kind !== "name") return condition.kind === value.kind;
+
+  const [short = "", long = ""] = [condition.name, value.name].toSorted((a, b) => a.length - b.length);
+  return short === long || (long.startsWith(`${short}.`) && names.has(long.slice(short.length + 1)));
+}
+
+/** A decision about a merge or an ID covers what the watcher has last reported, and nothing that comes later. */
+function choicesOf(word: string, store: Folder): Result<Choice[], string> {
+  if (Object.hasOwn(NOTHING_TO_DECIDE, word)) {
     const fitting = (store.read("questions") ?? []).filter((each) => acceptArgument(each) === word);
-    return fitting.length > 0 ? ok(fitting) : fail(NOTHING_TO_ANSWER[word] ?? "");
+    return fitting.length > 0 ? ok(fitting) : fail(NOTHING_TO_DECIDE[word] ?? "");
   }
 
   if (word.startsWith(`${DECISION_WORDS.newId}=`)) {
@@ -226,24 +218,15 @@ function mistakeIn(condition: Condition, names: readonly string[]): string | und
 }
 
 /** One line for each condition, such as `web-2, by kim, until …: disk swap`. */
-function linesOf(answers: readonly Decision[]): string[] {
-  const lines = answers.map(({ by, why, atMs, untilMs, ...statement }) => {
-    const sides = statement.kind === "meant" && statement.meant.sides.length > 0 ? statement.meant.sides : [];
+function linesOf(decisions: readonly Decision[]): string[] {
+  const lines = decisions.map(({ by, why, atMs, untilMs, ...choice }) => {
+    const sides = choice.kind === "meant" && choice.meant.sides.length > 0 ? choice.meant.sides : [];
     const parts = [
-      sides.length === 0 ? acceptArgument(statement) : t`${acceptArgument(statement)} (${listed(sides)})`,
+      sides.length === 0 ? acceptArgument(choice) : t`${acceptArgument(choice)} (${listed(sides)})`,
       t`by ${by ?? ""} at ${utcText(atMs)}`,
       ...(untilMs === undefined ? [] : [t`until ${utcText(untilMs)}`]),
     ];
     return `${parts.join(", ")}${why === undefined ? "" : `: ${why}`}`;
   });
   return [...new Set(lines)];
-}
-
-/** A container's user may have no name. */
-function userName(): string {
-  try {
-    return process.env["SUDO_USER"] ?? userInfo().username;
-  } catch {
-    return t`user ${process.getuid?.() ?? ""}`;
-  }
 }

@@ -1,8 +1,14 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
+import { FolderStore } from "../../../../engine/io/files/stateFolder.ts";
+import type { StoredParts } from "../../../../engine/observe/monitor/store.ts";
 import { acceptArgument } from "../../../../engine/observe/monitor/decision.ts";
-import { clustersFolder, findStoredCluster } from "../../../../engine/service/state/folderIndex.ts";
+import {
+  clustersFolder,
+  findStoredCluster,
+  type ClusterIndex,
+} from "../../../../engine/service/state/folderIndex.ts";
 import { SharedAcceptances } from "../../../../engine/service/state/sharedAcceptances.ts";
 import { EMPTY_SURVEY } from "../../../../engine/view/cluster/survey.ts";
 import { runBuilt } from "../../../support/standInApi.ts";
@@ -25,4 +31,27 @@ it("VS Code and `lanekeeper accept` see and undo each other's acceptances, witho
   expect(
     existsSync(path.join(findStoredCluster(clustersFolder(undefined), "shared", []).folder, "writer")),
   ).toBe(false);
+});
+
+it.each([
+  ["fra:ams", "ams:fra"],
+  ["leftovers=20", "leftovers=5"],
+  ["web-7.ams", "web-7"],
+  ["web-7", "web-7.ams"],
+  ["new-id=77B0D412", "new-id=77B0D412"],
+])("what was accepted as %s is undone as %s", async (accepted, undone) => {
+  const name = `undo-${accepted.replaceAll(/\W/g, "_")}`;
+  const { folder } = findStoredCluster(clustersFolder(undefined), name, []);
+  const store = new FolderStore<StoredParts & { index: ClusterIndex }>(folder, {
+    mayWrite: () => true,
+    warn: console.error,
+  });
+  store.write("index", { name, ways: [], readAtMs: 0 });
+  store.write("names", { all: ["fra", "ams", "web-7.ams", "web-70.ams"] });
+
+  const lasting = accepted.startsWith("new-id") ? [] : ["--for", "1h"];
+  expect(await runBuilt(["accept", name, accepted, ...lasting])).toMatchObject({ code: 0 });
+  expect(await runBuilt(["accept", name, "web-70", "--undo"])).toMatchObject({ code: 2 });
+  expect(await runBuilt(["accept", name, undone, "--undo"])).toMatchObject({ code: 0 });
+  expect(store.read("answers")).toEqual([]);
 });
