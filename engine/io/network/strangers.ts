@@ -18,7 +18,8 @@ export async function strangersAmong(
   isRead: boolean,
 ): Promise<PoolProblem[]> {
   const { identity } = request;
-  if (identity === undefined) return [];
+  // A pool that is read along with the given one would repeat its strangers.
+  if (identity === undefined || request.watch === "listOnly") return [];
 
   const misfits: { address: string; problem: PoolProblem }[] = [];
   const asStrangers = () => misfits.map(({ address, problem }) => misfitAt(address, identity, problem));
@@ -40,8 +41,7 @@ export function watchStrangers(
   request: AttachRequest,
   read: ReachableAgent = request,
 ): void {
-  // A pool that is read along with the given one would repeat its strangers.
-  if (request.identity === undefined || request.watch === "listOnly") return;
+  if (request.identity === undefined) return;
 
   reader.watchStrangers((reporters, listed) => {
     const answering = reporters.filter(({ problem }) => problem === undefined).map(({ address }) => address);

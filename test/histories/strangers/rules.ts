@@ -39,6 +39,7 @@ export function brokenRules({ stranger, outage }: StrangerHistory, course: Stran
     editorMissedOutage: inOutage.some(({ editor }) => !OUTAGE.test(editor)),
     missedPage: !inOutage.every(isPaged),
     inventedOutage: outage === undefined && pages.some(({ text }) => /lost its quorum/.test(text)),
+    inventedMerge: said.some((text) => /have merged|mixFound/.test(text)),
     lateEnd: afterwards.some((look) => look.code !== 0 || !ALL_CLEAR.test(look.editor) || isPaged(look)),
   };
   return Object.entries(broken).flatMap(([rule, isBroken]) => (isBroken ? rule : []));

@@ -148,8 +148,11 @@ export class OtherServers {
     const askOne = async (server: ListedServer): Promise<void> => {
       const { ip } = server;
       const found = await this.connectTo(ip);
-      // The agent at this address belongs to our cluster only if one of its Raft peers is a server that we list.
-      if (found?.status.peers.some((peer) => listed.includes(peer)) === true) {
+      // The agent at this address belongs to our cluster only if one of its Raft peers is a server that we list. At a saved
+      // address, that must be another server: a stranger there is its own peer, while ours may still be listed as alive.
+      const needsAnother = this.permit.isSaved(ip) && this.peerIps.some((peer) => peer !== ip);
+      const isOurs = (peer: string): boolean => listed.includes(peer) && !(needsAnother && ipOf(peer) === ip);
+      if (found?.status.peers.some(isOurs) === true) {
         this.provenName = { serverName: found.serverName };
         this.pauses.delete(ip);
         answers.set(server, await ask(found.http));

@@ -10,7 +10,7 @@ import type { AttachRequest } from "../../../../view/requests/poolProtocol.ts";
 
 export type ServerRequest = Pick<
   AttachRequest,
-  "seed" | "confirmedCidrs" | "asksServers" | "memory" | "isOneLook"
+  "seed" | "confirmedCidrs" | "asksServers" | "memory" | "isOneLook" | "identity"
 >;
 
 export class ServerPermit {
@@ -42,6 +42,12 @@ export class ServerPermit {
   mayAsk(server: Address): boolean {
     const { seed, confirmedCidrs, asksServers } = this.request;
     return asksServers !== false && askableServers(seed.host, confirmedCidrs, this.listedIp)(server);
+  }
+
+  /** Whether the entry of a named cluster has this address. A stranger may have taken it over. */
+  isSaved(ip: string): boolean {
+    const { servers = [], addresses = [] } = this.request.identity ?? {};
+    return servers.includes(ip) || addresses.some(({ seed }) => seed.host === ip);
   }
 
   /** Whether this is the agent that the user named. */
