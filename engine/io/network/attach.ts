@@ -86,7 +86,7 @@ import { idsIn } from "../../view/pool/clusterIds.ts";
 import { Keyring } from "../../protocol/wire/encryption.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 
-export type LivePool = PoolSource & Pick<FedPool, "addStrangers" | "watchStrangers">;
+export type AttachedPool = PoolSource & Pick<FedPool, "addStrangers" | "watchStrangers">;
 
 /**
  * Attaches through an API if the request has one, and otherwise as a guest. Resolves once the pool has answered. On
@@ -95,7 +95,7 @@ export type LivePool = PoolSource & Pick<FedPool, "addStrangers" | "watchStrange
 export async function attachPool(
   request: AttachRequest,
   trace?: (line: string) => void,
-): Promise<Result<LivePool, PoolProblem>> {
+): Promise<Result<AttachedPool, PoolProblem>> {
   const { api, seed } = request;
   const attached = await (api === undefined
     ? attachAtAnyMember(request, (each) => attachGuest(each, trace))

@@ -16,7 +16,7 @@ import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { AddressProof } from "./api/consulNomad/addressProof.ts";
-import { attachPool, type LivePool } from "./attach.ts";
+import { attachPool, type AttachedPool } from "./attach.ts";
 import { readTlsAgain } from "./rotatedSecrets.ts";
 import { addressText, doubtAbout, usableAddresses } from "./fallbackAddresses.ts";
 import { strangersAmong, watchStrangers, whyUnread } from "./strangers.ts";
@@ -24,7 +24,7 @@ import { openTunnel } from "./transport/openTunnel.ts";
 
 interface Found {
   readonly address: ReachableAgent;
-  readonly reader: LivePool;
+  readonly reader: AttachedPool;
 }
 
 /** What was wrong with the address that is no longer read. */

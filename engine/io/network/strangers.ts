@@ -8,7 +8,7 @@ import { misfitAt } from "../../observe/client/connection/identityProblems.ts";
 import { isMisfit } from "../../observe/client/connection/problems.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
-import { attachPool, type LivePool } from "./attach.ts";
+import { attachPool, type AttachedPool } from "./attach.ts";
 import { addressText, doubtAbout, isSaved, usableAddresses } from "./fallbackAddresses.ts";
 
 /** `problemAt` says why an address isn't read. `isRead` is set if the cluster is read, though perhaps at none of them. */
@@ -37,7 +37,7 @@ export async function strangersAmong(
 
 /** Has `reader`, which reads the address `read`, look for strangers from time to time. */
 export function watchStrangers(
-  reader: LivePool,
+  reader: AttachedPool,
   request: AttachRequest,
   read: ReachableAgent = request,
 ): void {
