@@ -19,6 +19,7 @@ import { countsServers, hasTwoSides, isMerge } from "../view/kinds/findingKinds.
 import { hasNature, isPeering } from "../view/kinds/problemKinds.ts";
 import { isActive, takesPart } from "../view/members/memberStates.ts";
 import type { Report } from "../view/report/report.ts";
+import { leadershipOf } from "../view/cluster/survey.ts";
 import { fullName, whereIs, withoutDatacenter } from "../view/kinds/subject.ts";
 import { shownName, stateOf, type MemberId } from "../view/pool/poolView.ts";
 import type { ServerList } from "../view/pool/serverList.ts";
@@ -107,19 +108,22 @@ export function fateOf(symptom: Followed, report: Report): Fate {
 
   const list = serverListOf(symptom, report);
   if (list !== undefined) return ofServers(unaccepted, symptom, list);
-  // Without a list, as in a recording, only the report decides when a symptom about servers is over.
-  return countsServers(symptom) ? "accounted" : ofClients(unaccepted, removed, symptom, whole);
+  if (!countsServers(symptom)) return ofClients(unaccepted, removed, symptom, whole);
+
+  // Without a list, as in a recording, only an even number of servers shows that one is still missing.
+  const { running = 0 } = leadershipOf(place, survey);
+  return unaccepted.length > 0 && running > 0 && running % 2 === 0 ? "forgotten" : "accounted";
 }
 
 /** The fate of the servers that are still `absent`. */
 function ofServers(absent: readonly string[], { kind, names }: Symptom, list: ServerList): Fate {
-  const isShort = list.servers.filter(({ state }) => state === "running").length < list.size;
+  const running = list.servers.filter(({ state }) => state === "running").length;
+  const isShort = running < list.size;
   if (names.length === 0) return kind === "serversDown" && isShort ? "forgotten" : "accounted";
 
   // The list lacks a server that was gone before its first reading, as one in an incident of an earlier release.
-  const states = absent.map(
-    (name) => list.servers.find((server) => server.name === name)?.state ?? (isShort ? "crashed" : "removed"),
-  );
+  const usual = isShort || running % 2 === 0 ? "crashed" : "removed";
+  const states = absent.map((name) => list.servers.find((server) => server.name === name)?.state ?? usual);
   if (states.some((state) => state !== "replaced" && state !== "removed")) return "forgotten";
   return states.includes("removed") ? "removed" : "accounted";
 }

@@ -24,6 +24,7 @@ import {
   fateOf,
   unlistedDatacenters,
   type ClientCount,
+  type Fate,
   type SeenRemovals,
 } from "./missing.ts";
 import {
@@ -106,6 +107,7 @@ export function readingsBehind(
 export function recoveryOf(
   symptom: Symptom & ClientCount & SeenRemovals & { readonly needs: readonly FactReading[] },
   report: Report,
+  assumedFate?: Fate,
 ): "bad" | "unread" | "good" {
   // No member answers, or none has answered yet.
   const isSilent = hasProblem(report, "silent", "waiting");
@@ -119,7 +121,7 @@ export function recoveryOf(
   if (report.problems.some((problem) => mayHide(problem, symptom, report))) return "unread";
   if (failedStrangers(symptom, report).length > 0) return "unread";
 
-  const fate = fateOf(symptom, report);
+  const fate = assumedFate ?? fateOf(symptom, report);
   if (fate === "forgotten") return "unread";
 
   // Don't wait for facts about a datacenter that was removed or accepted as gone. Don't wait for pings between datacenters

@@ -17,6 +17,7 @@
  */
 import { msg } from "../base/message.ts";
 import type { Background, Condition } from "../view/report/background.ts";
+import { countsServers } from "../view/kinds/findingKinds.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
 import {
@@ -440,7 +441,7 @@ function endIncident(incident: Incident, report: Report, nowMs: number): Inciden
     kind: "ended",
     incident,
     endedAtMs,
-    isAccepted: !isOutageOver && isAccepted(incident, report),
+    isAccepted: !isOutageOver && outageLabel === undefined && isAccepted(incident, report),
     accepted: accepted?.label,
     isUnlisted: isUnlisted(incident, report),
     remains: whatRemains(incident, report),
@@ -460,10 +461,10 @@ function downgradeOutage(incident: Incident, report: Report): Incident {
   const outage = incident.symptoms.find(
     (each) =>
       isOutage(each) &&
-      serverListOf(each, report) !== undefined &&
+      countsServers(each) &&
       hasLeader(each, report) &&
-      // Without the lists, this asks whether all is well apart from the missing servers.
-      recoveryOf(each, { ...report, serverLists: [] }) === "good" &&
+      // All is well apart from the missing servers.
+      recoveryOf(each, report, "accounted") === "good" &&
       fateOf(each, report) === "forgotten",
   );
   if (outage === undefined) return incident;

@@ -62,7 +62,7 @@ it.each([1, 2])("so they are beside a retired datacenter that is accepted (seed 
   kill(cluster, "old-server-1");
   const before = watch(200);
   expect(before.flatMap(({ pages }) => pages)).toEqual([]);
-  expect(before.at(-1)?.headline).toBe("ams, fra and nyc are healthy");
+  expect(before.at(-1)?.headline).toBe("Nothing new in ams, fra and nyc. Accepted: old");
 
   cutOffNyc(100_000);
   expect(watch(360).flatMap(({ pages }) => pages)).toEqual(ONE_INCIDENT);

@@ -80,10 +80,10 @@ describe("opens whole", () => {
     expect(read.ok && toStoredJournal(read.value)).toEqual(JSON.parse(text));
   });
 
-  it("an open alert, with the number of servers that should run", () => {
+  it("an open alert that has counted servers, with the one that is down", () => {
     const alerts = parseEarlierAlerts(JSON.parse(stored("countedAlerts.json")));
     expect(alerts.map(({ incident }) => incident.symptoms)).toMatchObject([
-      [{ names: ["srv-3"], servers: 3 }],
+      [{ kind: "serversDown", names: ["srv-3"] }],
     ]);
   });
 

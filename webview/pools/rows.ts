@@ -43,6 +43,7 @@ export function summaryOf(all: readonly PoolStatus[]): string {
   if (count("recovering") > 0)
     return t`${some(count("recovering"))} ${count("recovering")}{is|are} recovering`;
   if (doubtful > 0) return t`Can't tell for ${some(doubtful)}`;
-  if (count("known") > 0) return t`${some(count("known"))} ${count("known")}{has|have} leftovers`;
+  if (count("known") > 0)
+    return t`${some(count("known"))} ${count("known")}{has|have} leftovers or accepted problems`;
   return t`${pools.length}{1 pool|# pools}, no problems seen`;
 }

@@ -117,6 +117,12 @@ describe("a server that leaves gracefully", () => {
     expect(after(FIVE, "a b c d e:leaves", three)).toBe("3, d removed, e removed");
   });
 
+  it("stays missing while another server is behind", () => {
+    const behind = reading("a b c d e f:leaves", { isHealthy: false });
+    expect(after("a b c d e f", behind, 60)).toBe("6, f left");
+    expect(after("a b c d e f", behind, "a b c d e f:left")).toBe("5, f removed");
+  });
+
   it("is neither removed nor mistaken for one that has crashed meanwhile", () => {
     expect(after(FIVE, "a b c d:left e:leaves")).toBe("5, d crashed, e left");
     expect(after(FIVE, "a b c d:left e:leaves", "a b c f")).toBe("5, d crashed, e replaced");

@@ -86,10 +86,14 @@ it("stays in trouble from a server's crash to its finding, although Autopilot ma
   expect(read("aala", 5)).toBe("clear");
 });
 
-it("reports a server that stays away, until another one replaces it", () => {
+it("reports a server that stays away for five minutes after a leave, until another one replaces it", () => {
   const read = watch();
   read("aaa", 60);
-  expect([read("aal", 30), read("aala", 5)]).toEqual(["trouble serversDown:s3", "clear"]);
+  expect([read("aal", 290), read("aal", 20), read("aala", 5)]).toEqual([
+    "unknown serversDown:s3",
+    "trouble serversDown:s3",
+    "clear",
+  ]);
 });
 
 it("makes no finding of servers that are replaced one by one, each after its successor has joined", () => {
@@ -102,27 +106,22 @@ it("makes no finding of old servers that leave after a whole new set has joined,
   const read = watch();
   const steps = ["aaa", "aaaaaa", "laaaaa", "llaaaa", "lllaaa"].map((script) => read(script, 60));
   expect(steps.filter((step) => step.includes(":"))).toEqual([]);
-  expect(read("lllaal", 30)).toMatch(/^trouble serversDown:.*s6/);
+  expect(read("lllaal", 310)).toMatch(/^trouble serversDown:.*s6/);
 });
 
-it.each([
-  ["goes while another doesn't follow", "abaaaa", "abaaal", true],
-  ["went before that", "aaaaal", "abaaal", false],
-])("counts a sixth server that %s (%s, then %s) as missing: %s", (_, before, after, isMissed) => {
+it("doesn't miss a sixth server that went before another fell behind", () => {
   const read = watch();
   const raft = peers(true, [1, 2, 3, 4, 5]);
-  read("a".repeat(before.length), 60, raft);
-  read(before, 60, raft);
-  expect(read(after, 60, raft).split(" ").sort()).toEqual(
-    isMissed ? ["notFollowing:s2", "serversDown:s6", "trouble"] : ["notFollowing:s2", "trouble"],
-  );
-  expect(read(after.replace("b", "a"), 30, raft)).not.toContain(":");
+  read("aaaaaa", 60, raft);
+  read("aaaaal", 60, raft);
+  expect(read("abaaal", 60, raft)).toBe("trouble notFollowing:s2");
+  expect(read("aaaaal", 30, raft)).not.toContain(":");
 });
 
 it("reports that one of five servers is down, although they expect only three", () => {
   const read = watch();
   read("aaaaa", 60);
-  expect(read("aaaal", 30)).toBe("trouble serversDown:s5");
+  expect(read("aaaal", 310)).toBe("trouble serversDown:s5");
 });
 
 it("reports a lost quorum at once", () => {
