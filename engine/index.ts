@@ -89,7 +89,6 @@ export type { MovableSession } from "./service/watch/failover.ts";
 export { membersWithAddress, planHealthCheck, runHealthCheck } from "./service/watch/healthCheck.ts";
 export { Watch, type WatchHost } from "./service/watch/watch.ts";
 export type { Store, StoredParts } from "./observe/monitor/store.ts";
-export type { ObservedCluster } from "./observe/cluster/clusterWatch.ts";
 export {
   isGiven,
   givenId,

@@ -22,7 +22,6 @@ import { isMerge } from "../../engine/view/kinds/findingKinds.ts";
 import { hasLeft } from "../../engine/view/members/memberStates.ts";
 import { isRaftOnly } from "../../engine/view/members/poolFacts.ts";
 import { isKind } from "../../engine/view/kinds/problemKinds.ts";
-import { textOf } from "../../engine/base/message.ts";
 import { acceptedNote } from "../../engine/view/report/acceptedNote.ts";
 import { linkMark } from "../../engine/view/report/linkMarks.ts";
 import { problemsAt, unreadIn } from "../../engine/view/report/places.ts";
@@ -34,7 +33,7 @@ import {
   type Report,
 } from "../../engine/view/report/report.ts";
 import { isObserver } from "../../engine/view/members/role.ts";
-import { t } from "../../webview/l10n.ts";
+import { t, textOf } from "../../webview/l10n.ts";
 import { datacenterText } from "../../webview/words.ts";
 import { COMMANDS } from "../contributions.ts";
 import type { BadEntry } from "../pools/namedPools.ts";

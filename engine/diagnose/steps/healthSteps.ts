@@ -86,6 +86,7 @@ function joinFirst({ isClientAlone, program, who = "", whoCount = 0 }: StepSitua
   return [
     say(
       msg`This client knows no living server. If ${who} ${whoCount}{runs|run} at another address, restart the client, or run this there:`,
+      // A command stays English.
       `${raftProductOf(program).commands.join} ADDRESS_OF_A_SERVER`,
     ),
   ];

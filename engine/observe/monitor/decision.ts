@@ -46,7 +46,7 @@ export function acceptArgument(choice: Choice): string {
   return choice.kind === "change" && choice.isNewId ? DECISION_WORDS.newId : DECISION_WORDS.onePool;
 }
 
-/** Two decisions with the same key are about the same thing, so the later replaces the earlier. It isn't shown, so it isn't translated. */
+/** Two decisions with the same key are about the same thing, so the later replaces the earlier. It is a key that nobody reads, so it stays English. */
 export function decisionKey(choice: Choice): string {
   if (choice.kind === "meant") return `meant ${choice.meant.finding}`;
   if (choice.kind === "merge") return `merge ${choice.sinceMs}`;

@@ -25,7 +25,10 @@ const QUEUE_MAX = 1_000;
 const END_REPEATS = { count: 10, everyMs: 30_000 };
 /** Alertmanager notifies nobody of an alert that ends within `group_wait`. So a late one fires for this long. */
 const LATE_FIRES_MS = 120_000;
-/** A message will never be accepted if it has failed this often just after another was, and is this old. */
+/**
+ * A retry that fails right after the receiver has accepted another message is a "strike": the fault is in this message.
+ * One with this many strikes is given up once it is this old.
+ */
 const HOPELESS = { strikes: 3, ageMs: 3_600_000 };
 
 /** What a notifier notes about an alert that fires. It is stored with the alert. */
@@ -43,19 +46,21 @@ export interface Entry {
   alert: Alert;
   readonly notes: AlertNotes;
   isAccepted: boolean;
-  /** An earlier process has left it, and nothing is sent until it is claimed. */
+  /** It was read from the store, and isn't sent until a notifier has matched it to a trouble of this process. */
   isUnclaimed: boolean;
   dueAt: Instant;
   repeatsLeft: number;
   readonly order: number;
   readonly addedAt: Instant;
+  /** `count`: its failures in a row. `isRetriedEarly`: its next failure is a strike (see `HOPELESS`). */
   failure?: { reason: string; count: number; strikes: number; isRetriedEarly?: true } | undefined;
 }
 
+/** The keys are those of the stored format, which calls an alert `alarm`. */
 export interface StoredAlerts {
-  /** Those that fire. */
+  /** The alerts that fire. */
   readonly pages: readonly (AlertNotes & { readonly alarm: Alert; readonly isAccepted: boolean })[];
-  /** Ends, late alerts and notices. */
+  /** The queue: ends, late alerts and notices. */
   readonly ends: readonly { readonly alarm: Alert; readonly repeatsLeft: number }[];
 }
 
@@ -164,7 +169,7 @@ export class Outbox {
   /** Ends some alerts of a trouble that goes on. Only Alertmanager and PagerDuty keep them one by one. */
   resolve(over: readonly Entry[], words: Message): void {
     this.firing = this.firing.filter((entry) => !over.includes(entry));
-    this.enqueue(this.keepsAlerts ? over.map((entry) => this.endOf(entry, words)) : []);
+    this.enqueue(this.deduplicatesByLabels ? over.map((entry) => this.endOf(entry, words)) : []);
   }
 
   /** Ends all alerts of a trouble. Those that the receiver has missed are still sent, unless `wasTold` elsewhere. */
@@ -218,7 +223,7 @@ export class Outbox {
   }
 
   /** Whether the receiver knows an alert by its labels, so that a copy does no harm. */
-  private get keepsAlerts(): boolean {
+  private get deduplicatesByLabels(): boolean {
     return this.isAlertmanager || this.receiver.kind === "pagerduty";
   }
 
@@ -228,7 +233,7 @@ export class Outbox {
 
   /** The messages of one thread must arrive in their order, or an end would close the wrong alert, or none. */
   private threadOf(alert: Alert): string {
-    return (this.keepsAlerts ? undefined : incidentIdOf(alert)) ?? fingerprintOf(alert.labels);
+    return (this.deduplicatesByLabels ? undefined : incidentIdOf(alert)) ?? fingerprintOf(alert.labels);
   }
 
   private entryOf(alert: Alert, notes: AlertNotes = { names: [] }): Entry {
@@ -276,7 +281,10 @@ export class Outbox {
     return this.entries.filter(({ dueAt }) => dueAt <= now).sort((a, b) => rankOf(a) - rankOf(b))[0];
   }
 
-  /** First tries the earlier messages of its thread. One that is refused is given up if a later one gets through. */
+  /**
+   * Sends a message after the earlier ones of its thread, such as an alert before its end. If the receiver refuses an earlier
+   * one and accepts this one, the earlier one is given up.
+   */
   private async sendInOrder(last: Entry): Promise<void> {
     const thread = this.threadOf(last.alert);
     const isQueued = this.queue.includes(last);
@@ -353,7 +361,7 @@ export class Outbox {
       );
     }
 
-    if (cause === "down" || (cause === "unanswered" && this.keepsAlerts)) {
+    if (cause === "down" || (cause === "unanswered" && this.deduplicatesByLabels)) {
       const count = this.outage?.count ?? 0;
       const pauseMs = Math.max(PAUSES_MS[count] ?? REPEAT_MS, Math.min(retryAfterMs, RETRY_AFTER_MAX_MS));
       this.outage = { count: count + 1, reason, until: clock.now() + pauseMs };
