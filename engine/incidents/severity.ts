@@ -7,7 +7,7 @@ import { roleOf } from "../view/members/role.ts";
 import { idsWith, stateCode, type MemberId, type PoolView } from "../view/pool/poolView.ts";
 import { isAdvanceWarning, type Problem } from "../view/report/report.ts";
 
-export type Severity = "critical" | "warning";
+export type AlertSeverity = "critical" | "warning";
 
 /** The troubles that cost only the members that they name. */
 export const MEMBER_TROUBLES = [
@@ -35,7 +35,7 @@ export const MEMBER_TROUBLES = [
 const SINGLE_CLIENTS_MAX = 3;
 
 /** Whatever isn't known to be a trouble of single clients, or a certificate that will expire, is critical. */
-export function severityOf(problem: Problem): Severity {
+export function severityOf(problem: Problem): AlertSeverity {
   return isOfSingleClients(problem) || isAdvanceWarning(problem) ? "warning" : "critical";
 }
 

@@ -7,7 +7,7 @@ import { parseClusterAccess, type ClusterAccess } from "../io/network/access/clu
 import type { NameComparison } from "../observe/cluster/nameComparison.ts";
 import { isMerge } from "../view/kinds/findingKinds.ts";
 import type { Outputs } from "./alerts/outputs.ts";
-import { ClusterRun, type RunOptions } from "./clusterRun.ts";
+import { WatchRun, type RunOptions } from "./watchRun.ts";
 import { incidentLink } from "./http/pageAddress.ts";
 import type { ClusterArguments, NamedCluster } from "./watch/namedClusters.ts";
 import type { Attacher } from "./watch/poolConnection.ts";
@@ -19,7 +19,7 @@ export interface ServiceContext {
   readonly publicUrl: URL | undefined;
   readonly names: NameComparison;
   /** Called before a run starts, so that the command can print what it finds. */
-  onRun(run: ClusterRun): void;
+  onRun(run: WatchRun): void;
 }
 
 interface Reachable extends ClusterArguments<RunOptions> {
@@ -33,7 +33,7 @@ const NEW_ENTRY_MS = 60_000;
 
 export class ServedCluster {
   /** Undefined until each address has answered or failed. */
-  run: ClusterRun | undefined;
+  run: WatchRun | undefined;
   /** Why the entry can't be used. */
   fault: string | undefined;
   private readonly ended = new AbortController();
@@ -100,8 +100,8 @@ export class ServedCluster {
     );
   }
 
-  private async open({ addresses, options, access }: Reachable, attach?: Attacher): Promise<ClusterRun> {
-    const run = await ClusterRun.open({
+  private async open({ addresses, options, access }: Reachable, attach?: Attacher): Promise<WatchRun> {
+    const run = await WatchRun.open({
       access,
       pools: givenPools(addresses, options),
       options,
@@ -149,7 +149,7 @@ function givenPools(addresses: readonly string[], { http, rpc, kube, named }: Ru
   return requestedPools(addresses, kube === undefined ? apiFlagsOf({ http, rpc }) : [{ kube }], named?.name);
 }
 
-function refusalOf(run: ClusterRun): { code: 1 | 2; text: string } | undefined {
+function refusalOf(run: WatchRun): { code: 1 | 2; text: string } | undefined {
   const { cluster, options } = run;
   const [shown, another] = run.clusters();
   const isAwaited =

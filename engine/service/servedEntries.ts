@@ -6,7 +6,7 @@ import type { Result } from "../base/result.ts";
 import { warn } from "../io/log.ts";
 import type { ClusterEntry } from "../io/network/access/clusterEntry.ts";
 import { endAlertsOf } from "./alerts/removedAlerts.ts";
-import type { RunOptions } from "./clusterRun.ts";
+import type { RunOptions } from "./watchRun.ts";
 import { ServedCluster, type ServiceContext } from "./servedCluster.ts";
 import { clustersFolder, findStoredCluster, renameStored } from "./state/folderIndex.ts";
 import { LastGoodFile } from "./state/lastGoodFile.ts";

@@ -31,14 +31,14 @@ import type { PoolSession } from "./poolSession.ts";
 import type { RunbookSource, Sessions } from "./sessions.ts";
 import { meantFor } from "../../engine/view/separation/declaredPools.ts";
 
-export type JudgedCluster = MonitoredCluster<PoolSession>;
+export type EditorCluster = MonitoredCluster<PoolSession>;
 
 /** How often ages are renewed, ms. */
 const LOOK_MS = 5_000;
 
 export class PoolStatuses implements vscode.Disposable {
   private statuses: readonly PoolStatus[] = [];
-  clusters: readonly JudgedCluster[] = [];
+  clusters: readonly EditorCluster[] = [];
   private readonly monitor: Sessions["watch"]["monitor"];
   private readonly changes = new vscode.EventEmitter<void>();
   /** At most four times a second. */
@@ -75,12 +75,12 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   /** The cluster that has this pool, as its main pool or as a part. */
-  clusterOf(poolId: string): JudgedCluster | undefined {
+  clusterOf(poolId: string): EditorCluster | undefined {
     return this.clusters.find(({ main, parts }) => [main, ...parts].some(({ pool }) => pool.id === poolId));
   }
 
   /** The cluster's report for a screen, with the incidents that are unread or recovering. */
-  shownReportOf(cluster: JudgedCluster): Report {
+  shownReportOf(cluster: EditorCluster): Report {
     return this.monitor.shownReportOf(cluster);
   }
 
@@ -180,14 +180,14 @@ export class PoolStatuses implements vscode.Disposable {
     this.renew();
   }
 
-  private requireCluster(poolId: string): JudgedCluster {
+  private requireCluster(poolId: string): EditorCluster {
     const cluster = this.clusterOf(poolId);
     if (cluster === undefined) throw new Error(t`Observe the pool again first.`);
     return cluster;
   }
 
   /** Stores the addresses that were observed by themselves, and have proved to be of the main pool. */
-  private storeAliases({ main, parts }: JudgedCluster): void {
+  private storeAliases({ main, parts }: EditorCluster): void {
     for (const { pool, view } of parts) {
       if (!isGiven(pool) || view === undefined || main.view === undefined) continue;
       const isSecondAddress =
@@ -204,19 +204,19 @@ export class PoolStatuses implements vscode.Disposable {
     const read = this.clusters.filter(
       ({ main, compared = [] }) => testClusterOf(main) === undefined && compared.length === 0,
     );
-    const idsOf = ({ main, parts }: JudgedCluster): string[] =>
+    const idsOf = ({ main, parts }: EditorCluster): string[] =>
       [main, ...parts].flatMap(({ pool, view }) =>
         isGiven(pool) && view && isAnswering(view) ? pool.id : [],
       );
     void this.sessions.stored.noteApart(read.map(idsOf));
   }
 
-  private storeName({ main, whole }: JudgedCluster): void {
+  private storeName({ main, whole }: EditorCluster): void {
     if (whole?.pools.some(({ view }) => view.info.plane === "wan"))
       void this.sessions.stored.setFederation(givenId(main.pool.id), federationName(whole));
   }
 
-  private nameOf({ main, parts }: JudgedCluster): string {
+  private nameOf({ main, parts }: EditorCluster): string {
     return (
       (parts.length > 0 ? testClusterOf(main) : undefined) ??
       entryOf({ main, parts }) ??
@@ -224,7 +224,7 @@ export class PoolStatuses implements vscode.Disposable {
     );
   }
 
-  private statusesOf(cluster: JudgedCluster): PoolStatus[] {
+  private statusesOf(cluster: EditorCluster): PoolStatus[] {
     const own = this.nameOf(cluster);
     const hasNamesake = this.clusters.some((other) => other !== cluster && this.nameOf(other) === own);
     const name = hasNamesake ? `${own} (${seedText(cluster.main.pool)})` : own;
@@ -233,6 +233,6 @@ export class PoolStatuses implements vscode.Disposable {
 }
 
 /** The name in `clusters.yaml` under which the cluster is observed, if any. */
-function entryOf({ main, parts }: Pick<JudgedCluster, "main" | "parts">): string | undefined {
+function entryOf({ main, parts }: Pick<EditorCluster, "main" | "parts">): string | undefined {
   return [main, ...parts].find(({ pool }) => pool.entry !== undefined)?.pool.entry;
 }

@@ -5,7 +5,7 @@ import { t } from "../../webview/l10n.ts";
 import { COLOURS, CONTEXTS, VIEWS } from "../contributions.ts";
 import { uriOf } from "../linting/linting.ts";
 import { setContext } from "../workbench/log.ts";
-import type { JudgedCluster } from "../pools/poolStatuses.ts";
+import type { EditorCluster } from "../pools/poolStatuses.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
 import { onSettingsChange, readSettings } from "../workbench/settings.ts";
@@ -97,7 +97,7 @@ function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
   view.badge = badgeOf(count, t`${count}{1 thing needs|# things need} attention`);
 }
 
-function observedRow({ statuses, recordings }: Services, cluster: JudgedCluster): TreeRow {
+function observedRow({ statuses, recordings }: Services, cluster: EditorCluster): TreeRow {
   const { main, parts, whole } = cluster;
   const factsOf = ({ pool, problem }: PoolSession): PoolFacts => ({
     pool,

@@ -21,7 +21,7 @@ import { mergesIn, shareOf } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
 import { onCommand } from "../workbench/log.ts";
 import { chooseCluster } from "../pools/poolPick.ts";
-import type { JudgedCluster } from "../pools/poolStatuses.ts";
+import type { EditorCluster } from "../pools/poolStatuses.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import {
   pickOne,
@@ -98,7 +98,7 @@ export async function chooseSides(observed: Observed, click: Click): Promise<Cho
 }
 
 /** The cluster's WAN pool, if it links datacenters. */
-function wanOf(cluster: JudgedCluster | undefined): PoolView | undefined {
+function wanOf(cluster: EditorCluster | undefined): PoolView | undefined {
   return cluster?.whole?.pools.find(({ view }) => view.info.plane === "wan" && view.edges.length > 0)?.view;
 }
 

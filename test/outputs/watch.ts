@@ -1,7 +1,7 @@
-/** Passes views through the product's own `ClusterWatch`, with stand-ins for the sessions that would have read them. */
+/** Passes views through the product's own `ClusterReader`, with stand-ins for the sessions that would have read them. */
 import assert from "node:assert";
 import { KnownClusters } from "../../engine/observe/cluster/knownClusters.ts";
-import { ClusterWatch } from "../../engine/observe/cluster/clusterWatch.ts";
+import { ClusterReader } from "../../engine/observe/cluster/clusterReader.ts";
 import type { PoolAddress, Session, SessionHost } from "../../engine/observe/cluster/session.ts";
 import { NO_BACKGROUND } from "../../engine/view/report/background.ts";
 import { ownDatacenter } from "../../engine/view/members/datacenters.ts";
@@ -26,7 +26,7 @@ export function readAll(
   const main = sessionOf(addressOf(own), own);
   const parts = others.map((view) => sessionOf(addressOf(view), view));
   const past = { clusters: new KnownClusters(), backgroundOf: () => background };
-  const watch = new ClusterWatch(hostOf([main, ...parts]), () => own.atMs, past);
+  const watch = new ClusterReader(hostOf([main, ...parts]), () => own.atMs, past);
   return watch.read({ main, parts, compared }).readings;
 }
 
@@ -36,7 +36,7 @@ export async function readFederation(
   obstacles: Obstacles = {},
 ): Promise<LiveReadings> {
   const host = hostOf([sessionOf(addressOf(own), own, obstacles)], others, obstacles);
-  const watch = new ClusterWatch(host, () => own.atMs);
+  const watch = new ClusterReader(host, () => own.atMs);
   while (await watch.renew());
 
   const [cluster, second] = watch.clusters();

@@ -14,7 +14,7 @@ import { makeReport, type Readings } from "../../judge/makeReport.ts";
 import { checkJson } from "../../observe/check/checkJson.ts";
 import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
-import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
+import type { ObservedCluster } from "../../observe/cluster/clusterReader.ts";
 import { NO_BACKGROUND, type Background, type Condition } from "../../view/report/background.ts";
 import { isRaftOnly, mayLackMembers } from "../../view/members/poolFacts.ts";
 import { idsIn } from "../../view/pool/clusterIds.ts";
@@ -186,8 +186,8 @@ export function openCluster(
 }
 
 /** What the cluster's sessions show now. Undefined if none has answered. */
-export function readSessions({ watch, given }: WatchedCluster): ObservedCluster<LocalSession> | undefined {
-  const answering = watch.clusters().filter(({ whole }) => whole !== undefined);
+export function readSessions({ reader, given }: WatchedCluster): ObservedCluster<LocalSession> | undefined {
+  const answering = reader.clusters().filter(({ whole }) => whole !== undefined);
   const guests = answering.filter(({ main }) => main.pool.api === undefined);
   const found = guests.find(({ parts }) => parts.length > 0) ?? guests[0] ?? answering[0];
   if (found === undefined) return undefined;
@@ -198,7 +198,7 @@ export function readSessions({ watch, given }: WatchedCluster): ObservedCluster<
   const strangers = answering
     .map(({ main }) => main)
     .filter((main) => main !== found.main && !isPinged(main));
-  return watch.read({
+  return reader.read({
     main: found.main,
     parts: [
       ...new Set([...found.parts.filter((part) => !isPinged(part) || !given.includes(part)), ...unanswered]),
@@ -218,7 +218,7 @@ function missingIn(whole: WholeCluster | undefined): MemberRow[] {
 /** What the APIs say about Raft, which the pings of a secured cluster can't ask for. */
 function raftIn(cluster: WatchedCluster): readonly RaftAnswer[] | undefined {
   const main = readSessions(cluster)?.main;
-  return main && cluster.watch.raftFor(main).answers;
+  return main && cluster.reader.raftFor(main).answers;
 }
 
 /** Why the addresses that the user gave didn't answer. The command for one API that got no token serves the others too. */
@@ -237,7 +237,7 @@ async function failureWithHint(cluster: WatchedCluster): Promise<string> {
 }
 
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
-function notesOn({ given, notes, state, watch }: WatchedCluster, whole: WholeCluster | undefined): string[] {
+function notesOn({ given, notes, state, reader }: WatchedCluster, whole: WholeCluster | undefined): string[] {
   const views = given.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
   const problems = views.flatMap((view) => {
     if (isRaftOnly(view) && whole?.own.info.attach !== "api") return [];
@@ -250,7 +250,7 @@ function notesOn({ given, notes, state, watch }: WatchedCluster, whole: WholeClu
     ...(state?.taken === undefined ? [] : [textOf(state.taken)]),
     ...notes,
     ...given
-      .flatMap((session) => (session.pool.api ? [] : watch.unreadOf(session)))
+      .flatMap((session) => (session.pool.api ? [] : reader.unreadOf(session)))
       .map(({ sentence }) => sentence),
     ...problems.map(problemText),
   ];

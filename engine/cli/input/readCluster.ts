@@ -53,7 +53,7 @@ export async function readCluster(
     const failures = cluster.given.flatMap(({ view, problem }) =>
       view === undefined ? (problem ?? []) : [],
     );
-    const found = cluster.watch.clusters();
+    const found = cluster.reader.clusters();
     const { whole, readings } = found[0] ?? {};
     if (failures.length > 0 || whole === undefined) return fail(failures.map(problemText).join(" "));
     if (found.length > 1)

@@ -1,6 +1,6 @@
 /**
  * Remembers each cluster's ID with the node IDs of its members, as ssh remembers hosts, and tells how a pool differs
- * from that. `ClusterWatch` passes those `Surprise`s on to the pool, where `diagnose/detectors/clusterIds.ts` reports
+ * from that. `ClusterReader` passes those `Surprise`s on to the pool, where `diagnose/detectors/clusterIds.ts` reports
  * them. For example, web-7 was seen in staging, and now runs in production.
  *
  * Invariants: a remembered ID or member changes its cluster only by `accept`. Nothing is added to a cluster while its

@@ -1,15 +1,15 @@
 /** The metrics of Lanekeeper's own alerts. */
-import type { Severity } from "../../incidents/severity.ts";
+import type { AlertSeverity } from "../../incidents/severity.ts";
 import type { MetricFamily } from "./exposition.ts";
 
-export interface Delivery {
+export interface AlertDelivery {
   /** Such as `webhook 2`. */
   readonly receiver: string;
   /** One for each message that it hasn't accepted. */
-  readonly severities: readonly Severity[];
+  readonly severities: readonly AlertSeverity[];
 }
 
-export function deliveryFamilies(deliveries: readonly Delivery[]): MetricFamily[] {
+export function deliveryFamilies(deliveries: readonly AlertDelivery[]): MetricFamily[] {
   const samples = deliveries.flatMap(({ receiver, severities }) =>
     (["critical", "warning"] as const).map((severity) => ({
       suffix: "",

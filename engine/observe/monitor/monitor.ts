@@ -20,7 +20,7 @@ import type { EarlierPings, Hints } from "../../view/report/inputs.ts";
 import { knownMergesIn, type Report } from "../../view/report/report.ts";
 import type { KnownMerge } from "../../view/separation/knownMerge.ts";
 import { isOutgrown, type MeantPool } from "../../view/separation/declaredPools.ts";
-import { ClusterWatch, type ObservedCluster } from "../cluster/clusterWatch.ts";
+import { ClusterReader, type ObservedCluster } from "../cluster/clusterReader.ts";
 import {
   givenId,
   givenIn,
@@ -60,7 +60,7 @@ export interface ClusterEvent<Own extends Session> {
 }
 
 export class Monitor<Own extends MonitoredSession> {
-  readonly watch: ClusterWatch<Own>;
+  readonly reader: ClusterReader<Own>;
   /** The results of health checks, by the id of the cluster's main pool. They count in its reports. */
   readonly pings = new Map<string, EarlierPings>();
   /** The decisions that hold in this round. */
@@ -72,7 +72,7 @@ export class Monitor<Own extends MonitoredSession> {
     readonly memory: Memory,
     private readonly clock: () => number,
   ) {
-    this.watch = new ClusterWatch(host, clock, {
+    this.reader = new ClusterReader(host, clock, {
       clusters: memory.clusters,
       backgroundOf: (given) => this.backgroundOf(given),
       serversOf: (session) => this.serversOf(session),
@@ -85,11 +85,11 @@ export class Monitor<Own extends MonitoredSession> {
   read(): Promise<boolean> {
     this.applyDecisions();
     if (this.host.isCheck === true) this.catchUpServers();
-    return this.watch.renew();
+    return this.reader.renew();
   }
 
   judge(): MonitoredCluster<Own>[] {
-    return this.watch.clusters().map((cluster) => ({ ...cluster, report: this.reportOn(cluster) }));
+    return this.reader.clusters().map((cluster) => ({ ...cluster, report: this.reportOn(cluster) }));
   }
 
   /** Every report of a watch is made here. An output's own `hints` go before the host's. */
@@ -180,7 +180,7 @@ export class Monitor<Own extends MonitoredSession> {
     const { journals, servers } = this.memory;
     if (this.host.list().every((session) => this.serversOf(session).length === 0)) return;
 
-    for (const cluster of this.watch.clusters()) {
+    for (const cluster of this.reader.clusters()) {
       const aliases = [cluster.main, ...cluster.parts].flatMap(({ pool }) => this.aliasesOf(pool.id));
       if (cluster.whole) servers.catchUp(aliases, cluster.whole, journals.readAtMs(aliases), this.clock());
     }

@@ -17,7 +17,7 @@ import {
   isMissing,
   isRetired,
   type ExpectedServers,
-  type ListedServer,
+  type KnownServer,
   type SeenServer,
   type ServerList,
   type ServerReading,
@@ -45,7 +45,7 @@ export function firstList({ datacenter, size, expected, servers }: ServerReading
   // srv-1 and srv-3 have left, and one server is missing. Nothing shows which of them it is.
   const named = running.length + down.length > size ? down.filter(({ isVoter }) => isVoter) : down;
 
-  const listed = (some: readonly SeenServer[], state: ListedServer["state"]): ListedServer[] =>
+  const listed = (some: readonly SeenServer[], state: KnownServer["state"]): KnownServer[] =>
     some.map(({ name, ip }) => ({ name, ip, state }));
   return {
     datacenter,
@@ -63,7 +63,7 @@ export function nextList(list: ServerList, reading: ClusterReading, nowMs: numbe
 
 /** With `Infinity` for the time, no server is given any to return. */
 export function expectedAt({ datacenter, size, servers }: ServerList, nowMs: number): ExpectedServers {
-  const goneForMs = ({ sinceMs = -Infinity }: ListedServer): number => nowMs - sinceMs;
+  const goneForMs = ({ sinceMs = -Infinity }: KnownServer): number => nowMs - sinceMs;
   return {
     datacenter,
     size,
@@ -89,7 +89,7 @@ function withStates(list: ServerList, reading: ClusterReading, nowMs: number): S
   return { ...list, size: list.size + returned, servers };
 }
 
-function nextState(server: ListedServer, reading: ClusterReading, nowMs: number): ListedServer {
+function nextState(server: KnownServer, reading: ClusterReading, nowMs: number): KnownServer {
   const { name } = server;
   const seen = seenAs(server, reading);
   if (seen !== undefined && takesPart(seen.state)) {
@@ -118,7 +118,7 @@ function withNewVoters(list: ServerList, reading: ClusterReading, nowMs: number)
   const added = votersIn(reading)
     .filter(({ name }) => !(hasCrash && reading.successors.includes(name)))
     .filter(({ name }) => !list.servers.some((server) => server.name === name))
-    .map(({ name, ip }): ListedServer => ({ name, ip, state: "running", sinceMs: nowMs }));
+    .map(({ name, ip }): KnownServer => ({ name, ip, state: "running", sinceMs: nowMs }));
   const servers = [...list.servers, ...added];
   const running = servers.filter(({ state }) => state === "running");
   return { ...list, size: Math.max(list.size, running.length), servers };
@@ -127,10 +127,10 @@ function withNewVoters(list: ServerList, reading: ClusterReading, nowMs: number)
 /** If more servers are listed than should run, new ones have come for the missing. */
 function withReplacements(list: ServerList, reading: ClusterReading): ServerList {
   const surplus = list.servers.filter((server) => !isRetired(server)).length - list.size;
-  const hasLostAddress = ({ ip }: ListedServer): boolean =>
+  const hasLostAddress = ({ ip }: KnownServer): boolean =>
     list.servers.some((other) => other.state === "running" && other.ip === ip);
   // A planned replacement must not end the alert for a crash.
-  const rankOf = (server: ListedServer): number =>
+  const rankOf = (server: KnownServer): number =>
     hasLostAddress(server) ? 0 : 1 + Number(server.state === "crashed");
 
   const replaced = list.servers
@@ -180,18 +180,18 @@ function votersIn({ servers }: ServerReading): SeenServer[] {
   return servers.filter(({ state, isVoter }) => isVoter && state === "alive");
 }
 
-function seenAs({ name }: ListedServer, { servers }: ServerReading): SeenServer | undefined {
+function seenAs({ name }: KnownServer, { servers }: ServerReading): SeenServer | undefined {
   return servers.find((server) => server.name === name);
 }
 
-function hasVote(server: ListedServer, reading: ServerReading): boolean {
+function hasVote(server: KnownServer, reading: ServerReading): boolean {
   return seenAs(server, reading)?.isVoter === true;
 }
 
 function withState(
-  servers: readonly ListedServer[],
-  changed: readonly ListedServer[],
-  state: ListedServer["state"],
-): ListedServer[] {
+  servers: readonly KnownServer[],
+  changed: readonly KnownServer[],
+  state: KnownServer["state"],
+): KnownServer[] {
   return servers.map((server) => (changed.includes(server) ? { ...server, state } : server));
 }

@@ -3,7 +3,7 @@
  * such as `prod WAN`, and gives advice the arguments that reach the pool, such as `--from prod`.
  */
 import type { PoolAccess } from "../../io/network/access/clusterAccess.ts";
-import type { ObservedCluster } from "../../observe/cluster/clusterWatch.ts";
+import type { ObservedCluster } from "../../observe/cluster/clusterReader.ts";
 import { isGiven, type Session } from "../../observe/cluster/session.ts";
 import { DECISION_WORDS } from "../../observe/monitor/decision.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";

@@ -3,7 +3,7 @@ import { listed, msg, t } from "../../base/message.ts";
 import { utcText } from "../../base/time.ts";
 import { isMerge } from "../../view/kinds/findingKinds.ts";
 import type { Incident } from "../../incidents/incident.ts";
-import type { Severity } from "../../incidents/severity.ts";
+import type { AlertSeverity } from "../../incidents/severity.ts";
 import { hashOf } from "../../io/files/stateFolder.ts";
 import { sentenceOf, stepOf } from "../../incidents/words.ts";
 import type { ProblemKind } from "../../view/kinds/problemKinds.ts";
@@ -56,7 +56,7 @@ export function labelsOf(
   cluster: string,
   pool: string,
   { id, kind }: NamedFinding,
-  severity: Severity,
+  severity: AlertSeverity,
 ): Alert["labels"] {
   const alertname = ALERT_NAMES[isMerge({ kind: fromPublicKind(kind) }) ? "merge" : severity];
   return { alertname, severity, cluster, pool, kind, finding: id };

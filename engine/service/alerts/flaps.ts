@@ -1,6 +1,6 @@
 /** Counts how often one symptom comes back, so that a server that keeps failing sends one alert, and not one for each time. */
 import type { Instant } from "../../base/time.ts";
-import type { Severity } from "../../incidents/severity.ts";
+import type { AlertSeverity } from "../../incidents/severity.ts";
 import { isOutage, isWaveKind, type Symptom } from "../../incidents/symptom.ts";
 import { whereIs } from "../../view/kinds/subject.ts";
 
@@ -10,7 +10,7 @@ const FLAPPING = { count: 3, calmMs: 30 * 60_000 };
 export const STEADY_MS = 10 * 60_000;
 
 /** Undefined for a merge, an outage or a wave, which alert each time. */
-export function flapKeyOf(symptom: Symptom, severity: Severity): string | undefined {
+export function flapKeyOf(symptom: Symptom, severity: AlertSeverity): string | undefined {
   const { topic, kind, subject, names, harms } = symptom;
   if (topic === "merge" || topic === "nearMerge" || isOutage(symptom) || isWaveKind(kind)) return undefined;
   return JSON.stringify([severity, kind, whereIs(subject), names, harms]);

@@ -12,7 +12,7 @@ import { alertFinding, incidentIdOf, isSameAlert, labelsOf, type Alert } from ".
 import type { AlertOwner } from "./clusterLabel.ts";
 import type { EarlierAlert } from "./earlierAlerts.ts";
 import { flapKeyOf, Flaps, STEADY_MS } from "./flaps.ts";
-import { Outbox, type Entry, type OutboxOptions } from "./outbox.ts";
+import { AlertOutbox, type Entry, type OutboxOptions } from "./outbox.ts";
 import type { Receiver } from "./receivers.ts";
 
 /** An inherited alert may be over, and other receivers may know that. By this time we do too. */
@@ -34,7 +34,7 @@ export interface NotifierOptions extends OutboxOptions {
 }
 
 export class Notifier {
-  readonly outbox: Outbox;
+  readonly outbox: AlertOutbox;
   private readonly flaps: Flaps;
   /** Since when the end of a flapping alert is held back. */
   private readonly heldSince = new WeakMap<Entry, Instant>();
@@ -45,7 +45,7 @@ export class Notifier {
     private readonly receiver: Omit<Receiver, "list">,
     private readonly options: NotifierOptions,
   ) {
-    this.outbox = new Outbox(receiver, options);
+    this.outbox = new AlertOutbox(receiver, options);
     this.flaps = new Flaps(options.clock.now());
   }
 
@@ -251,7 +251,7 @@ export class Notifier {
 
     const words = easedSentence({ ...event, names: back });
     this.outbox.followUp(first, words);
-    this.outbox.resolve(over.slice(0, alerts.length - 1), words);
+    this.outbox.endSome(over.slice(0, alerts.length - 1), words);
   }
 
   /** Says once that an incident may not end unless the user answers. */

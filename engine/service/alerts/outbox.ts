@@ -4,7 +4,7 @@
  */
 import { t, withoutTechnical, type Message } from "../../base/message.ts";
 import { utcText, type Instant } from "../../base/time.ts";
-import type { Severity } from "../../incidents/severity.ts";
+import type { AlertSeverity } from "../../incidents/severity.ts";
 import type { SystemClock } from "../../io/clock.ts";
 import type { WebhookFailure } from "../../io/network/http/webhook.ts";
 import { fingerprintOf, incidentIdOf, isSameAlert, lastsMsOf, type Alert } from "./alert.ts";
@@ -80,7 +80,7 @@ export interface Undelivered {
   readonly receiver: Pick<Receiver, "id" | "name">;
   readonly alert: Alert;
   /** A notice counts as a warning. */
-  readonly severity: Severity;
+  readonly severity: AlertSeverity;
   readonly reason: string;
   readonly waitedMs: number;
 }
@@ -93,7 +93,7 @@ export interface OutboxOptions {
   readonly store?: AlertStore | undefined;
 }
 
-export class Outbox {
+export class AlertOutbox {
   firing: readonly Entry[] = [];
   /** False while another watcher sends to this receiver. */
   isSender = false;
@@ -167,7 +167,7 @@ export class Outbox {
   }
 
   /** Ends some alerts of a trouble that goes on. Only Alertmanager and PagerDuty keep them one by one. */
-  resolve(over: readonly Entry[], words: Message): void {
+  endSome(over: readonly Entry[], words: Message): void {
     this.firing = this.firing.filter((entry) => !over.includes(entry));
     this.enqueue(this.deduplicatesByLabels ? over.map((entry) => this.endOf(entry, words)) : []);
   }

@@ -4,7 +4,7 @@ import type { Message } from "../../base/message.ts";
 import { systemClock } from "../../io/clock.ts";
 import { warn } from "../../io/log.ts";
 import { AlertFiles } from "../state/alertFiles.ts";
-import { Outbox } from "./outbox.ts";
+import { AlertOutbox } from "./outbox.ts";
 import type { Receiver } from "./receivers.ts";
 
 const SEND_MS = 1_000;
@@ -19,7 +19,12 @@ export async function endAlertsOf(
   const files = new AlertFiles(folder, () => true);
   const outboxes = receivers.map(
     (receiver) =>
-      new Outbox(receiver, { clock: systemClock, warn, clusterName: name, store: files.storeOf(receiver) }),
+      new AlertOutbox(receiver, {
+        clock: systemClock,
+        warn,
+        clusterName: name,
+        store: files.storeOf(receiver),
+      }),
   );
   try {
     // A chat gets one last message for each incident.

@@ -3,8 +3,8 @@
  * `end` once it is over. Each receiver gets one alert and one end, also across a restart.
  */
 import { joinMessages, msg, textOf, type Message } from "../../base/message.ts";
-import type { Severity } from "../../incidents/severity.ts";
-import { Outbox, type AlertStores, type Entry, type OutboxOptions, type Undelivered } from "./outbox.ts";
+import type { AlertSeverity } from "../../incidents/severity.ts";
+import { AlertOutbox, type AlertStores, type Entry, type OutboxOptions, type Undelivered } from "./outbox.ts";
 import type { Receiver } from "./receivers.ts";
 
 /** A restarted service has found its troubles again by this time. */
@@ -23,13 +23,13 @@ export interface ServiceTrouble {
   /** What to do about it. */
   readonly step: Message;
   /** Critical, unless it says otherwise. */
-  readonly severity?: Severity;
+  readonly severity?: AlertSeverity;
   /** Which receivers get it, if not all. */
   readonly isFor?: (receiver: Addressee) => boolean;
 }
 
 export class ServiceAlerts {
-  private readonly outboxes: readonly Outbox[];
+  private readonly outboxes: readonly AlertOutbox[];
   private readonly troubles = new Map<string, ServiceTrouble>();
 
   constructor(
@@ -39,7 +39,7 @@ export class ServiceAlerts {
   ) {
     this.outboxes = receivers
       .filter(({ wantsTrouble }) => wantsTrouble)
-      .map((receiver) => new Outbox(receiver, { ...options, store: stores?.storeOf(receiver) }));
+      .map((receiver) => new AlertOutbox(receiver, { ...options, store: stores?.storeOf(receiver) }));
   }
 
   get current(): ServiceTrouble[] {
@@ -90,7 +90,7 @@ export class ServiceAlerts {
   }
 
   private tell(
-    outbox: Outbox,
+    outbox: AlertOutbox,
     { id, kind, sentence, step, severity = "critical", isFor }: ServiceTrouble,
   ): void {
     const { receiver } = outbox;
@@ -120,6 +120,6 @@ export class ServiceAlerts {
 
 const ALERT_NAMES = { critical: "LanekeeperTrouble", warning: "LanekeeperWarning" } as const;
 
-function alertsOf({ firing }: Outbox, id: string): Entry[] {
+function alertsOf({ firing }: AlertOutbox, id: string): Entry[] {
   return firing.filter(({ alert }) => alert.labels["finding"] === id);
 }

@@ -13,7 +13,7 @@ import type { PoolInfo, PoolView } from "../../view/pool/poolView.ts";
 import { overallTone } from "../../view/report/report.ts";
 import type { AcceptedBy, Push } from "../../../webview/protocol.ts";
 import { problemText } from "../advice/problemText.ts";
-import type { ClusterRun, JudgedCluster } from "../clusterRun.ts";
+import type { WatchRun, JudgedCluster } from "../watchRun.ts";
 
 export class ClusterOnPage {
   readonly atMs = Date.now();
@@ -21,7 +21,7 @@ export class ClusterOnPage {
   private madeStatuses: PoolStatus[] | undefined;
   private madeCommands: Push | undefined;
 
-  constructor(readonly run: ClusterRun) {
+  constructor(readonly run: WatchRun) {
     // Addresses that have parted, or are the sides of a merge, are two clusters. The second has a merge's incident.
     const toneOf = ({ report }: JudgedCluster) => ({ tone: overallTone(report) });
     const [worst] = run
@@ -82,12 +82,12 @@ export class ClusterOnPage {
       run.options.clusterName ??
       (whole && federationName(whole)) ??
       (main.view ? shownInfo(main.view).name : main.pool.name);
-    return run.cluster.sessions.statusesOf(judged, () => ({ name, address: "" }));
+    return run.cluster.watch.statusesOf(judged, () => ({ name, address: "" }));
   }
 }
 
 /** Those of `--accept` have no author, and aren't among them. */
-function acceptedIn({ monitor }: ClusterRun["cluster"]): AcceptedBy[] {
+function acceptedIn({ monitor }: WatchRun["cluster"]): AcceptedBy[] {
   return monitor.memory.decisions.active(Date.now()).flatMap((answer) => {
     const { kind, by, why, untilMs } = answer;
     return kind === "condition" && by !== undefined

@@ -3,7 +3,7 @@ import { t } from "../../base/message.ts";
 import type { EarlierPings } from "../../view/report/inputs.ts";
 import type { ShownResult } from "../../../webview/protocol.ts";
 import { problemText } from "../advice/problemText.ts";
-import type { ClusterRun } from "../clusterRun.ts";
+import type { WatchRun } from "../watchRun.ts";
 import { planHealthCheck, runHealthCheck } from "../watch/healthCheck.ts";
 import type { LocalSession } from "../watch/localSession.ts";
 import { pingPool } from "../watch/pingPool.ts";
@@ -17,7 +17,7 @@ export class HealthChecks {
   constructor(private readonly stopped: Promise<void>) {}
 
   /** Returns at once, since a proxy wouldn't wait for the result. That comes with the page's updates. */
-  start(run: ClusterRun, chosen: LocalSession, feed: ClusterFeed): void {
+  start(run: WatchRun, chosen: LocalSession, feed: ClusterFeed): void {
     const check =
       this.running.get(chosen) ??
       this.check(run, chosen)
@@ -31,7 +31,7 @@ export class HealthChecks {
     void check.then((outcome) => feed.showResult(...outcome));
   }
 
-  private async check(run: ClusterRun, chosen: LocalSession): Promise<Outcome> {
+  private async check(run: WatchRun, chosen: LocalSession): Promise<Outcome> {
     const cluster = run.clusterOf(chosen);
     const sessions = [cluster.main, ...cluster.parts];
     const requests = new Map(sessions.map(({ pool, request }) => [pool.id, request]));

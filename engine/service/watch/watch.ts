@@ -108,7 +108,7 @@ export class Watch<Own extends MovableSession> {
     return [main, ...parts].map((session) => {
       const story = session === main ? monitor.memory.journals.entriesOf(givenIn(cluster).pool.id) : [];
       return poolStatus(
-        { ...monitor.watch.titleOf(session, cluster), ...labelOf(session), ...shared, story },
+        { ...monitor.reader.titleOf(session, cluster), ...labelOf(session), ...shared, story },
         whole,
         report,
       );

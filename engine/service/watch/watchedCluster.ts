@@ -59,7 +59,7 @@ const RENEW_MS = 250;
 const WAN_LIST_MS_MAX = 5_000;
 
 export class WatchedCluster {
-  readonly sessions: Watch<LocalSession>;
+  readonly watch: Watch<LocalSession>;
   /** One for each address of the `ClusterAccess`, in its order. */
   readonly given: readonly LocalSession[];
   /** Why an API that the variables name couldn't tell who leads, unless the report says so. */
@@ -97,26 +97,22 @@ export class WatchedCluster {
     const accepted = (options.accepted ?? []).map(
       (condition) => ({ kind: "condition", condition, atMs }) as const,
     );
-    this.sessions = new Watch(
-      this.host(),
-      new Memory(options.state?.store ?? storeInRam(), accepted),
-      Date.now,
-    );
+    this.watch = new Watch(this.host(), new Memory(options.state?.store ?? storeInRam(), accepted), Date.now);
 
     const { otherClients, isOneLook } = options;
     const watch = access.targets.some(({ api }) => api === undefined) ? "besideGossip" : "alone";
     this.given = requestsOf(access).map((request) =>
-      this.sessions.start(addressOfRequest(request), { ...request, watch, otherClients, isOneLook }),
+      this.watch.start(addressOfRequest(request), { ...request, watch, otherClients, isOneLook }),
     );
-    for (const session of this.given) this.sessions.add(session);
+    for (const session of this.given) this.watch.add(session);
   }
 
   get monitor(): Monitor<LocalSession> {
-    return this.sessions.monitor;
+    return this.watch.monitor;
   }
 
-  get watch(): Monitor<LocalSession>["watch"] {
-    return this.monitor.watch;
+  get reader(): Monitor<LocalSession>["reader"] {
+    return this.monitor.reader;
   }
 
   get state(): ClusterFolder | undefined {
@@ -139,7 +135,7 @@ export class WatchedCluster {
   /** The sessions that are shown as one with `named`: the rest of its federation and, for a guest, its APIs. */
   partsOf(named: LocalSession): LocalSession[] {
     if (this.list().length === 1) return [];
-    const { parts = [] } = this.watch.clusters().find(({ main }) => main === named) ?? {};
+    const { parts = [] } = this.reader.clusters().find(({ main }) => main === named) ?? {};
     return parts.filter(
       ({ pool }) => !isGiven(pool) || (pool.api !== undefined && named.pool.api === undefined),
     );
@@ -154,14 +150,14 @@ export class WatchedCluster {
   }
 
   list(): readonly LocalSession[] {
-    return this.sessions.list();
+    return this.watch.list();
   }
 
   /** For a check whose address is down: a remembered server that answers, and proves to be of the cluster. */
   async findOtherServer(): Promise<ReachableAgent | undefined> {
     const found = this.given.flatMap(({ request, pool, problem }) =>
       problem && isTransient(problem)
-        ? provedServers({ ...request, memory: this.sessions.memoryWithId(pool) })
+        ? provedServers({ ...request, memory: this.watch.memoryWithId(pool) })
         : [],
     );
     return (await Promise.all(found)).flat()[0];
@@ -182,8 +178,8 @@ export class WatchedCluster {
       attach: (pool, request) => this.attach(pool, request),
       observeUnlisted: (pool, id) => this.observeFurther(pool, id),
       adopt: (session) => {
-        this.sessions.add(session);
-        session.onEnd = () => this.sessions.remove(session);
+        this.watch.add(session);
+        session.onEnd = () => this.watch.remove(session);
       },
       wantsFederation: ({ request }) => wantsFederation?.(request) === true,
       raftReaders: () => this.raftApis,
@@ -210,7 +206,7 @@ export class WatchedCluster {
 
   /** The WAN pool, or the LAN pool of another datacenter, with the secrets of a given address. */
   private observeFurther(pool: PoolAddress, givenId: string): Promise<LocalSession> {
-    const given = this.sessions.get(givenId);
+    const given = this.watch.get(givenId);
     if (given === undefined) return Promise.reject(new Error(`no pool ${givenId}`));
 
     const { host, port, kind, plane } = pool;
@@ -226,7 +222,7 @@ export class WatchedCluster {
       fallbacks: undefined,
       seedMember: undefined,
     };
-    return Promise.resolve(this.sessions.start(pool, { ...given.request, ...own, watch: "listOnly" }));
+    return Promise.resolve(this.watch.start(pool, { ...given.request, ...own, watch: "listOnly" }));
   }
 
   private failedRaftApisOf(guest: LocalSession): Pick<LocalSession, "pool" | "problem">[] {
@@ -241,7 +237,7 @@ export class WatchedCluster {
 
   /** Two gossip addresses in one pool can also mean a merge, so a command says how it has taken them. */
   private noteSharedPools(): void {
-    for (const { main, parts } of this.watch.clusters()) {
+    for (const { main, parts } of this.reader.clusters()) {
       const names = [main, ...parts]
         .filter(
           ({ pool, view }) =>
@@ -257,7 +253,7 @@ export class WatchedCluster {
     if (this.phase !== "open") return;
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
-      void this.sessions.read();
+      void this.watch.read();
       this.onChange();
     }, RENEW_MS);
   }
@@ -265,7 +261,7 @@ export class WatchedCluster {
   /** A WAN port that is filtered never answers, and must not hold up the answer about everything else. */
   private async readFurtherPools(): Promise<void> {
     const readAll = async (): Promise<void> => {
-      while (this.phase !== "ended" && (await this.sessions.read()));
+      while (this.phase !== "ended" && (await this.watch.read()));
     };
     const patience = this.options.readsOnlyWanList ? [sleep(WAN_LIST_MS_MAX, undefined, { ref: false })] : [];
     await Promise.race([readAll(), ...patience]);
@@ -285,7 +281,7 @@ export class WatchedCluster {
         continue;
       }
 
-      const api = this.sessions.start(addressOfRequest(request.value), {
+      const api = this.watch.start(addressOfRequest(request.value), {
         ...request.value,
         watch: "besideGossip",
       });

@@ -1,6 +1,6 @@
 /**
  * Decides whether an agent's HTTP API and another observed pool belong to the same cluster, and if so, picks the API's
- * answers about Raft that apply to that pool. Gossip doesn't show who leads, so `observe/cluster/clusterWatch.ts`
+ * answers about Raft that apply to that pool. Gossip doesn't show who leads, so `observe/cluster/clusterReader.ts`
  * passes those answers on to the pool.
  *
  * Names and addresses prove nothing: staging and production may both be dc1, with a srv-1 at 10.0.0.4. So the node id

@@ -14,12 +14,12 @@ export interface ServerList {
   readonly datacenter: string;
   /** How many voters should run. It can include servers that were gone before the first reading, and have no name. */
   readonly size: number;
-  readonly servers: readonly ListedServer[];
+  readonly servers: readonly KnownServer[];
   /** While servers are missing: since when the others have been an odd, healthy set of at least three. */
   readonly fullSinceMs?: number | undefined;
 }
 
-export interface ListedServer {
+export interface KnownServer {
   readonly name: string;
   readonly ip: string;
   /**
@@ -35,12 +35,12 @@ export interface ListedServer {
   readonly isPruned?: boolean | undefined;
 }
 
-export function isMissing({ state }: ListedServer): boolean {
+export function isMissing({ state }: KnownServer): boolean {
   return state === "crashed" || state === "left";
 }
 
 /** A retired server is gone for good. It isn't down, and must not be started with its data. */
-export function isRetired({ state }: ListedServer): boolean {
+export function isRetired({ state }: KnownServer): boolean {
   return state === "replaced" || state === "removed";
 }
 
@@ -81,7 +81,7 @@ export interface ExpectedServers {
   readonly retired: readonly string[];
 }
 
-interface ExpectedServer extends Pick<ListedServer, "name" | "ip"> {
+interface ExpectedServer extends Pick<KnownServer, "name" | "ip"> {
   /** It has been missing for longer than a restart takes. */
   readonly isLongGone: boolean;
   /** It left gracefully, less than five minutes ago. */

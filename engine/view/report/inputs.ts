@@ -78,7 +78,7 @@ export interface PastedSummary {
 }
 
 /**
- * What the sources of a live cluster show. `ClusterWatch.read` builds it for the command line, the editor and the
+ * What the sources of a live cluster show. `ClusterReader.read` builds it for the command line, the editor and the
  * dashboard.
  */
 export interface LiveReadings {

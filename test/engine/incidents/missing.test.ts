@@ -6,7 +6,7 @@ import { takeOverIncidents, startTracking } from "../../../engine/incidents/trac
 import { endSentence, whatEnds } from "../../../engine/incidents/words.ts";
 import type { Report } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
-import { isRetired, type ListedServer } from "../../../engine/view/pool/serverList.ts";
+import { isRetired, type KnownServer } from "../../../engine/view/pool/serverList.ts";
 import { askedAt, idsOf, numbered, poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { reportOn, wholeOf } from "../view/judged.ts";
 import { Playback } from "./playback.ts";
@@ -86,7 +86,7 @@ describe("two failed servers of five", () => {
   const down = failed("serversDown");
 
   /** A report without a finding, and with a list that has fra-s4 and fra-s5 in these states. */
-  function withList(states: ListedServer["state"][], sinceMs = 0): Report {
+  function withList(states: KnownServer["state"][], sinceMs = 0): Report {
     const all = ["running", "running", "running", ...states] as const;
     const servers = all.map((state, at) => ({ name: `fra-s${at + 1}`, ip: "", state, sinceMs }));
     const running = servers.filter(({ state }) => state === "running").map(({ name }) => name);
@@ -95,7 +95,7 @@ describe("two failed servers of five", () => {
     return { ...report, serverLists: [{ datacenter: "fra", size, servers }] };
   }
 
-  it.each<[ListedServer["state"][], string]>([
+  it.each<[KnownServer["state"][], string]>([
     [["crashed", "crashed"], "unread"],
     [["replaced", "left"], "unread, eased"],
     [["running", "replaced"], "Over"],

@@ -152,7 +152,7 @@ async function settledAnswer(
   const wanLeaves = new WanLeaves();
 
   for (;;) {
-    const { whole, readings } = cluster.watch.read({ main: session, parts: cluster.partsOf(session) });
+    const { whole, readings } = cluster.reader.read({ main: session, parts: cluster.partsOf(session) });
     const answer =
       whole === undefined
         ? withoutAnswer(session.pool.name, session.problem)

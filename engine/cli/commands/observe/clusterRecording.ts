@@ -7,7 +7,7 @@ import { RECORDING_LENGTH_MAX } from "../../../observe/recording/writer.ts";
 import type { PoolView } from "../../../view/pool/poolView.ts";
 import type { LocalSession } from "../../../service/watch/localSession.ts";
 import { warn } from "../../../io/log.ts";
-import type { ClusterRun } from "../../../service/clusterRun.ts";
+import type { WatchRun } from "../../../service/watchRun.ts";
 
 export interface ClusterRecording {
   /** Call it when the cluster has changed. */
@@ -23,7 +23,7 @@ export function recordingPath(given: string, index: number): string {
 
 export function recordCluster(
   main: LocalSession,
-  run: ClusterRun,
+  run: WatchRun,
   file: { readonly path: string; readonly isRedacted: boolean },
 ): Result<ClusterRecording, string> {
   const limits = { lengthMax: RECORDING_LENGTH_MAX, durationMsMax: Infinity };

@@ -1,6 +1,6 @@
 /** Prints the incidents of a run, and what comparing its clusters shows. The dashboard's terminal gets nothing else. */
 import { givenIn } from "../../../observe/cluster/session.ts";
-import type { ClusterRun, JudgedCluster } from "../../../service/clusterRun.ts";
+import type { WatchRun, JudgedCluster } from "../../../service/watchRun.ts";
 import type { LocalSession } from "../../../service/watch/localSession.ts";
 import type { IncidentEnd, Watched } from "./healthSummary.ts";
 import { ComparisonPrinter, printIncident, type PoolPrintOptions } from "./poolPrinter.ts";
@@ -18,7 +18,7 @@ export class IncidentPrinter {
 
   /** `isOneOfSeveral`: other runs print too, so each line names its cluster. */
   constructor(
-    private readonly run: ClusterRun,
+    private readonly run: WatchRun,
     options: PoolPrintOptions,
     private readonly isOneOfSeveral: boolean,
   ) {

@@ -5,7 +5,7 @@ import { hasWanPool } from "../../../base/products.ts";
 import { findingParts } from "../../../diagnose/steps/findingText.ts";
 import { warn } from "../../../io/log.ts";
 import { givenIn, isGiven } from "../../../observe/cluster/session.ts";
-import type { ClusterRun, JudgedCluster, RunOptions } from "../../../service/clusterRun.ts";
+import type { WatchRun, JudgedCluster, RunOptions } from "../../../service/watchRun.ts";
 import type { LocalSession } from "../../../service/watch/localSession.ts";
 import { wanAddressesOf } from "../../../view/cluster/linkedPools.ts";
 import { showSamePool } from "../../../view/cluster/sameCluster.ts";
@@ -48,7 +48,7 @@ export function worstObserveCode(codes: readonly number[]): number {
   return WORST_FIRST.find((code) => codes.includes(code)) ?? 0;
 }
 
-export class Observation {
+export class ObserveOutput {
   private readonly incidents: IncidentPrinter;
   private readonly followed = new WeakSet<LocalSession>();
   private readonly recordings: ClusterRecording[] = [];
@@ -56,7 +56,7 @@ export class Observation {
   private isPrinting = false;
 
   constructor(
-    private readonly run: ClusterRun,
+    private readonly run: WatchRun,
     private readonly options: ObserveOptions,
   ) {
     this.incidents = new IncidentPrinter(run, options, options.isOneOfSeveral === true);

@@ -6,13 +6,13 @@ import { parseClusterAccess, type ClusterAccess } from "../../../io/network/acce
 import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
 import { hasOpenRunbook } from "../../../service/advice/openRunbook.ts";
 import { whileReading } from "../../input/waiting.ts";
-import { ClusterRun } from "../../../service/clusterRun.ts";
+import { WatchRun } from "../../../service/watchRun.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { exitWith } from "../../terminal.ts";
 import { sendTestAlert } from "./webhookTest.ts";
 import { givenClusters, type GivenCluster, type GivenOptions } from "./givenClusters.ts";
 import { joinPool } from "./joining.ts";
-import { Observation, worstObserveCode, type ObserveOptions } from "./observation.ts";
+import { ObserveOutput, worstObserveCode, type ObserveOptions } from "./observation.ts";
 import { openOutputs, wrongOutputs, type Outputs } from "../../../service/alerts/outputs.ts";
 import { whereAlertsGo } from "../../../service/alerts/receivers.ts";
 import type { RequestedPool } from "../../../service/watch/requestedPools.ts";
@@ -74,10 +74,10 @@ function open(
   { access, pools, options }: GivenCluster & { access: ClusterAccess },
   outputs: Outputs,
   names: NameComparison,
-): Promise<ClusterRun> {
+): Promise<WatchRun> {
   const isJoining = options.attach === "member";
   return whileReading(access, () =>
-    ClusterRun.open({
+    WatchRun.open({
       ...{ access, pools, options, outputs, names },
       isOneCluster: options.named !== undefined,
       keepsTrying: !isJoining && (options.metrics ?? options.webhook ?? options.heartbeat) !== undefined,
@@ -87,9 +87,9 @@ function open(
 }
 
 /** Ends the run. */
-async function observe(run: ClusterRun, options: ObserveOptions, stopped: Promise<void>): Promise<number> {
+async function observe(run: WatchRun, options: ObserveOptions, stopped: Promise<void>): Promise<number> {
   try {
-    const observation = new Observation(run, { ...options, hasOpenRunbook: await hasOpenRunbook() });
+    const observation = new ObserveOutput(run, { ...options, hasOpenRunbook: await hasOpenRunbook() });
     const nothingLeft = Promise.withResolvers<void>();
     run.onChange = () => {
       observation.printNew();

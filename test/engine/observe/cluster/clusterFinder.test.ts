@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { ClusterFinder } from "../../../../engine/observe/cluster/clusterFinder.ts";
-import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
+import { ClusterReader } from "../../../../engine/observe/cluster/clusterReader.ts";
 import { givenIn } from "../../../../engine/observe/cluster/session.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import type { KnownPool } from "../../../../extension/pools/pool.ts";
@@ -42,7 +42,7 @@ it("a LAN pool, its WAN pool and an API are one row, whichever came first", () =
 it("two datacenters of a federation are one row", () => {
   const sessions = [EAST, WAN, poolOf("lan", { west: "west-s1" })].map((view) => observing(view));
   expect(rows(sessions)).toEqual(["east LAN + west LAN + east WAN"]);
-  const watch = new ClusterWatch(hostOf(sessions), () => EAST.atMs);
+  const watch = new ClusterReader(hostOf(sessions), () => EAST.atMs);
   expect(watch.clusters().map(({ whole }) => whole?.view.count)).toEqual([3]);
 });
 

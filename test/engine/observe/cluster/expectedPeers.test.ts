@@ -4,7 +4,7 @@ import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { memoryOfApi } from "../../../../engine/observe/client/connection/poolMemory.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { readMembersPage } from "../../../../engine/observe/client/rings/membersPage.ts";
-import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
+import { ClusterReader } from "../../../../engine/observe/cluster/clusterReader.ts";
 import type { Session } from "../../../../engine/observe/cluster/session.ts";
 import type { NamedAddress } from "../../../../engine/view/pool/poolView.ts";
 import type { PoolMemory } from "../../../../engine/view/requests/poolProtocol.ts";
@@ -44,7 +44,7 @@ function watch() {
   let sources = ["1", "2", "3"].map((self) => source(self));
   const sessions: Session[] = [];
   let nowMs = 1_000_000;
-  const clusters = new ClusterWatch(hostOf(sessions), () => nowMs);
+  const clusters = new ClusterReader(hostOf(sessions), () => nowMs);
 
   const restart = (): void => {
     const stored = JSON.stringify(sessions.map(({ view }) => view && memoryOfApi(view, "")));

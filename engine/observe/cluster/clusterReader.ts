@@ -43,7 +43,7 @@ export interface ObservedCluster<Own extends Session> extends SessionGroup<Own> 
 }
 
 /** What a watch is told of earlier readings, and of the user's answers. */
-export interface WatchMemory<Own extends Session> {
+export interface ReaderMemory<Own extends Session> {
   readonly clusters: KnownClusters;
   /** What is accepted for the cluster of this pool, and which of its waves and merges are open. */
   backgroundOf?(given: Own): Background;
@@ -56,7 +56,7 @@ export interface WatchMemory<Own extends Session> {
 
 const NOTHING_SHARED: SharedRaft = { configurations: [], answers: [] };
 
-export class ClusterWatch<Own extends Session> {
+export class ClusterReader<Own extends Session> {
   private readonly finder: ClusterFinder;
   private readonly federatedPools: FederatedPools<Own>;
   /** What each pool was last told of Raft and rings, as JSON. */
@@ -67,7 +67,7 @@ export class ClusterWatch<Own extends Session> {
   constructor(
     private readonly host: SessionHost<Own>,
     private readonly clock: () => number,
-    private readonly past: WatchMemory<Own> = { clusters: new KnownClusters() },
+    private readonly past: ReaderMemory<Own> = { clusters: new KnownClusters() },
   ) {
     this.finder = new ClusterFinder(host);
     this.federatedPools = new FederatedPools(host, clock);

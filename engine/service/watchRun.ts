@@ -6,7 +6,7 @@ import { assert } from "../base/assert.ts";
 import { t } from "../base/message.ts";
 import { warn } from "../io/log.ts";
 import { requestsOf, type ClusterAccess, type PoolAccess } from "../io/network/access/clusterAccess.ts";
-import { dependenceOf } from "../observe/cluster/clusterWatch.ts";
+import { dependenceOf } from "../observe/cluster/clusterReader.ts";
 import type { NameComparison } from "../observe/cluster/nameComparison.ts";
 import { givenId, isGiven } from "../observe/cluster/session.ts";
 import { twoHalves } from "../observe/cluster/twoHalves.ts";
@@ -51,7 +51,7 @@ export type JudgedCluster = MonitoredCluster<LocalSession>;
 
 const ROUND_MS = 1_000;
 
-export class ClusterRun {
+export class WatchRun {
   /** Called when sessions have changed, or were added. */
   onChange = (): void => undefined;
   /** `session` reads the pool in which the event's problem shows. */
@@ -69,7 +69,7 @@ export class ClusterRun {
   private timer: NodeJS.Timeout | undefined;
 
   /** Resolves when every address has answered or failed. The caller must `end` it. */
-  static async open(request: RunRequest): Promise<ClusterRun> {
+  static async open(request: RunRequest): Promise<WatchRun> {
     const { access, pools, options, outputs, names, ...watchOptions } = request;
     const requests = requestsOf(access);
     const requested = pools.map((pool, at) => [requests[at]?.poolId ?? "", pool] as const);
@@ -102,7 +102,7 @@ export class ClusterRun {
           cluster.given.find((each) => each.view && isAnswering(each.view)) ?? cluster.given[0] ?? {};
         return view && { view, source: `--from ${named.words}` };
       });
-    return new ClusterRun(cluster, wording, options, request);
+    return new WatchRun(cluster, wording, options, request);
   }
 
   private constructor(
@@ -198,7 +198,7 @@ export class ClusterRun {
     const clusters = this.clusters();
     for (const each of clusters) alerts.identify(each);
 
-    for (const event of cluster.sessions.follow(clusters, (each) => alerts.takeOver(each))) {
+    for (const event of cluster.watch.follow(clusters, (each) => alerts.takeOver(each))) {
       const session = this.sessionOf(event);
       this.onIncident(event, session);
       alerts.handle(event, session);
@@ -254,7 +254,7 @@ export class ClusterRun {
       this.warnOnce(`${problemText(problem)} ${retry}`);
     }
 
-    const unread = this.cluster.watch.unreadOf(session);
+    const unread = this.cluster.reader.unreadOf(session);
     const isWatchStarting = this.options.once !== true && !this.followed.has(session);
     const isOtherUrl = ({ pool, view }: LocalSession) =>
       pool !== session.pool && pool.api && view && session.view && showSamePool(view, session.view);

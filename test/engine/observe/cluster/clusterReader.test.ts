@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
 import { httpRefusal, raftOnly } from "../../../../engine/observe/client/connection/apiProblems.ts";
-import { ClusterWatch } from "../../../../engine/observe/cluster/clusterWatch.ts";
+import { ClusterReader } from "../../../../engine/observe/cluster/clusterReader.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { idleSession, KNOWN_POOL } from "../../../extension/samplePool.ts";
 import { askedAt, namesakeOf, poolOf } from "../../../webview/overview/scenes.ts";
@@ -26,7 +26,7 @@ it("notices replaced data through an API that has refused the token from the sta
     adopt: () => undefined,
     memoryOf: () => undefined,
   };
-  const watch = new ClusterWatch(host, () => FRA.atMs);
+  const watch = new ClusterReader(host, () => FRA.atMs);
   api.handle({ kind: "snapshot", view: apiShowing("old", "fra") });
   await watch.renew();
 
