@@ -17,7 +17,10 @@ export function now(): Instant {
 export function afterRunningFor(ms: number, expire: () => void): () => void {
   let timer: NodeJS.Timeout | undefined;
   const wait = (leftMs: number): void => {
-    timer = setTimeout(() => (leftMs > STEP_MS ? wait(leftMs - STEP_MS) : expire()), Math.min(leftMs, STEP_MS));
+    timer = setTimeout(
+      () => (leftMs > STEP_MS ? wait(leftMs - STEP_MS) : expire()),
+      Math.min(leftMs, STEP_MS),
+    );
   };
   wait(ms);
   return () => clearTimeout(timer);

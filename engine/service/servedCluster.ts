@@ -84,7 +84,10 @@ export class ServedCluster {
       const reachable = await reach(given);
       if (reachable.ok || reachable.error !== this.fault) await this.close();
       this.fault = reachable.ok ? undefined : reachable.error;
-      if (reachable.ok) return void (await this.open(reachable.value));
+      if (reachable.ok) {
+        await this.open(reachable.value);
+        return;
+      }
 
       if (this.run === undefined && Date.now() >= alertAtMs) await this.openRefusing(reachable.error, typed);
       await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);

@@ -32,7 +32,11 @@ export async function runService(
   context: ServiceContext,
   stopped: Promise<void>,
 ): Promise<Result<void, string>> {
-  const server = await servePages(address, login, new OpenPages(served.clusters, context.outputs.watchdog, stopped));
+  const server = await servePages(
+    address,
+    login,
+    new OpenPages(served.clusters, context.outputs.watchdog, stopped),
+  );
   if (!server.ok) {
     await Promise.all(served.clusters.map((cluster) => cluster.end()));
     return server;

@@ -39,7 +39,7 @@ const STORY: readonly { says: string; shows?: string | RegExp; row?: RegExp; nam
   },
   { says: "The config is right" },
   { says: "you have done its first", shows: "Remove what rejoins the pools" },
-  { says: "has written firewall rules", shows: "For nftables.conf on the hosts of east", name: "rules" },
+  { says: "Its firewall rules block gossip", shows: "For nftables.conf on the hosts of east", name: "rules" },
   { says: "force-leave its members", shows: "no longer gossip", name: "isolated" },
   { says: "no agent has saved an address" },
   { says: "the firewall rules can go" },

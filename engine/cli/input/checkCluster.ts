@@ -98,12 +98,8 @@ export async function checkCluster(
       const { whole, readings } = reading;
       const checked = await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings });
       const answering = current.filter((_, at) => isReadIn(whole, cluster.given[at]));
-      return ok({
-        ...checked,
-        acceptCommand,
-        answering,
-        sessions: cluster.given.filter((each) => isReadIn(whole, each)),
-      });
+      const sessions = cluster.given.filter((each) => isReadIn(whole, each));
+      return ok({ ...checked, acceptCommand, answering, sessions });
     }
     if (pings === undefined || (reading === undefined && options.named))
       return fail(await failureWithHint(cluster));

@@ -21,7 +21,9 @@ it("knows the hour after a sleep in which the counting clock stood still, and ne
 
 it("a timeout doesn't count the time in which the process was stopped", () => {
   const clock = install({ toFake: ["setTimeout", "clearTimeout"] });
-  onTestFinished(() => void clock.uninstall());
+  onTestFinished(() => {
+    clock.uninstall();
+  });
   const expire = vi.fn();
   afterRunningFor(10_000, expire);
 

@@ -55,9 +55,9 @@ async function play(folder: string): Promise<Played> {
 
   const words = ["--all", `--clusters-file=${file}`, `--state-dir=${folder}`, `--webhook=${WEBHOOK}`];
   const start = () => {
-    const { promise, resolve } = Promise.withResolvers<void>();
+    const { promise, resolve } = Promise.withResolvers<undefined>();
     const ended = runDashboard([], parsed(addCommand, words).opts(), promise);
-    return () => (resolve(), ended);
+    return () => (resolve(undefined), ended);
   };
 
   const texts: Played["texts"] = {};

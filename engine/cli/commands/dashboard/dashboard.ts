@@ -53,12 +53,10 @@ export async function runDashboard(
     outputs: outputs.value,
     publicUrl: address.publicUrl,
     names: new NameComparison(),
-    onRun: (run) =>
-      void new IncidentPrinter(
-        run,
-        { ...run.options, format: "text" },
-        run.options.clusterName !== undefined,
-      ),
+    onRun: (run) => {
+      const isNamed = run.options.clusterName !== undefined;
+      new IncidentPrinter(run, { ...run.options, format: "text" }, isNamed).listen();
+    },
   };
   let login: Login | undefined;
   try {

@@ -19,10 +19,14 @@ export class IncidentPrinter {
   /** `isOneOfSeveral`: other runs print too, so each line names its cluster. */
   constructor(
     private readonly run: WatchRun,
-    options: PoolPrintOptions,
+    private readonly options: PoolPrintOptions,
     private readonly isOneOfSeveral: boolean,
   ) {
     this.comparisons = new ComparisonPrinter(options);
+  }
+
+  listen(): void {
+    const { run, options } = this;
     run.onChange = () => this.printComparisons();
     run.onIncident = ({ cluster, event }, session) => {
       printIncident(

@@ -60,6 +60,7 @@ export class ObserveOutput {
     private readonly options: ObserveOptions,
   ) {
     this.incidents = new IncidentPrinter(run, options, options.isOneOfSeveral === true);
+    this.incidents.listen();
   }
 
   /** Whether any pool is being printed, or may still answer. */

@@ -90,10 +90,10 @@ function open(
 async function observe(run: WatchRun, options: ObserveOptions, stopped: Promise<void>): Promise<number> {
   try {
     const observation = new ObserveOutput(run, { ...options, hasOpenRunbook: await hasOpenRunbook() });
-    const nothingLeft = Promise.withResolvers<void>();
+    const nothingLeft = Promise.withResolvers<undefined>();
     run.onChange = () => {
       observation.printNew();
-      if (!observation.isAlive) nothingLeft.resolve();
+      if (!observation.isAlive) nothingLeft.resolve(undefined);
     };
     run.start();
 

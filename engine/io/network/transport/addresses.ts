@@ -15,7 +15,7 @@ import type { PoolProblem } from "../../../view/pool/poolView.ts";
 import { listen } from "./listen.ts";
 
 async function systemLookup(host: string): Promise<readonly string[]> {
-  return (await lookup(host, { all: true, verbatim: true })).map(({ address }) => address);
+  return (await lookup(host, { all: true, order: "verbatim" })).map(({ address }) => address);
 }
 
 /**
