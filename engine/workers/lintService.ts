@@ -79,6 +79,7 @@ export class LintService implements LintQuestions {
   private start = NOTHING;
   private configSource: SourceText | undefined;
   private config: LintConfig = DEFAULT_CONFIG;
+  private globPath = (name: string) => name;
   private refine = createRefiner(DEFAULT_CONFIG, RULE_NAMES);
   private isIgnored = compileIgnore(DEFAULT_CONFIG);
   private isChosen: (name: string) => boolean = () => true;
@@ -121,6 +122,10 @@ export class LintService implements LintQuestions {
 
   baselineText(add?: FindingStart) {
     return this.whenRead(() => this.createBaseline(add));
+  }
+
+  configFor(name: string) {
+    return this.whenRead(() => ({ path: this.findConfig().path, glob: this.globPath(name) }));
   }
 
   rehearse() {
@@ -431,6 +436,7 @@ export class LintService implements LintQuestions {
 
     this.configSource = source;
     this.config = config;
+    this.globPath = globPath;
     this.refine = createRefiner(config, RULE_NAMES, globPath);
     this.isIgnored = (name) => ignores(globPath(name));
     const rule = { ...SYNTAX, severity: "warning" } as const;

@@ -30,14 +30,14 @@ export function registerLintCommands({ linting, extension, reports }: Services):
   onCommand(COMMANDS.lintWorkspace, () => lintWorkspace(linting));
   onCommand(COMMANDS.lintFile, () => lintFile(linting));
   onCommand(COMMANDS.lintShowRule, (rule?: string) => showRule(extension.extensionUri, rule));
-  onCommand(COMMANDS.lintCreateConfig, () => createConfig());
+  onCommand(COMMANDS.lintCreateConfig, () => createConfig(linting));
   onCommand(COMMANDS.lintCreateBaseline, () => createBaseline(linting));
   onCommand(COMMANDS.lintRehearse, () => rehearse(linting, reports));
   onCommand(LINT_ACTIONS.addToBaseline, ({ path, range }: EditorStart) =>
     createBaseline(linting, { path, line: range.startLine + 1, column: range.startColumn + 1 }),
   );
   onCommand(LINT_ACTIONS.suppress, suppress);
-  onCommand(LINT_ACTIONS.override, addOverride);
+  onCommand(LINT_ACTIONS.override, (path: string, rule: string) => addOverride(linting, path, rule));
   onCommand(LINT_ACTIONS.showConflict, showConflict);
   onCommand(LINT_ACTIONS.showPlace, (location: FindingLocation) => show(location, vscode.ViewColumn.Active));
 }
@@ -122,8 +122,15 @@ async function chooseRule(): Promise<string | undefined> {
   return (await pickOne(items, { placeHolder, matchOnDescription: true, matchOnDetail: true }))?.label;
 }
 
-async function createConfig(): Promise<void> {
-  const uri = inWorkspace(readLintSettings().configFile);
+/** The config that the linter reads, which may be a `.yml` or in a parent folder. A new file would hide that one. */
+async function configFor(linting: Linting, path = ""): Promise<{ uri: vscode.Uri; glob: string }> {
+  const config = await linting.ask()?.configFor(path);
+  const uri = config && uriOf(config.path);
+  return { uri: uri ?? inWorkspace(readLintSettings().configFile), glob: config?.glob ?? path };
+}
+
+async function createConfig(linting: Linting): Promise<void> {
+  const { uri } = await configFor(linting);
   if (!(await exists(uri))) await writeFile(uri, NEW_CONFIG);
   await vscode.window.showTextDocument(uri);
 }
@@ -197,8 +204,8 @@ async function suppress(uri: vscode.Uri, line: number, rule: string): Promise<vo
   await vscode.workspace.applyEdit(edit);
 }
 
-async function addOverride(path: string, rule: string): Promise<void> {
-  const uri = inWorkspace(readLintSettings().configFile);
+async function addOverride(linting: Linting, path: string, rule: string): Promise<void> {
+  const { uri, glob } = await configFor(linting, path);
   const edit = new vscode.WorkspaceEdit();
   const isNew = !(await exists(uri));
   if (isNew) edit.createFile(uri);
@@ -208,8 +215,8 @@ async function addOverride(path: string, rule: string): Promise<void> {
   const { checkConfigVersion, parseYaml } = await loadTools();
   const tree = parseYaml(text);
   const newer = checkConfigVersion(tree);
-  if (newer !== undefined) throw new Error(`${readLintSettings().configFile}: ${newer.message}`);
-  edit.replace(uri, whole, withOverride(text, tree, path, rule));
+  if (newer !== undefined) throw new Error(`${vscode.workspace.asRelativePath(uri)}: ${newer.message}`);
+  edit.replace(uri, whole, withOverride(text, tree, glob, rule));
   await vscode.workspace.applyEdit(edit);
   await vscode.window.showTextDocument(uri);
 }

@@ -153,6 +153,8 @@ export interface LintQuestions {
   fixes(path: string, findings?: readonly FindingKey[]): Promise<readonly FixedFinding[] | undefined>;
   /** A new baseline with all errors and warnings, or the current one plus the findings at one location. */
   baselineText(add?: FindingStart): Promise<string | undefined>;
+  /** The lanekeeper.yaml that counts, which may not exist yet, and how its globs write the file `name`. */
+  configFor(name: string): Promise<{ readonly path: string; readonly glob: string } | undefined>;
   rehearse(): Promise<RehearsalPage | undefined>;
   /** Rehearses a runbook, by the text of its journal; the workspace's join lists are part of it. */
   rehearseUnmix(journal: string): Promise<RehearsalPage | undefined>;

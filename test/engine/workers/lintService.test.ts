@@ -225,6 +225,15 @@ it("lanekeeper.yaml has the last word, also while it is edited", async () => {
   expect(rulesOf("lanekeeper.yaml")).toEqual(["syntax"]);
 });
 
+it("names the config that counts, so that no new file hides it", async () => {
+  expect(await service.configFor("dc2/b.hcl")).toEqual({ path: "lanekeeper.yaml", glob: "dc2/b.hcl" });
+
+  mkdirSync(path.join(folder, ".git"));
+  write("lanekeeper.yml", "extends: strict\n");
+  await start({ roots: [{ folder: path.join(folder, "dc2"), prefix: "" }] });
+  expect(await service.configFor("b.hcl")).toEqual({ path: "../lanekeeper.yml", glob: "dc2/b.hcl" });
+});
+
 it("a baseline hides what it knows, and nothing else", async () => {
   write("known.json", (await service.baselineText()) ?? "");
   await start({ baseline: "known.json" });
