@@ -71,8 +71,11 @@ export const roots: Route = (model, server) => {
 export const noNode: Route = () => json(null);
 export const emptyList: Route = () => json([]);
 
-export const datacenters: Route = (model, server) =>
-  json([...model.datacenters.keys()].filter((name) => model.routesTo(name, server).length > 0));
+/** The nearest first, which is the server's own. Source: consul router.go, GetDatacentersByDistance. */
+export const datacenters: Route = (model, server) => {
+  const nearestFirst = new Set([server.datacenter, ...model.datacenters.keys()]);
+  return json([...nearestFirst].filter((name) => model.routesTo(name, server).length > 0));
+};
 
 /** Real Consul also leaves out a server that this one hasn't pinged yet. */
 export const wanCoordinates: Route = (model, server) =>
