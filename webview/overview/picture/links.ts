@@ -195,9 +195,14 @@ function sidesLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described 
 function lanLink(from: DrawnGroup, to: DrawnGroup, report: Report): Described {
   const { view } = to;
   const edge = view.edges.find((each) => each.from === from.datacenter && each.to === to.datacenter);
-  if (edge === undefined) return plainLink(from, to, report);
-
   const merges = mergesIn(report);
+  if (edge === undefined) {
+    // A side that was force-left has no edge, but its merge is remembered.
+    const left = [to, from].find(hasLeft);
+    const past = left && mergeAbout(left, merges);
+    return past === undefined ? plainLink(from, to, report) : mergeLink(from, to, past);
+  }
+
   const merge =
     merges.find(({ live }) => live?.view === view && edgeOfFinding(view, live.finding) === edge) ??
     mergeAbout(to, merges);
