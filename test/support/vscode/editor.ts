@@ -196,6 +196,7 @@ export class Editor {
         textDocuments: this.documents,
         getWorkspaceFolder: ({ path: file }: Uri) =>
           file.startsWith(`${uri.path}/`) ? workspaceFolders[0] : undefined,
+        asRelativePath: ({ fsPath }: Uri) => path.relative(this.folder, fsPath),
         getConfiguration: (section?: string) => ({
           get: (name: string, otherwise: unknown) =>
             this.settings[section === undefined ? name : `${section}.${name}`] ?? otherwise,
