@@ -16,7 +16,7 @@
   import Messages from "./frame/Messages.svelte";
   import NoPicture from "./frame/NoPicture.svelte";
   import OtherPools from "./frame/OtherPools.svelte";
-  import { actionForKey, type KeyAct } from "./frame/shortcuts.ts";
+  import { actionForKey, pageForKey, type KeyAct } from "./frame/shortcuts.ts";
   import ShortcutSheet from "./frame/ShortcutSheet.svelte";
   import Tabs from "./frame/Tabs.svelte";
   import GossipKeys from "./health/GossipKeys.svelte";
@@ -79,6 +79,12 @@
 
   function onWindowKey(event: KeyboardEvent): void {
     if (event.key === "Escape" && !isHelpShown) return selection.clear();
+    // In VS Code, the editor has these keys.
+    const tab = IS_BROWSER ? pageForKey(event) : undefined;
+    if (tab !== undefined) {
+      event.preventDefault();
+      return dashboard.goTo(tab);
+    }
     const act = actionForKey(event, arePlainKeysOn);
     // "pause" is handled by the recording's time bar.
     if (act === undefined || act === "pause" || isHelpShown || remedy.sheet !== undefined) return;
@@ -92,7 +98,7 @@
   }
 </script>
 
-<svelte:window onkeydown={onWindowKey} />
+<svelte:window onkeydown={onWindowKey} onpopstate={() => dashboard.followAddress()} />
 
 <p class="unseen" aria-live="polite">{announcer.sentence}</p>
 <div class={["frame", { "is-stale": isStale, "is-recording": pool.playback !== undefined }]}>

@@ -8,11 +8,15 @@ interface VsCodeApi {
 }
 declare function acquireVsCodeApi(): VsCodeApi;
 
-/** Kept in the webview's state: what the user chose, never data of the pool. */
+/** Kept in the webview's state: what the user chose, never data of the pool. A browser has the first four in its address. */
 export interface PageState {
+  readonly page?: string | undefined;
+  readonly filter?: string | undefined;
+  /** The time that the Timeline shows, such as `24h`. */
+  readonly range?: string | undefined;
+  /** The id of the incident that is shown. */
+  readonly incident?: string | undefined;
   readonly poolId?: string;
-  readonly page?: string;
-  readonly filter?: string;
   /** Id of the runbook that the Separate page shows. */
   readonly runbook?: string;
   /** The open sheet, if it opens ports. The others name members by ids, which a reload may change. */

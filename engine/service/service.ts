@@ -1,6 +1,7 @@
 /** The team's service: one process that watches clusters, alerts for them, and serves their pages to browsers. */
 import { once } from "node:events";
 import { ok, type Result } from "../base/result.ts";
+import { readBrowserPage } from "./http/browserPage.ts";
 import type { Login } from "./http/login.ts";
 import { OpenPages } from "./http/openPages.ts";
 import type { PageAddress } from "./http/pageAddress.ts";
@@ -36,6 +37,7 @@ export async function runService(
     address,
     login,
     new OpenPages(served.clusters, context.outputs.watchdog, stopped),
+    await readBrowserPage(),
   );
   if (!server.ok) {
     await Promise.all(served.clusters.map((cluster) => cluster.end()));

@@ -7,14 +7,14 @@
   import { listed, t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { SHOWN_CLUSTER } from "../vscodeApi.ts";
-  import { clusterLink, linkedIncident } from "./links.ts";
+  import { clusterLink } from "./links.ts";
   import Offline from "./Offline.svelte";
   import ServiceTroubles from "./ServiceTroubles.svelte";
 
   let { status }: { status: PoolStatus | undefined } = $props();
 
-  let incident = $state(linkedIncident());
-  const { rows, isOffline } = $derived(dashboard.service);
+  const { incident } = $derived(dashboard.place);
+  const { rows, isOffline, heardAtMs } = $derived(dashboard.service);
   const entries = $derived(
     dashboard.story.filter((each) => each.kind === "incident" && each.incident === incident),
   );
@@ -22,6 +22,10 @@
     rows.filter(({ name, tone }) => name !== SHOWN_CLUSTER && ["outage", "merge", "silent"].includes(tone)),
   );
 
+  // The first page then says that the cluster is gone.
+  $effect(() => {
+    if (!isOffline && heardAtMs > 0 && !rows.some(({ name }) => name === SHOWN_CLUSTER)) location.reload();
+  });
   $effect(() => {
     document.title = status ? tabTitle(status) : `${SHOWN_CLUSTER} — Lanekeeper`;
   });
@@ -29,7 +33,7 @@
 
 <Offline />
 <ServiceTroubles />
-{#if incident !== null && status !== undefined && !isOffline}
+{#if incident !== undefined && status !== undefined && !isOffline}
   <p class="message linked-incident">
     {#each entries as entry, at (at)}
       {t`The alarm's incident, from ${momentText(entry.fromMs, dashboard.nowMs)}:`}
@@ -40,7 +44,7 @@
     {#if dashboard.page !== "timeline"}
       <Button label={t`Show Timeline`} look="link" onclick={() => dashboard.goTo("timeline")} />
     {/if}
-    <Button label={t`Dismiss`} look="link" onclick={() => (incident = null)} />
+    <Button label={t`Dismiss`} look="link" onclick={() => dashboard.goTo(dashboard.page ?? "overview", { incident: undefined })} />
   </p>
 {/if}
 {#if troubled[0] !== undefined && !isOffline}

@@ -27,6 +27,7 @@ export interface Welcome {
   readonly maskedKey?: string;
   /** The account that a proxy has passed on. */
   readonly account?: string | undefined;
+  /** Of the page's code. A page that has another one loads itself anew. */
   readonly version: string;
   readonly clusters: readonly string[];
 }
@@ -36,6 +37,10 @@ export interface PageName {
   readonly page: string;
   /** Absent on the first page. */
   readonly cluster?: string | undefined;
+}
+
+export function codeFile(version: string, ending: "js" | "css"): string {
+  return `dashboard-${version}.${ending}`;
 }
 
 export function passFor(secret: string, challenge: string): string {

@@ -3,7 +3,9 @@
  * between that and `lanekeeper dashboard`. All texts here stay English.
  */
 import type { FromExtension, PostedPush, RequestMessage } from "../protocol.ts";
-import type { Welcome } from "./contract.ts";
+import type { PageState } from "../vscodeApi.ts";
+import { codeFile, type Welcome } from "./contract.ts";
+import { clusterLink, isStep, linkedCluster, placeIn, withPlace } from "./links.ts";
 import { askForSecret, element, secretInLink, showForm } from "./loginForm.ts";
 import { logIn, post, randomText, LoginRefusal, ProxySignIn, storedSecret } from "./session.ts";
 import "./theme.css";
@@ -13,6 +15,8 @@ const UPDATE_MS = 1_000;
 const SIGN_IN_MS = 20_000;
 const GONE = "Lanekeeper doesn't answer.";
 const SIGN_IN = "The proxy wants a new sign-in. This page reloads shortly.";
+
+const VERSION = element("app").dataset["version"] ?? "";
 
 let page = randomText();
 let cluster: string | undefined;
@@ -33,13 +37,19 @@ function pause(): Promise<void> {
 }
 
 async function run(): Promise<never> {
-  const first = await enter();
-  await showPage(first);
+  const styles = load(() => newElement("link", { rel: "stylesheet", href: codeFile(VERSION, "css") }));
+  const { clusters } = await enter();
+  cluster = clusters.find((name) => name === linkedCluster());
+  if (cluster !== undefined) element("app").dataset["cluster"] = cluster;
+
+  await styles;
+  await load(() => newElement("script", { src: codeFile(VERSION, "js") }));
+  await listening;
+  element("retrying").hidden = true;
   for (;;) {
     await followUpdates();
     receive({ kind: "push", push: { kind: "offline" } });
-    const { version, clusters } = await enter();
-    if (version !== first.version || clusters.join() !== first.clusters.join()) location.reload();
+    await enter();
     await pause();
   }
 }
@@ -59,6 +69,11 @@ async function enter(): Promise<Welcome> {
     }
     try {
       const welcome = await logIn(secrets[0] ?? "");
+      if (welcome.version !== VERSION) location.reload();
+      // The link that the command prints leads straight to its only cluster.
+      const [only, another] = welcome.clusters;
+      if (inLink !== undefined && only !== undefined && another === undefined && location.search === "")
+        history.replaceState(null, "", clusterLink(only));
       showForm(false);
       element("app").dataset["account"] = welcome.account ?? "";
       return welcome;
@@ -72,7 +87,8 @@ async function enter(): Promise<Welcome> {
         await new Promise((resolve) => setTimeout(resolve, SIGN_IN_MS));
       } else {
         if (wasSignedOut) receive({ kind: "push", push: { kind: "offline" } });
-        if (!element("login").hidden) element("refusal").textContent = GONE;
+        if (element("login").hidden) showRetrying();
+        else element("refusal").textContent = GONE;
         await pause();
       }
       wasSignedOut = error instanceof ProxySignIn;
@@ -87,14 +103,33 @@ function showSignedOut(): void {
   if (!element("app").hasChildNodes()) showForm(true);
 }
 
-/** The only cluster needs no first page. Resolves when the page listens. */
-function showPage({ clusters }: Welcome): Promise<void> {
-  const wanted = new URLSearchParams(location.search).get("cluster");
-  cluster = clusters.find((name) => name === wanted || (wanted === null && clusters.length === 1));
-  if (cluster !== undefined) element("app").dataset["cluster"] = cluster;
+/** Once the page runs, it says that itself. */
+function showRetrying(): void {
+  element("retrying").hidden = element("app").hasChildNodes();
+}
 
-  document.body.append(Object.assign(document.createElement("script"), { src: "dashboard.js" }));
-  return listening;
+function newElement(tag: "link" | "script", properties: object): HTMLElement {
+  return Object.assign(document.createElement(tag), properties);
+}
+
+/** Tries until the file has loaded. */
+async function load(newLoader: () => HTMLElement): Promise<void> {
+  for (;;) {
+    const loader = document.head.appendChild(newLoader());
+    const { type } = await new Promise<Event>((resolve) => {
+      loader.addEventListener("load", resolve);
+      loader.addEventListener("error", resolve);
+    });
+    if (type === "load") return;
+
+    loader.remove();
+    showRetrying();
+    await pause();
+    // After an upgrade, the file is gone for good.
+    const secret = storedSecret();
+    const welcome = secret === undefined ? undefined : await logIn(secret).catch(() => undefined);
+    if (welcome !== undefined && welcome.version !== VERSION) location.reload();
+  }
 }
 
 /** Returns when a request has failed. Its answer may be lost, so the page begins anew under another name. */
@@ -150,19 +185,30 @@ function followTheme(): void {
   show();
 }
 
+const STATE_KEY = `lanekeeper ${location.pathname} ${linkedCluster()}`;
+
+function getState(): PageState {
+  const stored = JSON.parse(sessionStorage.getItem(STATE_KEY) ?? "{}") as PageState;
+  return { ...stored, ...placeIn(location.search) };
+}
+
+function setState(state: PageState): void {
+  sessionStorage.setItem(STATE_KEY, JSON.stringify(state));
+  const query = withPlace(location.search, state);
+  if (query === location.search) return;
+  history[isStep(location.search, query) ? "pushState" : "replaceState"](null, "", query || location.pathname);
+}
+
 followTheme();
 document.addEventListener("visibilitychange", () => wake());
 Object.assign(window, {
-  acquireVsCodeApi: () => {
-    const key = `lanekeeper ${location.pathname}${location.search}`;
-    return {
-      postMessage: (message: RequestMessage) =>
-        void send(message).then(receive, (error: unknown) =>
-          receive({ kind: "error", id: message.id, message: (error as Error).message }),
-        ),
-      getState: (): unknown => JSON.parse(sessionStorage.getItem(key) ?? "null"),
-      setState: (state: unknown) => sessionStorage.setItem(key, JSON.stringify(state)),
-    };
-  },
+  acquireVsCodeApi: () => ({
+    postMessage: (message: RequestMessage) =>
+      void send(message).then(receive, (error: unknown) =>
+        receive({ kind: "error", id: message.id, message: (error as Error).message }),
+      ),
+    getState,
+    setState,
+  }),
 });
 void run();

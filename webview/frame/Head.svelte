@@ -69,7 +69,7 @@
 </script>
 
 <header class="head">
-  {#if dashboard.service.rows.length > 1}<a class="all-clusters" href="./">{t`All Clusters`}</a>{/if}
+  {#if IS_BROWSER}<a class="all-clusters" href="./">{t`All Clusters`}</a>{/if}
   <h1>{status?.name ?? SHOWN_CLUSTER ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
     <span class="product quiet" title={encryptionText(view.info.encrypted)}>

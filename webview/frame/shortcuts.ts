@@ -1,6 +1,6 @@
 /** Keyboard shortcuts of the dashboard, for the page that handles them and for the sheet that lists them. */
 import { t } from "../l10n.ts";
-import { PAGES } from "../protocol.ts";
+import { PAGES, type Page } from "../protocol.ts";
 
 export type KeyAct = "help" | "filter" | "live" | "pause" | "earlier" | "later";
 
@@ -21,7 +21,7 @@ export const SHORTCUTS: readonly {
   readonly isPlain: boolean;
   readonly needsEditor?: boolean;
 }[] = [
-  { keys: `Alt+1 … Alt+${PAGES.length}`, what: t`go to a page`, isPlain: false, needsEditor: true },
+  { keys: `Alt+1 … Alt+${PAGES.length}`, what: t`go to a page`, isPlain: false },
   { keys: "/", what: t`filter members`, isPlain: true },
   { keys: t`Space`, what: t`play or pause a recording`, isPlain: true, needsEditor: true },
   { keys: t`[ and ]`, what: t`go to the previous or next event`, isPlain: true, needsEditor: true },
@@ -44,6 +44,13 @@ export const SHORTCUTS: readonly {
 const TEXT = "input, textarea, select, vscode-text-field";
 /** Elements for which Space already has a meaning. */
 const PRESSED = `${TEXT}, button, a, summary, vscode-button, [role=grid], [role=tab], [role=option]`;
+
+/** The page of Alt+1, Alt+2, … A text field keeps them, since Alt and a digit is a character on a Mac. */
+export function pageForKey({ altKey, ctrlKey, metaKey, shiftKey, code, key, target }: KeyboardEvent): Page | undefined {
+  const isTyped = target instanceof Element && target.closest(TEXT) !== null && !/^\d$/.test(key);
+  if (!altKey || ctrlKey || metaKey || shiftKey || isTyped) return undefined;
+  return PAGES.find((_, at) => code === `Digit${at + 1}`);
+}
 
 /** What a key does; undefined if the focused element needs the key, or if single keys are off. */
 export function actionForKey(event: KeyboardEvent, arePlainOn: boolean): KeyAct | undefined {

@@ -26,7 +26,7 @@ import {
   type ShownCluster,
   type ShownResult,
 } from "../protocol.ts";
-import { IS_BROWSER, keepState, keptState, postMessage } from "../vscodeApi.ts";
+import { IS_BROWSER, keepState, keptState, postMessage, type PageState } from "../vscodeApi.ts";
 import { withReporterNames } from "../timeline/reporterNames.ts";
 import { Announcer } from "./announcer.svelte.ts";
 import { FilterState, PictureState, RemedyState, SelectionState } from "./choices.svelte.ts";
@@ -81,6 +81,8 @@ class Dashboard {
   readonly announcer = new Announcer();
   /** Undefined until the user has chosen one, or the first snapshot has come. */
   page = $state(keptPage());
+  /** The Timeline's range, and the incident that is shown. Set them with `goTo`. */
+  place = $state.raw<Pick<PageState, "range" | "incident">>(keptState());
   /** Moves each second. */
   nowMs = $state(Date.now());
   /** The runbook of a simulated cluster keeps that cluster's time. */
@@ -224,13 +226,24 @@ class Dashboard {
     this.send("copy", { text });
   }
 
-  goTo(page: Page): void {
+  /** In a browser, each call is one step for Back. */
+  goTo(page: Page, place: Dashboard["place"] = {}): void {
     // After the rules of the WAN pool, the way back leads to the cluster's own picture.
     const main = this.ownStatus?.partOf;
     if (main !== undefined && page === "overview") return this.send("openPool", { pool: main, page });
 
     this.page = page;
-    keepState({ page });
+    this.place = { ...this.place, ...place };
+    keepState({ page, ...place });
+  }
+
+  /** After a browser's Back or Forward. */
+  followAddress(): void {
+    const kept = keptState();
+    this.page = keptPage() ?? "overview";
+    this.place = kept;
+    this.filter.text = kept.filter ?? "";
+    this.remedy.sheet = undefined;
   }
 
   openMember(id: MemberId | undefined): void {
@@ -252,8 +265,8 @@ class Dashboard {
   }
 
   showMembers(filter: string): void {
-    this.filter.set(filter);
     this.goTo("members");
+    this.filter.set(filter);
   }
 
   /** Applies a push and remaps the selection, because rows shift, and a newcomer may take a forgotten member's. */

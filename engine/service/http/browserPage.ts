@@ -1,35 +1,83 @@
-/** The dashboard's HTML for a plain browser, with a strict policy: nothing inline, nothing from other sites. */
+/**
+ * What a browser loads before its login: the HTML, and the dashboard's code. The HTML holds the small host, so a page that
+ * has arrived can always load the rest again. That is compressed, and named after its content, so browsers keep it.
+ */
+import { createHash } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { gzipSync } from "node:zlib";
+import { codeFile } from "../../../webview/browser/contract.ts";
 
-/** The UI toolkit puts this nonce on its style elements; the policy allows no other inline styles. */
-const NONCE = crypto.randomUUID();
+export interface BrowserPage {
+  /** Changes with the code. */
+  readonly version: string;
+  readonly html: string;
+  /** Allows no script but our own, and nothing from other sites. */
+  readonly policy: string;
+  readonly files: ReadonlyMap<string, CodeFile>;
+}
 
-export const PAGE_HEADERS = {
-  "content-security-policy": [
-    "default-src 'none'",
-    "script-src 'self'",
-    `style-src 'self' 'nonce-${NONCE}'`,
-    "connect-src 'self'",
-    "img-src data:",
-    "base-uri 'none'",
-    "form-action 'none'",
-    "frame-ancestors 'none'",
-  ].join("; "),
-  "referrer-policy": "same-origin",
-  "x-content-type-options": "nosniff",
-  "cache-control": "no-store",
-} as const;
+export interface CodeFile {
+  readonly type: string;
+  readonly plain: string;
+  readonly gzipped: Buffer;
+}
 
-/** It needs no login, so it names no cluster and no file. `browser.js` loads the rest once it has logged in. */
-export const BROWSER_PAGE = `<!DOCTYPE html>
+/** The built files in `dist/webview`. */
+interface Bundles {
+  readonly hostScript: string;
+  readonly hostStyles: string;
+  readonly script: string;
+  readonly styles: string;
+}
+
+export async function readBrowserPage(): Promise<BrowserPage> {
+  const read = (name: string) => readFile(new URL(`./webview/${name}`, import.meta.url), "utf8");
+  return browserPageOf({
+    hostScript: await read("browser.js"),
+    hostStyles: await read("browser.css"),
+    script: await read("dashboard.js"),
+    styles: await read("dashboard.css"),
+  });
+}
+
+export function browserPageOf(bundles: Bundles): BrowserPage {
+  const sha256 = (text: string) => createHash("sha256").update(text);
+  const version = sha256(JSON.stringify(bundles)).digest("hex").slice(0, 16);
+  const file = (type: string, plain: string): CodeFile => ({ type, plain, gzipped: gzipSync(plain) });
+  // The UI toolkit puts it on its style elements too.
+  const nonce = crypto.randomUUID();
+
+  return {
+    version,
+    html: htmlOf(bundles, version, nonce),
+    policy: [
+      "default-src 'none'",
+      `script-src 'self' 'sha256-${sha256(bundles.hostScript).digest("base64")}'`,
+      `style-src 'self' 'nonce-${nonce}'`,
+      "connect-src 'self'",
+      "img-src data:",
+      "base-uri 'none'",
+      "form-action 'none'",
+      "frame-ancestors 'none'",
+    ].join("; "),
+    files: new Map([
+      [codeFile(version, "js"), file("text/javascript; charset=utf-8", bundles.script)],
+      [codeFile(version, "css"), file("text/css; charset=utf-8", bundles.styles)],
+    ]),
+  };
+}
+
+/** It needs no login, so it names no cluster and no file. */
+function htmlOf({ hostScript, hostStyles }: Bundles, version: string, nonce: string): string {
+  return `<!DOCTYPE html>
 <html lang="en">
 <head>
 <meta charset="UTF-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<meta property="csp-nonce" content="${NONCE}">
+<meta property="csp-nonce" content="${nonce}">
 <title>Lanekeeper</title>
-<link rel="icon" href="data:,">
-<link rel="stylesheet" href="browser.css">
-<link rel="stylesheet" href="dashboard.css">
+<link id="icon" rel="icon" href="data:,">
+<style nonce="${nonce}">${hostStyles}</style>
 </head>
 <body>
 <main id="login" hidden>
@@ -43,7 +91,9 @@ export const BROWSER_PAGE = `<!DOCTYPE html>
 <button>Log In</button>
 </form>
 </main>
-<div id="app" data-host="browser"></div>
-<script src="browser.js"></script>
+<p id="retrying" role="alert" hidden>Lanekeeper doesn't answer. This page keeps trying.</p>
+<div id="app" data-host="browser" data-version="${version}"></div>
+<script>${hostScript}</script>
 </body>
 </html>`;
+}

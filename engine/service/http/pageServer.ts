@@ -3,27 +3,18 @@
  * same for all users. All else needs the pass in a header. There is no cookie, because browsers send those to every port
  * of a host.
  */
-import { readFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import * as v from "valibot";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { VERSION } from "../../base/version.ts";
 import { answerHealthz } from "../../io/network/http/healthz.ts";
 import { closeServer, listen } from "../../io/network/transport/listen.ts";
 import { LOG_IN_FIRST, PASS_HEADER, type PageName, type Welcome } from "../../../webview/browser/contract.ts";
 import { warnOnce } from "../state/folderIndex.ts";
-import { BROWSER_PAGE, PAGE_HEADERS } from "./browserPage.ts";
+import type { BrowserPage, CodeFile } from "./browserPage.ts";
 import type { Login } from "./login.ts";
 import { isOwnHost, isOwnOrigin, type PageAddress } from "./pageAddress.ts";
 import { visitorOf, type Visitor } from "./visitor.ts";
 
-/** Files that the page loads; they are next to this bundle. */
-const ASSETS = new Map([
-  ["browser.js", "text/javascript"],
-  ["browser.css", "text/css"],
-  ["dashboard.js", "text/javascript"],
-  ["dashboard.css", "text/css"],
-]);
 /** The longest requests are lists of members. */
 const REQUEST_LENGTH_MAX = 2_000_000;
 const REQUEST_MS_MAX = 30_000;
@@ -31,6 +22,12 @@ const REQUEST_MS_MAX = 30_000;
 const IDLE_MS_MAX = 75_000;
 /** Leaves descriptors for the clusters and the webhooks. */
 const CONNECTIONS_MAX = 500;
+
+const HEADERS = {
+  "referrer-policy": "same-origin",
+  "x-content-type-options": "nosniff",
+  "cache-control": "no-store",
+} as const;
 
 const shortText = v.pipe(v.string(), v.maxLength(400));
 const requestBody = v.pipe(
@@ -68,11 +65,12 @@ export async function servePages(
   address: PageAddress,
   login: Login,
   pages: Pages,
+  page: BrowserPage,
 ): Promise<Result<PageServer, string>> {
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     if (answerHealthz(request, response, () => pages.isStalled)) return;
-    const { status, body, headers } = await replyTo(request, address, login, pages);
-    response.writeHead(status, { ...PAGE_HEADERS, ...headers, "content-length": Buffer.byteLength(body) });
+    const { status, body, headers } = await replyTo(request, address, login, pages, page);
+    response.writeHead(status, { ...HEADERS, "content-security-policy": page.policy, ...headers, "content-length": Buffer.byteLength(body) });
     response.end(body);
   };
   const server = createServer(
@@ -97,6 +95,7 @@ async function replyTo(
   address: PageAddress,
   login: Login,
   pages: Pages,
+  page: BrowserPage,
 ): Promise<Reply> {
   const { headers, method, url = "" } = request;
   const { host = "", origin } = headers;
@@ -114,11 +113,11 @@ async function replyTo(
     return { status: 302, body: "", headers: { location: `${prefix}${url.slice(path.length)}` } };
   const route = path.startsWith(prefix) ? path.slice(prefix.length) : path.replace(/^\/+/, "");
 
-  if (method === "GET" || method === "HEAD") return publicReply(route, login);
+  if (method === "GET" || method === "HEAD") return publicReply(route, request, login, page);
   const pass = String(headers[PASS_HEADER]);
   const isAdmitted = route === "login" ? login.mayLogIn(pass) : login.admits(pass);
   if (method !== "POST" || !isAdmitted) return text(403, LOG_IN_FIRST);
-  return privateReply(route, request, login, pages, visitorOf(request, address));
+  return privateReply(route, request, login, pages, visitorOf(request, address), page);
 }
 
 /** Any web site can read this, so it doesn't name the public address. */
@@ -130,14 +129,28 @@ function hostRefusal({ publicUrl }: PageAddress, host: string): string {
   return `Lanekeeper isn't served under the host name ${host}. ${remedy}`;
 }
 
-async function publicReply(route: string, { challenge }: Login): Promise<Reply> {
-  if (route === "") return content("text/html; charset=utf-8", BROWSER_PAGE);
+function publicReply(route: string, request: IncomingMessage, { challenge }: Login, page: BrowserPage): Reply {
+  if (route === "") return content("text/html; charset=utf-8", page.html);
   if (route === "challenge") return json(challenge);
 
-  const type = ASSETS.get(route);
-  if (type === undefined)
-    return text(404, "This page doesn't exist. Behind a proxy, give its path to --public-url.");
-  return content(type, await readFile(new URL(`./webview/${route}`, import.meta.url)));
+  const file = page.files.get(route);
+  return file === undefined
+    ? text(404, "This page doesn't exist. Behind a proxy, give its path to --public-url.")
+    : code(file, request);
+}
+
+function code({ type, plain, gzipped }: CodeFile, { headers }: IncomingMessage): Reply {
+  const takesGzip = /\bgzip\b(?!\s*;\s*q=0(?!\.0*[1-9]))/.test(headers["accept-encoding"] ?? "");
+  return {
+    status: 200,
+    body: takesGzip ? gzipped : plain,
+    headers: {
+      "content-type": type,
+      "cache-control": "max-age=31536000, immutable",
+      vary: "accept-encoding",
+      ...(takesGzip && { "content-encoding": "gzip" }),
+    },
+  };
 }
 
 async function privateReply(
@@ -146,6 +159,7 @@ async function privateReply(
   login: Login,
   pages: Pages,
   visitor: Visitor,
+  { version }: BrowserPage,
 ): Promise<Reply> {
   let body = "";
   for await (const chunk of request.setEncoding("utf8")) {
@@ -166,12 +180,12 @@ async function privateReply(
   return json({
     ...proved,
     account: visitor.account,
-    version: VERSION,
+    version,
     clusters: pages.clusters,
   } satisfies Welcome);
 }
 
-function content(type: string, body: string | Buffer, status = 200): Reply {
+function content(type: string, body: string, status = 200): Reply {
   return { status, body, headers: { "content-type": type } };
 }
 

@@ -7,11 +7,13 @@ import path from "node:path";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { browserPageOf } from "../../../../engine/service/http/browserPage.ts";
 import { Login } from "../../../../engine/service/http/login.ts";
 import { parsePageAddress, type AddressOptions } from "../../../../engine/service/http/pageAddress.ts";
 import { servePages, typedJson } from "../../../../engine/service/http/pageServer.ts";
 import { redirectedStreams } from "../../../../engine/io/log.ts";
 import {
+  codeFile,
   masked,
   PASS_HEADER,
   passFor,
@@ -35,6 +37,9 @@ vi.mock(import("node:fs"), async (original) => {
 
 const PUBLIC = { publicUrl: "https://ops.example.com/lanes" };
 
+const BUNDLES = { hostScript: "logIn()", hostStyles: "", script: "show();".repeat(1_000), styles: "" };
+const PAGE = browserPageOf(BUNDLES);
+
 function newFolder(): string {
   const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-login-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -52,7 +57,7 @@ async function serve(options: AddressOptions = {}, folder = newFolder(), isStall
     isStalled,
     updates: () => (asked.push("updates"), "prod"),
     answer: (_name, _message, visitor) => (asked.push("messages"), Promise.resolve(visitor)),
-  });
+  }, PAGE);
   if (!server.ok) throw new Error(server.error);
   onTestFinished(() => server.value.end());
 
@@ -106,6 +111,28 @@ describe("without the login", () => {
     const { headers, body } = await (await serve()).request("GET", "/");
     expect(body).toContain("Log in to Lanekeeper");
     expect(headers["content-security-policy"]).toContain("default-src 'none'");
+  });
+});
+
+describe("the page's code", () => {
+  it("is compressed for those who take that, and may be kept", async () => {
+    const { port, request } = await serve();
+    const name = codeFile(PAGE.version, "js");
+    const response = await fetch(`http://127.0.0.1:${port}/${name}`);
+    expect(await response.text()).toBe(BUNDLES.script);
+    expect(Number(response.headers.get("content-length"))).toBeLessThan(100);
+    expect(response.headers.get("cache-control")).toContain("immutable");
+
+    for (const headers of [{}, { "accept-encoding": "gzip;q=0, br" }])
+      expect((await request("GET", `/${name}`, headers)).body).toBe(BUNDLES.script);
+  });
+
+  it("gets another name when it changes, and neither the old name nor the HTML is kept", async () => {
+    const { request } = await serve();
+    const { version } = browserPageOf({ ...BUNDLES, styles: "p{}" });
+    const unknown = await request("GET", `/${codeFile(version, "css")}`);
+    expect(unknown).toMatchObject({ status: 404, headers: { "cache-control": "no-store" } });
+    expect((await request("GET", "/")).headers["cache-control"]).toBe("no-store");
   });
 });
 
