@@ -133,33 +133,35 @@
   {:else if cluster !== undefined}
     <ClusterBar {cluster} {status} />
   {/if}
-  <OtherPools
-    pools={pools.filter(({ id, partOf }) => id !== (status?.partOf ?? status?.id) && partOf === undefined)}
-  />
-  {#if IS_BROWSER}<Notices {status} />{/if}
-  <Messages />
-  <div
-    id="page"
-    class="page page-{page}"
-    role="tabpanel"
-    aria-labelledby={`tab-${page}`}
-    data-vscode-context={selectionMenu(dashboard.whole, selection.ids)}
-  >
-    {#if page === "separate" && remedy.runbook !== undefined}
-      <Separate view={pool.view} />
-    {:else if view === undefined}
-      <NoPicture />
-    {:else if view.count === 0 && page !== "overview"}
-      <div class="notice">
-        <p>{t`The pool answered with an empty member list.`}</p>
-        <p class="quiet">
-          {t`Every member lists at least itself, so something is hidden. Ask another member, or check what your token can read.`}
-        </p>
-      </div>
-    {:else}
-      <Later><Shown view={WHOLE.includes(page) ? view : (pool.view ?? view)} /></Later>
-    {/if}
-  </div>
+  <main>
+    <OtherPools
+      pools={pools.filter(({ id, partOf }) => id !== (status?.partOf ?? status?.id) && partOf === undefined)}
+    />
+    {#if IS_BROWSER}<Notices {status} />{/if}
+    <Messages />
+    <div
+      id="page"
+      class="page page-{page}"
+      role="tabpanel"
+      aria-labelledby={`tab-${page}`}
+      data-vscode-context={selectionMenu(dashboard.whole, selection.ids)}
+    >
+      {#if page === "separate" && remedy.runbook !== undefined}
+        <Separate view={pool.view} />
+      {:else if view === undefined}
+        <NoPicture />
+      {:else if view.count === 0 && page !== "overview"}
+        <div class="notice">
+          <p>{t`The pool answered with an empty member list.`}</p>
+          <p class="quiet">
+            {t`Every member lists at least itself, so something is hidden. Ask another member, or check what your token can read.`}
+          </p>
+        </div>
+      {:else}
+        <Later><Shown view={WHOLE.includes(page) ? view : (pool.view ?? view)} /></Later>
+      {/if}
+    </div>
+  </main>
 </div>
 <OpenSheet />
 {#if dashboard.service.toAccept !== undefined}<AcceptDialog conditions={dashboard.service.toAccept} />{/if}

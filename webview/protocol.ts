@@ -11,7 +11,6 @@ import type { EventLog } from "../engine/view/pool/event.ts";
 import type { KeyringAnswer } from "../engine/view/requests/keyring.ts";
 import type { Playback } from "../engine/view/requests/playback.ts";
 import type { PoolUpdate } from "../engine/view/pool/poolMirror.ts";
-import type { ClusterRow } from "../engine/incidents/clusterRows.ts";
 import type { Hints } from "../engine/view/report/inputs.ts";
 import type { ClusterHistory } from "../engine/incidents/history.ts";
 import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/incidents/poolStatus.ts";
@@ -20,6 +19,7 @@ import { RULE_SCOPES, type RulesView } from "../engine/view/separation/firewallR
 import { AGENT_ACTIONS, type TestMembers } from "../engine/view/testCluster/testMembers.ts";
 import type { PoolView } from "../engine/view/pool/poolView.ts";
 import type { WireAnswer } from "../engine/view/requests/wireMessages.ts";
+import type { ShownRow } from "./feeds/cards.ts";
 import type { PackedCoordinates, PackedLists, PackedTexts } from "./packing.ts";
 import { TRAFFIC, type ClosedPath } from "../engine/view/kinds/closedPath.ts";
 
@@ -102,7 +102,7 @@ export type Push =
 type BrowserPush =
   | {
       readonly kind: "clusters";
-      readonly rows: readonly ClusterRow[];
+      readonly rows: readonly ShownRow[];
       readonly alerts: AlertStatus;
       readonly atMs: number;
     }
@@ -119,6 +119,12 @@ type BrowserPush =
 export interface AlertStatus {
   /** Where they go, or that none are sent. */
   readonly route: string;
+  /** The same in short, such as `Slack`. */
+  readonly receivers: readonly string[];
+  /** An alert waits for a receiver that has refused it. */
+  readonly isFailing: boolean;
+  /** When a receiver last took one from this process. */
+  readonly deliveredAtMs?: number | undefined;
   /** A sentence for each trouble of the service itself, such as a receiver that refuses them. */
   readonly troubles: readonly string[];
 }

@@ -5,7 +5,6 @@ import type { WholeCluster } from "../view/cluster/wholeCluster.ts";
 import { lastAnswerMs } from "../view/members/poolFacts.ts";
 import { addressOf, allIds, countStates, stateOf } from "../view/pool/poolView.ts";
 import { overallTone, type Report, type Tone } from "../view/report/report.ts";
-import { durationText, wholeText } from "../view/text/formatting.ts";
 import { compareNames } from "../view/text/nameOrder.ts";
 import { byTone } from "./poolStatus.ts";
 
@@ -52,32 +51,4 @@ export function unreadRow(name: string, why: Message, sinceMs?: number): Cluster
 
 export function worstFirst<Row extends ClusterRow>(rows: readonly Row[]): Row[] {
   return rows.toSorted((a, b) => byTone(a, b) || compareNames(a.name, b.name));
-}
-
-/** `2 of 5 clusters are in trouble`. It is an all-clear only if every row is. */
-export function rowsHeadline(rows: readonly ClusterRow[]): string {
-  const count = (...tones: Tone[]): number => rows.filter(({ tone }) => tones.includes(tone)).length;
-  const some = (number: number): string => t`${number} of ${rows.length}{1 cluster|# clusters}`;
-  const troubled = count("outage", "merge", "trouble");
-  const unknown = count("silent", "doubt");
-  const recovering = count("recovering");
-
-  if (troubled > 0) return t`${some(troubled)} ${troubled}{is|are} in trouble`;
-  if (unknown > 0) return t`Can't tell for ${some(unknown)}`;
-  if (recovering > 0) return t`${some(recovering)} ${recovering}{is|are} recovering`;
-  if (count("known") > 0)
-    return t`${some(count("known"))} ${count("known")}{has|have} leftovers or accepted problems`;
-  return rows.length === 0 ? "" : t`${rows.length}{The cluster is|All # clusters are} healthy`;
-}
-
-/** The cells after the headline, such as `for 4 min`, `212 members` and `read 2 s ago`. What isn't known is "". */
-export function rowFacts(
-  { sinceMs, members, readAtMs }: ClusterRow,
-  nowMs: number,
-): [string, string, string] {
-  return [
-    sinceMs === undefined ? "" : t`for ${durationText(nowMs - sinceMs)}`,
-    members === undefined ? "" : t`${wholeText(members)} ${members}{member|members}`,
-    readAtMs ? t`read ${durationText(nowMs - readAtMs)} ago` : "",
-  ];
 }

@@ -39,6 +39,11 @@ export function severityOf(problem: Problem): AlertSeverity {
   return isOfSingleClients(problem) || isAdvanceWarning(problem) ? "warning" : "critical";
 }
 
+/** Whether it is an error whose alert should wake somebody. */
+export function isCritical(problem: Problem): boolean {
+  return problem.status === "error" && severityOf(problem) === "critical";
+}
+
 function isOfSingleClients(problem: Problem): boolean {
   const { live, subject, tone } = problem;
   if (!isKind(problem, ...MEMBER_TROUBLES) || subject.kind !== "members" || tone === "outage") return false;

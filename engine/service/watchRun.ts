@@ -153,7 +153,9 @@ export class WatchRun {
 
   /** The same as of the last report, for a caller that can wait for the next round. */
   latest(): readonly JudgedCluster[] {
-    return this.judged.clusters.length > 0 ? this.judged.clusters : this.clusters();
+    const { atMs, clusters } = this.judged;
+    // If the rounds have stalled, their last report would stay green for good.
+    return clusters.length > 0 && Date.now() - atMs < 10 * ROUND_MS ? clusters : this.clusters();
   }
 
   clusterOf({ pool }: LocalSession, clusters = this.clusters()): JudgedCluster {

@@ -133,7 +133,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("is shown by `dashboard --federation`, from a URL and a gossip address", async () => {
     const ways = [`http://${EAST}.2:8500`, `${EAST}.1:8301`, "--key-file", path.join(folder, "key")];
     const all = ["--federation", "--cidr", `${LOOPBACK}.0.0/16`];
-    const { child, link } = await startDashboard([...ways, ...all]);
+    const { child, link } = await startDashboard([...ways, ...all], true);
     onTestFinished(() => void child.kill());
 
     const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });

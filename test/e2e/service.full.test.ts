@@ -180,7 +180,7 @@ async function startNginx(): Promise<ChildProcess> {
 
 describe.skipIf(isSkipped)("the dashboard as a service", () => {
   const row = (name: string, tab = page) =>
-    tab.getByRole("listitem").filter({ has: tab.getByText(name, { exact: true }) });
+    tab.getByRole("listitem").filter({ has: tab.getByRole("heading", { name, exact: true }) });
 
   beforeAll(async () => {
     await startAgents();
@@ -222,11 +222,11 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
   it("says when the process is gone, and comes back by itself", async () => {
     await killed(service.child);
     await page.getByText(/This picture is \d+ s old/).waitFor();
-    expect(await page.locator(".kind-well").count()).toBe(0);
+    expect(await page.locator(".cluster.is-healthy").count()).toBe(0);
     await look("gone");
 
     service = await start();
-    await row("prod").and(page.locator(":has(.kind-well)")).waitFor();
+    await row("prod").and(page.locator(".is-healthy")).waitFor();
     await row("prod").click();
     await page.getByRole("heading", { name: "is healthy" }).waitFor();
     service.child.kill("SIGSTOP");
@@ -261,7 +261,7 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
       const httpCredentials = { username: "kim", password: "on-call" };
       const tab = await newPage({ ignoreHTTPSErrors: true, httpCredentials, colorScheme: "dark" });
       await tab.goto(`${PUBLIC.slice(0, -1)}#login=${service.secret}`);
-      await row("prod", tab).getByText("srv-3").waitFor();
+      await row("prod", tab).getByText("srv-3").first().waitFor();
       expect(tab.url()).toBe(PUBLIC);
       await look("trouble", tab);
 

@@ -1,8 +1,8 @@
 /** Runs the built `lanekeeper dashboard`, and talks to it as a page does. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
-import type { ClusterRow } from "../../engine/incidents/clusterRows.ts";
 import { PASS_HEADER, passFor } from "../../webview/browser/contract.ts";
+import type { ShownRow } from "../../webview/feeds/cards.ts";
 import type { FromExtension, PostedPush, RequestName } from "../../webview/protocol.ts";
 import { printed } from "../promises/user.ts";
 
@@ -64,7 +64,7 @@ export class PageClient {
     return (await (await this.post("updates")).json()) as PostedPush[];
   }
 
-  async rows(): Promise<ClusterRow[]> {
+  async rows(): Promise<ShownRow[]> {
     return (await this.updates()).flatMap((push) => (push.kind === "clusters" ? push.rows : []));
   }
 

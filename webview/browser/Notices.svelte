@@ -1,12 +1,14 @@
 <script lang="ts">
   /** Above a cluster's pages in a browser: whether the process is gone, the alarm's incident, and worse news elsewhere. */
-  import { tabTitle, type PoolStatus } from "../../engine/incidents/poolStatus.ts";
+  import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
   import { entryText } from "../../engine/incidents/journal.ts";
   import { escapeControlChars, momentText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { listed, t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { SHOWN_CLUSTER } from "../vscodeApi.ts";
+  import { STATE_LOOKS } from "../wall/looks.ts";
+  import TabLook from "../wall/TabLook.svelte";
   import { clusterLink } from "./links.ts";
   import Offline from "./Offline.svelte";
   import ServiceTroubles from "./ServiceTroubles.svelte";
@@ -15,6 +17,7 @@
 
   const { incident } = $derived(dashboard.place);
   const { rows, isOffline, heardAtMs } = $derived(dashboard.service);
+  const state = $derived((!isOffline && rows.find(({ name }) => name === SHOWN_CLUSTER)?.state) || "unknown");
   const entries = $derived(
     dashboard.story.filter((each) => each.kind === "incident" && each.incident === incident),
   );
@@ -26,11 +29,9 @@
   $effect(() => {
     if (!isOffline && heardAtMs > 0 && !rows.some(({ name }) => name === SHOWN_CLUSTER)) location.reload();
   });
-  $effect(() => {
-    document.title = status ? tabTitle(status) : `${SHOWN_CLUSTER} — Lanekeeper`;
-  });
 </script>
 
+<TabLook {state} title={`${SHOWN_CLUSTER}: ${STATE_LOOKS[state].word} — Lanekeeper`} />
 <Offline />
 <ServiceTroubles />
 {#if incident !== undefined && status !== undefined && !isOffline}
@@ -44,7 +45,11 @@
     {#if dashboard.page !== "timeline"}
       <Button label={t`Show Timeline`} look="link" onclick={() => dashboard.goTo("timeline")} />
     {/if}
-    <Button label={t`Dismiss`} look="link" onclick={() => dashboard.goTo(dashboard.page ?? "overview", { incident: undefined })} />
+    <Button
+      label={t`Dismiss`}
+      look="link"
+      onclick={() => dashboard.goTo(dashboard.page ?? "overview", { incident: undefined })}
+    />
   </p>
 {/if}
 {#if troubled[0] !== undefined && !isOffline}

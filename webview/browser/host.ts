@@ -196,7 +196,11 @@ function setState(state: PageState): void {
   sessionStorage.setItem(STATE_KEY, JSON.stringify(state));
   const query = withPlace(location.search, state);
   if (query === location.search) return;
-  history[isStep(location.search, query) ? "pushState" : "replaceState"](null, "", query || location.pathname);
+  history[isStep(location.search, query) ? "pushState" : "replaceState"](
+    null,
+    "",
+    query || location.pathname,
+  );
 }
 
 followTheme();

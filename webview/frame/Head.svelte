@@ -3,13 +3,14 @@
   import type { Snippet } from "svelte";
   import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
   import { PRODUCTS } from "../../engine/base/products.ts";
-  import { isRingView, productIn } from "../../engine/view/members/ringRoles.ts";
+  import { isRingView } from "../../engine/view/members/ringRoles.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
   import { isPolled } from "../../engine/view/members/poolFacts.ts";
   import { hasProblem } from "../../engine/view/report/report.ts";
   import { clockText, dateText, durationText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";
+  import { productName } from "../feeds/cards.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { encryptionText } from "../words.ts";
@@ -73,7 +74,7 @@
   <h1>{status?.name ?? SHOWN_CLUSTER ?? "Lanekeeper"}</h1>
   {#if view !== undefined}
     <span class="product quiet" title={encryptionText(view.info.encrypted)}>
-      {isRingView(view) ? productIn(view) : PRODUCTS[dashboard.report.survey.kind].name}
+      {productName(view, dashboard.report)}
     </span>
     {#if view.info.environment in ENVIRONMENTS}
       <span class="chip environment-{view.info.environment}">

@@ -46,7 +46,15 @@ const TEXT = "input, textarea, select, vscode-text-field";
 const PRESSED = `${TEXT}, button, a, summary, vscode-button, [role=grid], [role=tab], [role=option]`;
 
 /** The page of Alt+1, Alt+2, … A text field keeps them, since Alt and a digit is a character on a Mac. */
-export function pageForKey({ altKey, ctrlKey, metaKey, shiftKey, code, key, target }: KeyboardEvent): Page | undefined {
+export function pageForKey({
+  altKey,
+  ctrlKey,
+  metaKey,
+  shiftKey,
+  code,
+  key,
+  target,
+}: KeyboardEvent): Page | undefined {
   const isTyped = target instanceof Element && target.closest(TEXT) !== null && !/^\d$/.test(key);
   if (!altKey || ctrlKey || metaKey || shiftKey || isTyped) return undefined;
   return PAGES.find((_, at) => code === `Digit${at + 1}`);

@@ -199,6 +199,7 @@ class Dashboard {
       const clock = setInterval(() => {
         this.nowMs = Date.now();
         this.announcer.tick(this.nowMs);
+        this.service.tick(this.nowMs);
       }, 1_000);
       this.send("snapshot", {});
       return () => {

@@ -1,12 +1,15 @@
 /** What only `lanekeeper dashboard` tells a page. In VS Code it stays empty. */
-import type { ClusterRow } from "../../engine/incidents/clusterRows.ts";
 import type { Hints } from "../../engine/view/report/inputs.ts";
+import type { ShownRow } from "../feeds/cards.ts";
 import type { AcceptedBy, AlertStatus, PostedPush } from "../protocol.ts";
+
+/** A request that fails says so sooner. This is for a page that sent none, as while its machine slept. */
+const SILENT_MS = 30_000;
 
 export class ServiceState {
   /** All of its clusters, the worst first. */
-  rows = $state.raw<readonly ClusterRow[]>([]);
-  alerts = $state.raw<AlertStatus>({ route: "", troubles: [] });
+  rows = $state.raw<readonly ShownRow[]>([]);
+  alerts = $state.raw<AlertStatus>({ route: "", receivers: [], isFailing: false, troubles: [] });
   /** When it last answered, by this browser's clock. */
   heardAtMs = $state(0);
   /** How far that clock is ahead of the process's. */
@@ -19,6 +22,11 @@ export class ServiceState {
   accepted = $state.raw<readonly AcceptedBy[]>([]);
   /** The conditions for which the user is being asked a reason. */
   toAccept = $state.raw<readonly string[] | undefined>();
+
+  /** Call it each second. */
+  tick(nowMs: number): void {
+    if (this.heardAtMs > 0 && nowMs - this.heardAtMs >= SILENT_MS) this.isOffline = true;
+  }
 
   handle(push: PostedPush): void {
     if (push.kind === "offline") {

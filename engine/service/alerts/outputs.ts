@@ -46,13 +46,21 @@ export async function openOutputs(
   options: OutputOptions & Watched,
   words: readonly string[],
 ): Promise<Result<Outputs, string>> {
-  const webhooks = parseReceivers(options);
-  if (!webhooks.ok) return webhooks;
+  const parsed = parseReceivers(options);
+  if (!parsed.ok) return parsed;
+  const webhooks = parsed.value.map((receiver): Receiver => ({
+    ...receiver,
+    async send(alert) {
+      const sent = await receiver.send(alert);
+      if (sent.ok) watchdog.deliveredAtMs = Date.now();
+      return sent;
+    },
+  }));
   const heartbeat = parseHeartbeat(options);
   if (!heartbeat.ok) return heartbeat;
 
   const files = serviceAlertFiles(options, words);
-  const watchdog = new Watchdog(webhooks.value, {
+  const watchdog = new Watchdog(webhooks, {
     clock: systemClock,
     warn,
     host: hostname(),
@@ -75,7 +83,7 @@ export async function openOutputs(
 
   return ok({
     metrics: metrics.value,
-    webhooks: webhooks.value,
+    webhooks,
     watchdog,
     async end() {
       clearInterval(timer);

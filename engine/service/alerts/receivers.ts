@@ -130,6 +130,22 @@ export function whereAlertsGo(receivers: readonly Receiver[]): string {
   return t`Alerts go to ${listed(names, names.length)}.`;
 }
 
+const SHORT_NAMES: Readonly<Record<FormatName, string>> = {
+  json: t`a webhook`,
+  alertmanager: "Alertmanager",
+  pagerduty: "PagerDuty",
+  slack: "Slack",
+  teams: "Teams",
+};
+
+/** Such as `Slack` and `PagerDuty`, each once. */
+export function shortNames(receivers: readonly Receiver[]): string[] {
+  const names = receivers.map(({ format = "json", wantsTrouble }) =>
+    wantsTrouble ? SHORT_NAMES[format] : t`${SHORT_NAMES[format]} (only merges)`,
+  );
+  return [...new Set(names)];
+}
+
 /** The call that `--heartbeat` asks for, if any. */
 export function parseHeartbeat({ heartbeat }: WebhookOptions): Result<Heartbeat | undefined, string> {
   if (heartbeat === undefined) return ok(undefined);

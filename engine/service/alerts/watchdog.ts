@@ -37,6 +37,8 @@ export interface WatchdogOptions extends Pick<OutboxOptions, "clock" | "warn"> {
 
 export class Watchdog {
   readonly alerts: ServiceAlerts;
+  /** When a receiver last took an alert. */
+  deliveredAtMs: number | undefined;
   private readonly silent: SilentClusters;
   private readonly rounds = new Map<string, ClusterRound & { readonly at: Instant }>();
   private tickedAt: Instant | undefined;

@@ -91,7 +91,7 @@ function htmlOf({ hostScript, hostStyles }: Bundles, version: string, nonce: str
 <button>Log In</button>
 </form>
 </main>
-<p id="retrying" role="alert" hidden>Lanekeeper doesn't answer. This page keeps trying.</p>
+<p id="retrying" role="alert" hidden>Lanekeeper can't be reached. This page keeps trying.</p>
 <div id="app" data-host="browser" data-version="${version}"></div>
 <script>${hostScript}</script>
 </body>

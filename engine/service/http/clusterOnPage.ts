@@ -1,7 +1,8 @@
 /** What the pages show of one cluster at one moment. It is the report that the alerts have. */
 import { assert } from "../../base/assert.ts";
+import { t, textOf } from "../../base/message.ts";
 import { poolTitle, PRODUCTS } from "../../base/products.ts";
-import { clusterRow, unreadRow, type ClusterRow } from "../../incidents/clusterRows.ts";
+import { clusterRow, unreadRow } from "../../incidents/clusterRows.ts";
 import { leadOf } from "../../incidents/lead.ts";
 import { byTone, type PoolStatus } from "../../incidents/poolStatus.ts";
 import { startOf } from "../../incidents/journal.ts";
@@ -10,10 +11,21 @@ import { givenIn } from "../../observe/cluster/session.ts";
 import { acceptArgument } from "../../observe/monitor/decision.ts";
 import { federationName } from "../../view/cluster/clusterDatacenters.ts";
 import type { PoolInfo, PoolView } from "../../view/pool/poolView.ts";
-import { overallTone } from "../../view/report/report.ts";
+import { conditionText } from "../../view/report/background.ts";
+import { coversProblems, isAdvanceWarning, overallTone } from "../../view/report/report.ts";
+import {
+  clusterStateOf,
+  productName,
+  sketchOf,
+  type ClusterCard,
+  type ShownRow,
+} from "../../../webview/feeds/cards.ts";
+import { dayOf } from "../../../webview/feeds/day.ts";
+import type { ClusterState } from "../../../webview/feeds/states.ts";
 import type { AcceptedBy, Push } from "../../../webview/protocol.ts";
 import { problemText } from "../advice/problemText.ts";
 import type { WatchRun, JudgedCluster } from "../watchRun.ts";
+import { storedDay } from "./storedDay.ts";
 
 export class ClusterOnPage {
   readonly atMs = Date.now();
@@ -38,17 +50,47 @@ export class ClusterOnPage {
     return [...new Set(problems.map(problemText))].join(" ");
   }
 
-  row(name: string): ClusterRow {
+  row(name: string): ShownRow {
     const { judged, atMs, failure } = this;
     const { monitor } = this.run.cluster;
     const incidents = monitor.incidentsOf(judged);
     const blindSinceMs = incidents.find(({ topic }) => topic === "blind")?.startedAtMs;
-    if (failure !== "") return unreadRow(name, failure, blindSinceMs);
+    if (failure !== "") return { ...unreadRow(name, failure, blindSinceMs), state: "unknown" };
 
     const lead = leadOf(judged.report, incidents, atMs);
     const entries = monitor.memory.journals.entriesOf(givenIn(judged).pool.id);
     const sinceMs = lead === undefined ? undefined : startOf(lead, entries, atMs);
-    return clusterRow(name, monitor.shownReportOf(judged), sinceMs);
+    const report = monitor.shownReportOf(judged);
+    return { ...clusterRow(name, report, sinceMs), state: clusterStateOf(report) };
+  }
+
+  card(state: ClusterState): ClusterCard {
+    const { run, judged, atMs } = this;
+    const report = run.cluster.monitor.shownReportOf(judged);
+    const own = judged.whole?.own;
+    const decisions = run.cluster.monitor.memory.decisions.active(atMs);
+    const accepted = report.accepted.filter(coversProblems).map(({ condition }) => {
+      const what = conditionText(condition);
+      const { atMs: fromMs, why, untilMs } = decisions.find((each) => acceptArgument(each) === what) ?? {};
+      return { what, fromMs, why, untilMs };
+    });
+
+    const stored = storedDay(run.cluster, state, atMs);
+    const whileAccepted = accepted.flatMap(({ fromMs }) =>
+      fromMs ? { fromMs, state: "accepted" as const } : [],
+    );
+    return {
+      product: own === undefined ? "" : productName(own, report),
+      sketch: sketchOf(report),
+      notes: [
+        ...accepted.map(({ what, why, untilMs }) => ({
+          text: why ? t`${what} is accepted (${why})` : t`${what} is accepted`,
+          untilMs,
+        })),
+        ...report.notes.filter(isAdvanceWarning).map(({ sentence }) => ({ text: textOf(sentence) })),
+      ],
+      day: dayOf({ ...stored, troubles: [...stored.troubles, ...whileAccepted] }, state, atMs),
+    };
   }
 
   get statuses(): PoolStatus[] {

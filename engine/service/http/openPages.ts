@@ -1,11 +1,13 @@
 /** The pages that are open in browsers. Each asks for its updates once a second. Nothing is made for a page that doesn't. */
 import { t, textOf } from "../../base/message.ts";
-import { unreadRow, worstFirst, type ClusterRow } from "../../incidents/clusterRows.ts";
+import { unreadRow, worstFirst } from "../../incidents/clusterRows.ts";
 import { wallMs } from "../../io/clock.ts";
 import type { PageName } from "../../../webview/browser/contract.ts";
 import { answerRequest, encodePush } from "../../../webview/channel.ts";
-import type { FromExtension, PostedPush, Push } from "../../../webview/protocol.ts";
-import { whereAlertsGo } from "../alerts/receivers.ts";
+import type { ClusterCard, ShownRow } from "../../../webview/feeds/cards.ts";
+import { byState } from "../../../webview/feeds/states.ts";
+import type { AlertStatus, FromExtension, PostedPush, Push } from "../../../webview/protocol.ts";
+import { shortNames, whereAlertsGo } from "../alerts/receivers.ts";
 import type { Watchdog } from "../alerts/watchdog.ts";
 import { ClusterFeed } from "./clusterFeed.ts";
 import { HealthChecks } from "./healthChecks.ts";
@@ -20,13 +22,16 @@ const SHARED_MS = 900;
 /** A page that is forgotten loses nothing: it gets everything from the start. A hidden one asks once a minute. */
 const FORGOTTEN_MS = 150_000;
 const PAGES_MAX = 200;
+/** A card takes a look at every member and at the stored past, so it is kept this long while its headline stays. */
+const CARD_MS = 10_000;
 
 export class OpenPages implements Pages {
   /** The one that has asked last is last. */
   private readonly feeds = new Map<string, { readonly feed: ClusterFeed; readonly askedAtMs: number }>();
   private readonly shown = new WeakMap<ServedCluster, ClusterOnPage>();
+  private readonly cards = new WeakMap<ServedCluster, { atMs: number; of: string; card: ClusterCard }>();
   private readonly checks: HealthChecks;
-  private rows = { atMs: -Infinity, all: [] as ClusterRow[] };
+  private rows = { atMs: -Infinity, all: [] as ShownRow[] };
 
   constructor(
     private readonly served: readonly ServedCluster[],
@@ -45,10 +50,10 @@ export class OpenPages implements Pages {
   }
 
   updates(name: PageName): PostedPush[] {
-    const { receivers, troubles } = this.watchdog;
-    const alerts = { route: whereAlertsGo(receivers), troubles: troubles.map((each) => textOf(each)) };
-    const rows: Push = { kind: "clusters", rows: this.currentRows(), alerts, atMs: wallMs() };
-    if (name.cluster === undefined) return [rows];
+    const isFirstPage = name.cluster === undefined;
+    const all = this.currentRows().map((row) => (isFirstPage ? { ...row, card: this.cardOf(row) } : row));
+    const rows: Push = { kind: "clusters", rows: all, alerts: this.alertStatus(), atMs: wallMs() };
+    if (isFirstPage) return [rows];
 
     const shown = this.shownOf(name);
     if (shown === undefined) return [rows, { kind: "waiting", waitsFor: t`an answer of ${name.cluster}` }];
@@ -60,15 +65,42 @@ export class OpenPages implements Pages {
     return answerRequest(shown ? pageHandlers(shown, this.feedOf(name), this.checks, visitor) : {}, message);
   }
 
-  private currentRows(): ClusterRow[] {
+  private alertStatus(): AlertStatus {
+    const { receivers, troubles, undelivered, deliveredAtMs } = this.watchdog;
+    return {
+      route: whereAlertsGo(receivers),
+      receivers: shortNames(receivers),
+      isFailing: undelivered.length > 0,
+      deliveredAtMs,
+      troubles: troubles.map((each) => textOf(each)),
+    };
+  }
+
+  private currentRows(): ShownRow[] {
     if (!isFresh(this.rows)) {
       const rows = this.served.map(
-        ({ name, fault }) =>
-          this.shownOf({ cluster: name })?.row(name) ?? unreadRow(name, fault ?? t`no answer yet`),
+        ({ name, fault }): ShownRow =>
+          this.shownOf({ cluster: name })?.row(name) ?? {
+            ...unreadRow(name, fault ?? t`no answer yet`),
+            state: "unknown",
+          },
       );
-      this.rows = { atMs: Date.now(), all: worstFirst(rows) };
+      this.rows = { atMs: Date.now(), all: worstFirst(rows).sort(byState) };
     }
     return this.rows.all;
+  }
+
+  private cardOf({ name, state, headline }: ShownRow): ClusterCard | undefined {
+    const served = this.served.find((each) => each.name === name);
+    const shown = this.shownOf({ cluster: name });
+    if (served === undefined || shown === undefined) return undefined;
+
+    const known = this.cards.get(served);
+    const of = `${state} ${headline}`;
+    if (known?.of === of && isFresh(known, CARD_MS)) return known.card;
+    const card = shown.card(state);
+    this.cards.set(served, { atMs: Date.now(), of, card });
+    return card;
   }
 
   private shownOf({ cluster }: Pick<PageName, "cluster">): ClusterOnPage | undefined {
@@ -97,6 +129,6 @@ export class OpenPages implements Pages {
 }
 
 /** The clock may have been set back. */
-function isFresh({ atMs }: { readonly atMs: number }): boolean {
-  return Math.abs(Date.now() - atMs) < SHARED_MS;
+function isFresh({ atMs }: { readonly atMs: number }, forMs = SHARED_MS): boolean {
+  return Math.abs(Date.now() - atMs) < forMs;
 }

@@ -70,7 +70,12 @@ export async function servePages(
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     if (answerHealthz(request, response, () => pages.isStalled)) return;
     const { status, body, headers } = await replyTo(request, address, login, pages, page);
-    response.writeHead(status, { ...HEADERS, "content-security-policy": page.policy, ...headers, "content-length": Buffer.byteLength(body) });
+    response.writeHead(status, {
+      ...HEADERS,
+      "content-security-policy": page.policy,
+      ...headers,
+      "content-length": Buffer.byteLength(body),
+    });
     response.end(body);
   };
   const server = createServer(
@@ -129,7 +134,12 @@ function hostRefusal({ publicUrl }: PageAddress, host: string): string {
   return `Lanekeeper isn't served under the host name ${host}. ${remedy}`;
 }
 
-function publicReply(route: string, request: IncomingMessage, { challenge }: Login, page: BrowserPage): Reply {
+function publicReply(
+  route: string,
+  request: IncomingMessage,
+  { challenge }: Login,
+  page: BrowserPage,
+): Reply {
   if (route === "") return content("text/html; charset=utf-8", page.html);
   if (route === "challenge") return json(challenge);
 

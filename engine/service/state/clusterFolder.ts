@@ -156,6 +156,12 @@ export class ClusterFolder {
     return this.isStored ? this.history.read(HISTORY_MS, Date.now(), EVENTS_SHOWN_MAX) : ok(null);
   }
 
+  /** For the first page. */
+  entriesOfLast(spanMs: number): Result<ClusterHistory["entries"], string> {
+    const read = this.history.read(spanMs, Date.now(), 0);
+    return read.ok ? ok(read.value.entries) : read;
+  }
+
   end(): void {
     this.lock?.release();
     this.alerts.release();

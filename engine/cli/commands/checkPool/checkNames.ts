@@ -6,13 +6,8 @@ import { jsonText } from "../../../base/json.ts";
 import { t } from "../../../base/message.ts";
 import type { Result } from "../../../base/result.ts";
 import { toTerminal } from "../../../base/terminal.ts";
-import {
-  clusterRow,
-  rowFacts,
-  unreadRow,
-  worstFirst,
-  type ClusterRow,
-} from "../../../incidents/clusterRows.ts";
+import { clusterRow, unreadRow, worstFirst, type ClusterRow } from "../../../incidents/clusterRows.ts";
+import { wholeText } from "../../../view/text/formatting.ts";
 import { makeReport, type Readings } from "../../../judge/makeReport.ts";
 import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
 import { WholeCluster } from "../../../view/cluster/wholeCluster.ts";
@@ -103,11 +98,11 @@ function withCompared(readings: Readings, compared: readonly FindingRow[]): Read
 }
 
 function rowsText(rows: readonly CheckedRow[]): string {
-  const nowMs = Date.now();
   const width = Math.max(...rows.map(({ name }) => name.length));
   const lines = rows.map((row): Block => {
-    const [, members] = rowFacts(row, nowMs);
-    const text = members === "" ? row.headline : t`${row.headline} (${members})`;
+    const { headline, members } = row;
+    const text =
+      members === undefined ? headline : t`${headline} (${wholeText(members)} ${members}{member|members})`;
     return { kind: "marked", mark: row.status, name: row.name.padEnd(width + 1), texts: [text] };
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
-import { clusterRow, rowsHeadline } from "../../../../engine/incidents/clusterRows.ts";
+import { clusterStateOf } from "../../../../webview/feeds/cards.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { conditionText, parseCondition } from "../../../../engine/view/report/background.ts";
 import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
@@ -51,7 +51,7 @@ it("an accepted server is in the headline, with a warning while no other can be 
   expect(textOf(consul.report.headline)).toMatch(/\. Accepted: srv-3\. Don't stop another server$/);
 
   const read = { ...consul.report, status: "ok" } as const;
-  expect(rowsHeadline([clusterRow("prod", read)])).toBe("1 of 1 cluster has leftovers or accepted problems");
+  expect(clusterStateOf(read)).toBe("accepted");
 
   consul.set("alive", "srv-3").watch(2);
   expect(textOf(consul.report.headline)).not.toContain("Accepted");

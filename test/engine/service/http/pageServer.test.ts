@@ -52,12 +52,17 @@ async function serve(options: AddressOptions = {}, folder = newFolder(), isStall
   const login = new Login(folder);
   const address = parsePageAddress({ port: "0", ...options });
   if (!address.ok) throw new Error(address.error);
-  const server = await servePages(address.value, login, {
-    clusters: ["prod"],
-    isStalled,
-    updates: () => (asked.push("updates"), "prod"),
-    answer: (_name, _message, visitor) => (asked.push("messages"), Promise.resolve(visitor)),
-  }, PAGE);
+  const server = await servePages(
+    address.value,
+    login,
+    {
+      clusters: ["prod"],
+      isStalled,
+      updates: () => (asked.push("updates"), "prod"),
+      answer: (_name, _message, visitor) => (asked.push("messages"), Promise.resolve(visitor)),
+    },
+    PAGE,
+  );
   if (!server.ok) throw new Error(server.error);
   onTestFinished(() => server.value.end());
 

@@ -145,6 +145,8 @@ it("says where alerts go, calls the heartbeat, and shows an alert that is refuse
 
   await expect.poll(shown, soon).toEqual({
     route: "Alerts go to the webhook (json).",
+    receivers: ["a webhook"],
+    isFailing: true,
     troubles: [expect.stringMatching(/prod.* aren't delivered to the webhook: it answered with status 404/)],
   });
   await expect

@@ -1,0 +1,134 @@
+/** What the first page shows of a cluster. The service makes it, so that a page of 200 clusters needs no member list. */
+import { PRODUCTS } from "../../engine/base/products.ts";
+import type { ClusterRow } from "../../engine/incidents/clusterRows.ts";
+import { isCritical } from "../../engine/incidents/severity.ts";
+import { datacenterParts } from "../../engine/view/members/datacenters.ts";
+import { isRingView, productIn } from "../../engine/view/members/ringRoles.ts";
+import type { PoolView } from "../../engine/view/pool/poolView.ts";
+import { markCounts, marksAt } from "../../engine/view/report/memberMarks.ts";
+import { coversProblems, overallTone, type Report, type Tone } from "../../engine/view/report/report.ts";
+import { t } from "../l10n.ts";
+import type { Dot } from "../overview/picture/dots.ts";
+import type { GroupLink } from "../overview/picture/links.ts";
+import { pictureOf, type Card } from "../overview/picture/picture.ts";
+import { TONE_KINDS, type SignKind } from "../overview/signs.ts";
+import type { Day } from "./day.ts";
+import type { ClusterState } from "./states.ts";
+
+export interface ShownRow extends ClusterRow {
+  readonly state: ClusterState;
+  /** Only the first page gets it. */
+  readonly card?: ClusterCard | undefined;
+}
+
+export interface ClusterCard {
+  /** Such as `Consul`; "" until the cluster has answered. */
+  readonly product: string;
+  readonly sketch: Sketch;
+  /** What is accepted, and what is about to expire. */
+  readonly notes: readonly CardNote[];
+  readonly day: Day;
+}
+
+export interface CardNote {
+  readonly text: string;
+  /** For an acceptance. The page adds it in the reader's time zone. */
+  readonly untilMs?: number | undefined;
+}
+
+/** The Overview's picture in small. */
+export interface Sketch {
+  readonly boxes: readonly SketchBox[];
+  /** How many more there are. */
+  readonly hidden: number;
+  /** The links in trouble that aren't between neighbouring boxes, such as `fra ↔ nyc: broken`. */
+  readonly otherLinks: readonly SketchLink[];
+}
+
+interface SketchBox {
+  readonly title: string;
+  readonly kind: SignKind;
+  /** The servers, or else the members if they are few. */
+  readonly dots: readonly Pick<Dot, "name" | "look" | "word" | "isServer">[];
+  /** Such as `142 clients, 1 failed`. */
+  readonly counts: string;
+  /** To the box before it. */
+  readonly link: SketchLink | undefined;
+}
+
+type SketchLink = Pick<GroupLink, "kind" | "label">;
+
+const NO_SKETCH: Sketch = { boxes: [], hidden: 0, otherLinks: [] };
+
+const BOXES_MAX = 3;
+const OTHER_LINKS_MAX = 2;
+const DOTS_MAX = 9;
+
+const TONE_STATES: Readonly<Record<Tone, ClusterState>> = {
+  outage: "outage",
+  merge: "merge",
+  silent: "unknown",
+  trouble: "warning",
+  doubt: "unknown",
+  recovering: "recovering",
+  known: "leftovers",
+  well: "healthy",
+};
+
+export function clusterStateOf(report: Report): ClusterState {
+  const tone = overallTone(report);
+  if (tone === "trouble" && report.problems.some(isCritical)) return "critical";
+  return tone === "known" && report.accepted.some(coversProblems) ? "accepted" : TONE_STATES[tone];
+}
+
+/** Such as `Consul`. */
+export function productName(view: PoolView, { survey }: Report): string {
+  return PRODUCTS[isRingView(view) ? productIn(view) : survey.kind].name;
+}
+
+/** Of too many datacenters, those in trouble are drawn. */
+export function sketchOf(report: Report): Sketch {
+  if (report.whole === undefined) return NO_SKETCH;
+  const { cards, links, hidden } = pictureOf(report.whole, report);
+  const first = cards.toSorted((a, b) => Number(a.tone === "well") - Number(b.tone === "well"));
+  const drawn = cards.filter((card) => first.indexOf(card) < BOXES_MAX);
+
+  const troubled = links.filter(({ problems = [] }) => problems.length > 0);
+  const between = drawn.map((card, at) =>
+    [...troubled, ...links].find(({ from, to }) =>
+      [card.key, drawn[at - 1]?.key].every((key) => key === from.key || key === to.key),
+    ),
+  );
+  return {
+    boxes: drawn.map((card, at) => boxOf(card, between[at])),
+    hidden: hidden + cards.length - drawn.length,
+    otherLinks: troubled
+      .filter((link) => !between.includes(link))
+      .slice(0, OTHER_LINKS_MAX)
+      .map(({ kind, label, from, to }) => ({ kind, label: `${from.title} ↔ ${to.title}: ${label}` })),
+  };
+}
+
+function boxOf(card: Card, link: GroupLink | undefined): SketchBox {
+  const { title, servers, marks, isLastKnown, forgotten } = card;
+  const dots = servers.length > 0 ? card.dots.filter(({ isServer }) => isServer) : card.dots;
+  const { size, clients } = datacenterParts({
+    ...card,
+    countMarks: (ids) => markCounts(marksAt(marks, ids)),
+  });
+  const missing = forgotten.length > 0 ? t`${forgotten.length} missing` : "";
+  const counts = [clients === "" && servers.length === 0 ? size : clients, missing]
+    .filter(Boolean)
+    .join(", ");
+
+  return {
+    title,
+    kind: isLastKnown ? "question" : TONE_KINDS[card.tone],
+    dots:
+      dots.length > DOTS_MAX
+        ? []
+        : dots.map(({ name, look, word, isServer }) => ({ name, look, word, isServer })),
+    counts: isLastKnown ? t`last known` : counts,
+    link: link && { kind: link.kind, label: link.label },
+  };
+}

@@ -1,0 +1,66 @@
+<script lang="ts">
+  /** The incidents of all clusters in the last 24 hours: those that are open, and then the latest. */
+  import { escapeControlChars } from "../../engine/view/text/formatting.ts";
+  import { clusterLink } from "../browser/links.ts";
+  import Button from "../controls/Button.svelte";
+  import type { ShownRow } from "../feeds/cards.ts";
+  import { byUrgency, DAY_MS, dayStart, isOpenIncident } from "../feeds/day.ts";
+  import { t } from "../l10n.ts";
+  import Hours from "./Hours.svelte";
+  import { STATE_LOOKS } from "./looks.ts";
+  import StateSign from "./StateSign.svelte";
+  import { outcomeText, shortTime } from "./texts.ts";
+
+  let { rows, nowMs, isOffline }: { rows: readonly ShownRow[]; nowMs: number; isOffline: boolean } = $props();
+
+  const SHOWN_MAX = 6;
+  let areAllShown = $state(false);
+  const incidents = $derived(
+    rows
+      .flatMap(({ name, card }) => (card?.day.incidents ?? []).map((each) => ({ ...each, name })))
+      .sort(byUrgency),
+  );
+  const count = $derived(rows.reduce((sum, { card }) => sum + (card?.day.incidentCount ?? 0), 0));
+  const shown = $derived(areAllShown ? incidents : incidents.slice(0, SHOWN_MAX));
+  const startMs = $derived(dayStart(nowMs));
+  const percentOf = (ms: number): number => Math.max(0, Math.round((1_000 * (ms - startMs)) / DAY_MS) / 10);
+</script>
+
+<section class="wall-incidents" aria-labelledby="incidents">
+  <header>
+    <h2 id="incidents">
+      {count === 0
+        ? t`No incident seen in the last 24 hours`
+        : t`${count}{1 incident|# incidents} in the last 24 hours`}
+    </h2>
+    {#if incidents.length > SHOWN_MAX}
+      <Button
+        label={areAllShown ? t`Show Fewer` : t`Show ${incidents.length - SHOWN_MAX} More`}
+        look="link"
+        onclick={() => (areAllShown = !areAllShown)}
+      />
+    {/if}
+  </header>
+  {#if count > 0}<Hours fromMs={startMs} />{/if}
+  <ol>
+    {#each shown as incident (`${incident.name} ${incident.id}`)}
+      {const { id, name, state, label, fromMs, toMs = nowMs } = $derived(incident)}
+      {const isOpen = $derived(isOpenIncident(incident))}
+      <li class={[`is-${state}`, { "is-open": isOpen }]}>
+        <span class="incident-state"><StateSign {state} />{STATE_LOOKS[state].word}</span>
+        <span class="incident-time">{shortTime(fromMs, nowMs)}</span>
+        <strong>{name}</strong>
+        <a href={clusterLink(name, { incident: id })}>{escapeControlChars(label)}</a>
+        <span class="incident-outcome">
+          {outcomeText(isOffline && isOpen ? { ...incident, outcome: "unread" } : incident, nowMs)}
+        </span>
+        <span class="incident-track">
+          <span
+            style:right="{100 - percentOf(toMs)}%"
+            style:width="{percentOf(toMs) - percentOf(fromMs)}%"
+          ></span>
+        </span>
+      </li>
+    {/each}
+  </ol>
+</section>

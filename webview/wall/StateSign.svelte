@@ -1,0 +1,12 @@
+<script lang="ts">
+  /** The sign of a cluster's state. Its word must stand beside it. */
+  import type { ClusterState } from "../feeds/states.ts";
+  import { STATE_LOOKS } from "./looks.ts";
+
+  let { state }: { state: ClusterState } = $props();
+</script>
+
+<svg class="state-sign is-{state}" viewBox="0 0 24 24" aria-hidden="true">
+  <path d={STATE_LOOKS[state].outline} />
+  <path d={STATE_LOOKS[state].mark} />
+</svg>
