@@ -144,6 +144,7 @@ export function networkBase(ip: string, prefixBits: number): string {
  * … It is "" for a text that is no address.
  */
 export function addressRange(ip: string): string {
+  if (CANONICAL_IPV4.test(ip)) return new ipaddr.IPv4(bytesOf(ip)).range();
   return ipaddr.isValid(ip) ? ipaddr.parse(ip).range() : "";
 }
 

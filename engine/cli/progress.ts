@@ -29,6 +29,11 @@ export function showProgress(text: string): void {
   line?.update(escapeControlChars(text));
 }
 
+/** Whether there is a terminal for the line, even if a message has just replaced it. */
+export function isProgressShown(): boolean {
+  return newLine !== undefined;
+}
+
 export function hasProgressLine(): boolean {
   return line !== undefined;
 }

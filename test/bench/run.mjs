@@ -11,6 +11,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 const PROGRAMS = [
   "waits",
   "check",
+  "largeCheck",
   "commands",
   "codec",
   "lint",
@@ -28,6 +29,7 @@ const PROGRAMS = [
   "service",
   "text",
   "health",
+  "pace",
   "links",
 ];
 const PAGE = "test/bench/RESULTS.md";

@@ -1,5 +1,5 @@
 /** Consul clusters that are stand-ins in this process, each with an API, and with a gossip port for every member. It needs Linux. */
-import { createSocket } from "node:dgram";
+import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
@@ -32,12 +32,15 @@ export async function serveCluster(number: number, members: number) {
   };
   renew();
 
-  await Promise.all(agents.map(({ ip }) => servePings(ip, LAN)));
+  const sockets = await Promise.all(agents.map(({ ip }) => servePings(ip, LAN)));
   for (const agent of agents.slice(0, 3)) {
     await servePings(agent.ip, WAN);
     await once(createHttpServer(cluster.answer.bind(cluster, agent)).listen(8500, agent.ip), "listening");
   }
-  return { cluster, network, renew };
+  const stopPings = (): void => {
+    for (const socket of sockets) socket.close();
+  };
+  return { cluster, network, renew, stopPings };
 }
 
 function listOf(cluster: StandInCluster, port: number): Uint8Array {
@@ -74,13 +77,14 @@ async function serveStreams(port: number): Promise<void> {
   await once(server.listen(port, "0.0.0.0"), "listening");
 }
 
-async function servePings(ip: string, port: number): Promise<void> {
+async function servePings(ip: string, port: number): Promise<Socket> {
   const udp = createSocket("udp4", (bytes, from) => {
     const opened = openPacket(bytes, PLAIN);
     for (const message of opened.ok ? opened.value.messages : [])
       if ("seqNo" in message) udp.send(encodeMessage(ack(message.seqNo)), from.port, from.address);
   });
   await once(udp.bind(port, ip), "listening");
+  return udp;
 }
 
 function ack(seqNo: number) {

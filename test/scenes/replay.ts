@@ -248,7 +248,12 @@ function replayCheck(gathered: Gathered, background: Background): string {
   const raft = new RaftAnswers().update(0, gathered.servers ?? [], () => [...members, ...left]);
   const results = new Results(options, transport, exchanges, raft);
   const cost = { requests: exchanges.length, bytes: 0, durationMs: 0 };
-  const run = pingRun(results, gathered.checked.map(peerOf), gathered.isComplete, cost);
+  const run = pingRun(
+    results,
+    gathered.checked.map(peerOf),
+    gathered.isComplete ? "complete" : "stopped",
+    cost,
+  );
   return jsonText(checkJson(run, makeReport({ examined: run.examined, background })));
 }
 

@@ -24,7 +24,7 @@ import { countsServers } from "../../view/kinds/findingKinds.ts";
 import { memberRow, type MemberRow } from "../../view/pool/poolView.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { resumeProgress, showProgress } from "../progress.ts";
+import { isProgressShown, resumeProgress, showProgress } from "../progress.ts";
 import { warn } from "../../io/log.ts";
 import { problemText } from "../../service/advice/problemText.ts";
 import { checkLinks } from "./checkLinks.ts";
@@ -38,6 +38,8 @@ export interface CheckPoolOptions extends PoolAccess, StateOptions {
   readonly clustersFile?: string;
   readonly all?: boolean;
   readonly onePool?: boolean;
+  /** See `CheckTarget`. */
+  readonly isQuick?: boolean;
   readonly accept?: readonly Condition[];
   readonly federation?: boolean;
   readonly verbose?: boolean;
@@ -109,7 +111,7 @@ export async function checkCluster(
     const run = await checkPool(
       { ...pings, ...knownFrom(cluster, reading?.whole), onProgress },
       stopped,
-      onListed,
+      isProgressShown() ? onListed : undefined,
     );
     if (!run.ok) return fail(problemText(run.error));
 
@@ -131,13 +133,18 @@ export function reportJson({ run, readings }: CheckedCluster, report: Report): u
 /** Undefined without a gossip address. */
 async function pingsOf(
   access: ClusterAccess,
-  { onePool }: CheckPoolOptions,
+  { onePool, isQuick }: CheckPoolOptions,
 ): Promise<Result<CheckRequest | undefined, string>> {
   const gossip = requestsOf(access).filter(({ api }) => api === undefined);
   if (gossip.length > CHECKED_MAX)
     return fail(t`give the addresses of 1 to ${CHECKED_MAX} members, or --kube`);
 
-  const pings = gossip[0] && { ...gossip[0], isOnePool: onePool, seeds: gossip.map(({ seed }) => seed) };
+  const pings = gossip[0] && {
+    ...gossip[0],
+    isOnePool: onePool,
+    isQuick,
+    seeds: gossip.map(({ seed }) => seed),
+  };
   const refusal = pings && (await loadPings()).refusalToCheck(pings);
   return refusal === undefined ? ok(pings) : fail(problemText(refusal));
 }
@@ -146,6 +153,7 @@ async function pingsOf(
 function knownFrom(cluster: WatchedCluster, whole: WholeCluster | undefined) {
   return {
     seeds: gossipSeeds(cluster),
+    suspects: cluster.state?.recentSuspects(),
     missingServers: missingIn(whole),
     expectedServers: cluster.given[0] && cluster.monitor.expectedServersOf(cluster.given[0]),
     observers: whole?.own.observers?.map(({ name }) => name),

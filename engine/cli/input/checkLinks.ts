@@ -17,7 +17,7 @@ const SEEDS_MAX = 3;
 export interface LinkCheck {
   /** The host that the user named. */
   readonly host: string;
-  readonly options: PoolAccess;
+  readonly options: PoolAccess & Pick<CheckRequest, "isQuick">;
   /** The request for the gossip addresses that the user named. */
   readonly gossip: CheckRequest | undefined;
   /** The pools that APIs have shown, and the WAN addresses that gossip has. */
@@ -39,7 +39,7 @@ export async function checkLinks(check: LinkCheck, stopped: Promise<void>): Prom
   const { checkPool } = await import("../../io/network/checkPool.ts");
   const seeds = addresses.map(({ ip, port }) => ({ host: ip, port }));
   const run = await checkPool(
-    { ...request, seeds, plane: "wan", asksServers: false, onlyLinks: { spentMs } },
+    { ...request, seeds, plane: "wan", asksServers: false, isQuick: options.isQuick, onlyLinks: { spentMs } },
     stopped,
   );
   if (run.ok) return run.value;

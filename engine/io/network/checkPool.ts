@@ -43,6 +43,8 @@ export interface CheckRequest extends Pick<
   /** One or more members of one pool. A host name stands for all its addresses. */
   readonly seeds: readonly AttachRequest["seed"][];
   readonly isOnePool?: boolean | undefined;
+  readonly isQuick?: CheckOptions["isQuick"];
+  readonly suspects?: CheckOptions["suspects"];
   readonly onlyLinks?: CheckOptions["onlyLinks"];
   readonly readRaft?: CheckOptions["readRaft"];
   readonly refusingClusters?: CheckOptions["refusingClusters"];
@@ -102,6 +104,8 @@ export async function checkPool(
       seeds,
       plane: request.plane,
       isOnePool: request.isOnePool,
+      isQuick: request.isQuick,
+      suspects: request.suspects,
       onlyLinks: request.onlyLinks,
       lastSeen: request.lastSeen ?? new Map(),
       missingServers: request.missingServers,

@@ -67,10 +67,14 @@ export const FACTS: Readonly<Record<Check, (survey: Survey, given: Given) => Row
   wan,
   rings,
   merges,
-  network: ({ pinged }, { network = CLI.checkNetwork }) =>
+  network: ({ pinged, skipsPauses = false }, { network = CLI.checkNetwork, pauses }) =>
     pinged === undefined
       ? notChecked("network", network)
-      : claim("ok", msg`${pinged}; only gossip was tested`),
+      : claim(
+          "ok",
+          msg`${pinged}; only gossip was tested`,
+          skipsPauses && { what: msg`whether members pause`, how: pauses },
+        ),
 };
 
 const SUBJECTS: Readonly<Record<Check, Message>> = {

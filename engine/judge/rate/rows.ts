@@ -121,8 +121,8 @@ function rowOf(check: Check, plain: RowFacts, problems: readonly Problem[], hint
   const lines = linesOf(plain, problems, hints).sort(
     (a, b) => MARKS.indexOf(a.status) - MARKS.indexOf(b.status),
   );
-  // The Network row is either checked or not, and a problem shows that it was.
-  const omissions = check === "network" && lines.length > 0 ? [] : (plain.omissions ?? []);
+  // A problem in the Network row shows that it was checked.
+  const omissions = check === "network" && lines.length > plain.lines.length ? [] : (plain.omissions ?? []);
 
   const facts = joinMessages(
     [

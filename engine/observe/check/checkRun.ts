@@ -76,12 +76,20 @@ export function apiRun({ own, pools }: WholeCluster, durationMs: number): CheckR
   return { scope, poolSize, members: [], pairs: [], pairsTried: 0, cost: { requests, bytes, durationMs } };
 }
 
+export type CheckEnd = "complete" | keyof typeof EARLY_ENDS;
+
+const EARLY_ENDS = {
+  stopped: msg`The check was stopped before it had sent all its requests.`,
+  flooded: msg`The check ended early: so many stray packets arrived that Lanekeeper dropped some unread. Run it again.`,
+};
+
 export function pingRun(
   all: Results,
   checked: readonly Peer[],
-  isComplete: boolean,
+  end: CheckEnd,
   cost: CheckRun["cost"],
 ): PingRun {
+  const isComplete = end === "complete";
   const departed = checked.filter((peer) => all.hasDeparted(peer));
   const results = all.without(departed);
 
@@ -98,7 +106,7 @@ export function pingRun(
   const missed = isComplete ? unexplained(results, peers, pairs) : [];
   const symptoms = isComplete ? unexplained(results, withoutFinding(peers, found), pairs) : [];
   const gaps = [
-    ...(isComplete ? [] : [gap(msg`The check was stopped before it had sent all its requests.`, UNPINGED)]),
+    ...(isComplete ? [] : [gap(EARLY_ENDS[end], UNPINGED)]),
     ...notChecked(results, peers, found),
     ...symptoms,
   ];
@@ -124,6 +132,7 @@ export function pingRun(
       survey: {
         ...examined.survey,
         pinged,
+        ...(skipsPauses(results) && { skipsPauses: true }),
         silent,
         peers: countPeers(results),
         links: countLinks(results.trials),
@@ -264,5 +273,11 @@ function scopeOf(results: Results, checked: number, pairsTried: number): Message
   const pairs = PRODUCTS[results.kind].isTcpOnly
     ? msg`A ring gossips over TCP only, so the paths between its members weren't tested.`
     : msg`Tried ${pairsTried} of ${size * (size - 1)} pairs over UDP, counting each direction.`;
-  return [joinMessages([members, pairs])];
+  const pauses = skipsPauses(results) ? msg`Only suspected members were tested for pauses.` : "";
+  return [joinMessages([members, pairs, pauses])];
+}
+
+/** Pauses show as late answers over UDP, so a ring is tested for them at no pace. */
+function skipsPauses({ target, kind }: Results): boolean {
+  return target.isQuick === true && !PRODUCTS[kind].isTcpOnly;
 }

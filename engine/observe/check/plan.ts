@@ -18,12 +18,15 @@ const SCREENED_MAX = 1_000;
 /** Rounds of pings to each member. UDP and TCP alternate, to tell a blocked port from a restart. */
 const ROUNDS = 4;
 const ROUND = ["udp", "paddedUdp", "udp", "tcp"] as const;
+/** At the steady pace, the rounds take longer than this. */
+const ROUNDS_MS_MIN = 3_000;
 /** A longer round, for a member that answers only some pings, and the limit for all such members together. */
 const LONG_ROUND = [...repeat(12, ["udp"] as const), "paddedUdp", "tcp"] as const;
 const REPEATS_MAX = 400;
 /** Retries for each pair whose ping failed, and the limit on retries across all pairs. */
 const RETRIES = 4;
 const RETRIES_MAX = 200;
+const LOSSY_PAIRS_MIN = 3;
 /** Lists name further members, such as the other side of a split. They are followed this many times. */
 const LIST_HOPS = 3;
 /** While the lists differ, they are read again after each of these pauses, ms. A join spreads within seconds. */
@@ -76,7 +79,16 @@ export function* planCheck(
   results = yield [...direct, ...repeat(tries, pairs)];
   if (isTcpOnly) return;
 
-  results = yield [...retryPairs(results, pairs, RETRIES), ...repeatPings(results, peers)];
+  const repeated = repeatPings(results, peers);
+  const hurried = peers.filter(
+    (peer) => wasHurried(results, peer) && !repeated.some(({ to }) => to === peer),
+  );
+  results = yield [
+    ...retryPairs(results, pairs, RETRIES),
+    ...(havePairsLostPings(results, pairs) ? repeat(tries, pairs) : []),
+    ...repeated,
+    ...direct.filter(({ to }) => hurried.includes(to)),
+  ];
   // Try once more, so that a member that restarted during the check doesn't look reachable from only some peers.
   const reached = peers.filter((to) => peers.some((from) => results.pairOf(from, to).result === "reached"));
   const pairsToReached = pairs.filter(({ target }) => reached.includes(target));
@@ -87,6 +99,12 @@ export function* planCheck(
 
   // Only new lists tell a member that has left in order from one that has crashed.
   if (peers.some((peer) => mayHaveLeft(results, peer))) yield readAgain(results, 0);
+}
+
+/** Whether a member came under suspicion only after a quick check had sent it most of its pings. */
+function wasHurried(results: Results, peer: Peer): boolean {
+  const times = results.sentTo(peer).flatMap(({ request, sentAt }) => (request.kind === "udp" ? sentAt : []));
+  return results.isSuspect(peer) && Math.max(...times) - Math.min(...times) < ROUNDS_MS_MIN;
 }
 
 /** Autopilot marks a silent server as left. It may only lack the gossip key, so it is asked before it is told to start. */
@@ -139,7 +157,7 @@ function choose(results: Results, checked: readonly Peer[], random: Random): Pee
     results.sentTo(peer).some(({ request, list }) => request.to.name === "" && list?.reporter === peer.name),
   );
   const doubt = ({ member, peer }: (typeof candidates)[number]): number =>
-    results.missesOf(peer) + (member.state === "alive" ? 0 : 2);
+    results.missesOf(peer) + (member.state === "alive" ? 0 : 2) + (results.isSuspect(peer) ? 0.5 : 0);
   // A high incarnation proves no suspicion, so it only breaks ties.
   const suspects = candidates
     .toSorted((a, b) => doubt(b) - doubt(a) || b.member.incarnation - a.member.incarnation)
@@ -169,6 +187,15 @@ function retryPairs(
     ({ to, target }) => results.answersUdp(to) && results.pairOf(to, target).result !== "reached",
   );
   return repeat(times, open).slice(0, RETRIES_MAX);
+}
+
+/** Whether several pairs reach each other only sometimes. A few pings for each can't tell who loses them. */
+function havePairsLostPings(
+  results: Results,
+  pairs: readonly Extract<Request, { kind: "indirect" }>[],
+): boolean {
+  const tried = pairs.map(({ to, target }) => results.pairOf(to, target));
+  return tried.filter(({ answered, pings }) => answered > 0 && answered < pings).length >= LOSSY_PAIRS_MIN;
 }
 
 /** It takes many pings to tell packet loss or a slow member from chance. */

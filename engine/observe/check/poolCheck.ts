@@ -14,9 +14,10 @@ import type { RaftAnswer } from "../../view/pool/raft.ts";
 import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guest/guestTransport.ts";
 import { RaftAnswers, withShared, type RaftReport } from "../client/raft/raftAnswers.ts";
 import { ServerPoll } from "../client/raft/serverPoll.ts";
-import { firstLook, linkRun, pingRun, type FirstLook, type PingRun } from "./checkRun.ts";
+import { firstLook, linkRun, pingRun, type CheckEnd, type FirstLook, type PingRun } from "./checkRun.ts";
+import { Pace, STEADY_PER_MEMBER_SECOND, STEADY_PER_SECOND } from "./pace.ts";
 import { CHECKED_MAX, planCheck } from "./plan.ts";
-import { Requests, REQUESTS_PER_MEMBER_SECOND, REQUESTS_PER_SECOND, type Peer } from "./requests.ts";
+import { Requests, type Peer } from "./requests.ts";
 import { Results, type CheckTarget } from "./results.ts";
 
 export interface CheckOptions extends CheckTarget {
@@ -39,20 +40,21 @@ export interface CheckOptions extends CheckTarget {
 const SMALL_POOL_MS_MAX = 58_000;
 const LARGE_POOL_MS_MAX = 118_000;
 
-/** What a check will send. Users see this before it begins. */
+/** What a check at the steady pace will send. Users see this before it begins. */
 export function describeCheck(kind: PoolKind): Message[] {
   return [
     PRODUCTS[kind].isTcpOnly
       ? msg`This check reads the lists of up to ${CHECKED_MAX} members, and pings members over TCP.`
       : msg`This check reads the lists of up to ${CHECKED_MAX} members, pings members over TCP, over UDP and
           with ${PADDED_PACKET_BYTES} bytes, and asks them to ping each other.`,
-    msg`It sends at most ${REQUESTS_PER_SECOND} requests a second, and ${REQUESTS_PER_MEMBER_SECOND} a second
+    msg`It sends at most ${STEADY_PER_SECOND} requests a second, and ${STEADY_PER_MEMBER_SECOND} a second
       to one member. It doesn't join the pool.`,
     msg`It ends within a minute, or within two for more than ${CHECKED_MAX} members.`,
   ];
 }
 
 export class PoolCheck implements Machine<"stop", PingRun> {
+  private readonly options: CheckOptions;
   private readonly transport: GuestTransport;
   private readonly requests: Requests;
   private readonly checked: Peer[] = [];
@@ -62,18 +64,18 @@ export class PoolCheck implements Machine<"stop", PingRun> {
   private readonly raftAnswers = new RaftAnswers();
   /** Undefined until the servers' first round has ended. */
   private raft: readonly RaftAnswer[] | undefined;
+  private latest: Results | undefined;
   private startedAt: Instant | undefined;
   private limitMs = SMALL_POOL_MS_MAX;
   private isListed = false;
   private isDone = false;
 
-  constructor(
-    private readonly options: CheckOptions,
-    random: Random,
-  ) {
-    const { security, seeds, confirmed, isRing } = options;
+  constructor(options: CheckOptions, random: Random) {
+    const { security, seeds, confirmed, isRing, isQuick = false } = options;
+    const suspects = new Set(options.suspects);
+    this.options = { ...options, suspects };
     this.transport = new GuestTransport(security, seeds, confirmed, isRing);
-    this.requests = new Requests(this.transport, security, random);
+    this.requests = new Requests(this.transport, security, random, new Pace(isQuick, suspects));
     const endpoints = seeds.map((seed) => this.transport.admit(seed));
     const peers = endpoints.flatMap((endpoint) =>
       endpoint instanceof Endpoint ? [{ name: "", endpoint }] : [],
@@ -99,10 +101,11 @@ export class PoolCheck implements Machine<"stop", PingRun> {
     this.startedAt ??= now;
     const durationMs = now - this.startedAt;
     if (input.kind === "command" || now >= this.startedAt + this.limitMs)
-      return this.finish(durationMs, false, out);
+      return this.finish(durationMs, "stopped", out);
 
     const { sentCount } = this.requests;
     this.requests.step(now, input, out);
+    if (this.requests.isFlooded) return this.finish(durationMs, "flooded", out);
     if (this.requests.sentCount > sentCount) this.options.onProgress?.(this.requests.sentCount);
 
     if (!this.isListed && this.requests.exchanges.some(({ result }) => result === "answered")) {
@@ -118,7 +121,7 @@ export class PoolCheck implements Machine<"stop", PingRun> {
         this.limitMs = LARGE_POOL_MS_MAX;
       const next = this.steps.next(results);
       if (next.done === true && this.serverPoll !== undefined && this.raft === undefined) return;
-      if (next.done === true) return this.finish(durationMs, true, out);
+      if (next.done === true) return this.finish(durationMs, "complete", out);
       this.requests.add(next.value);
     }
   }
@@ -153,7 +156,9 @@ export class PoolCheck implements Machine<"stop", PingRun> {
   }
 
   private results(): Results {
-    return new Results(this.options, this.transport, this.requests.exchanges, this.raft, this.trials);
+    const { options, transport, requests, raft, trials } = this;
+    this.latest = new Results(options, transport, requests.exchanges, raft, trials, this.latest);
+    return this.latest;
   }
 
   private resultsWithRaft(): Results {
@@ -161,10 +166,10 @@ export class PoolCheck implements Machine<"stop", PingRun> {
     const shared = this.options.readRaft?.();
     if (shared === undefined) return own;
     const raft = withShared(own.raft, shared, () => [...own.members, ...own.left]);
-    return new Results(this.options, this.transport, own.exchanges, raft, this.trials);
+    return new Results(this.options, this.transport, own.exchanges, raft, this.trials, own);
   }
 
-  private finish(durationMs: number, isComplete: boolean, out: Outbox<PingRun>): void {
+  private finish(durationMs: number, end: CheckEnd, out: Outbox<PingRun>): void {
     this.isDone = true;
     this.requests.abandon(out);
     const { bytesOut: bytes } = this.transport.traffic;
@@ -172,8 +177,8 @@ export class PoolCheck implements Machine<"stop", PingRun> {
     const results = this.resultsWithRaft();
     out.event(
       this.options.onlyLinks === undefined
-        ? pingRun(results, this.checked, isComplete, cost)
-        : linkRun(results, isComplete, cost),
+        ? pingRun(results, this.checked, end, cost)
+        : linkRun(results, end === "complete", cost),
     );
   }
 }

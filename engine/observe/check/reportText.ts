@@ -1,6 +1,7 @@
 /** The report of a pool's health check as a document, for the terminal and the dashboard. */
 import { paragraph, table, unbroken, type Block, type Document } from "../../base/document.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
+import { ipOf } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
 import { findingParts } from "../../diagnose/steps/findingText.ts";
@@ -40,10 +41,15 @@ interface TextOptions {
   readonly isVerbose?: boolean;
 }
 
-export function pingHints({ sideNames, members, outside = [] }: CheckRun): Hints {
+/** `allowed` has the IP ranges of a named cluster. Typing any range makes the check slow enough to meet pauses. */
+export function pingHints(
+  { sideNames, members, outside = [] }: CheckRun,
+  allowed: readonly string[] = [],
+): Hints {
   const lost = members.length > 0 ? t`some pings were lost` : undefined;
   const network = outside.length > 0 ? withValues(CLI.addCidr, rangesToType(outside).join(",")) : lost;
-  return { sides: sideNames, network };
+  const ranges = allowed.length > 0 ? allowed : rangesToType(members.map(({ address }) => ipOf(address)));
+  return { sides: sideNames, network, pauses: withValues(CLI.addCidr, ranges.join(",")) };
 }
 
 export function pingResult(run: PingRun, atMs: number, background?: Background): PingResult {

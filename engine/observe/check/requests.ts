@@ -1,4 +1,4 @@
-/** Sends the requests of a check within its budget, and matches the answers to them. */
+/** Sends the requests of a check at its pace, and matches the answers to them. */
 import { addTo } from "../../base/collections.ts";
 import type { Input, Outbox, StreamEnd, StreamId } from "../../base/machine.ts";
 import type { Random } from "../../base/random.ts";
@@ -9,15 +9,16 @@ import { openPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
 import { decodePushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { decodeStreamMessage } from "../../protocol/wire/streamMessage.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
-import { MemberPaces, ReadingAllowance } from "../client/guest/budget.ts";
+import { ReadingAllowance } from "../client/guest/budget.ts";
 import type { Endpoint, GuestTransport } from "../client/guest/guestTransport.ts";
 import { isAboutKey, wireProblem } from "../client/connection/problems.ts";
 import { noState, PendingAnswer } from "../client/guest/pendingAnswer.ts";
-import { readMemberList, type LiveMemberList } from "../client/members/memberList.ts";
+import { readMemberList, type DecodedTags, type LiveMemberList } from "../client/members/memberList.ts";
+import type { Pace } from "./pace.ts";
+import { Stopwatch } from "./stopwatch.ts";
 
-export const REQUESTS_PER_SECOND = 50;
-/** Each answer over UDP carries gossip, and uses up one of the member's retransmits for it. */
-export const REQUESTS_PER_MEMBER_SECOND = 4;
+/** How many members at the head of the queue may be passed by one that can be asked sooner. */
+const LOOKAHEAD = 16;
 /** Longer than the probe timeout on a WAN, so that late acks and all nacks arrive. */
 const ANSWER_TIMEOUT_MS = 5_000;
 /** For a list that has begun to arrive. Source: memberlist config.go, TCPTimeout. */
@@ -56,8 +57,13 @@ export interface SentRequest {
   problem?: PoolProblem;
 }
 
-interface OpenStream {
+interface OpenRequest {
   readonly exchange: SentRequest;
+  /** What the stopwatch showed when it was sent. */
+  readonly startMs: number;
+}
+
+interface OpenStream extends OpenRequest {
   readonly pending: PendingAnswer;
   readonly seqNo: number;
 }
@@ -66,13 +72,16 @@ export class Requests {
   /** In the order in which they were sent. */
   readonly exchanges: SentRequest[] = [];
   sentCount = 0;
+  /** Set once a ping is overdue whose answer we may have dropped ourselves, in a flood of other packets. */
+  isFlooded = false;
   /** By address. Members take turns, so the first one has waited longest. */
   private readonly waiting = new Map<string, Request[]>();
-  private readonly pings = new Map<number, SentRequest>();
+  private readonly pings = new Map<number, OpenRequest>();
   private readonly streams = new Map<StreamId, OpenStream>();
-  private readonly paces = new MemberPaces(1_000 / REQUESTS_PER_MEMBER_SECOND);
+  private readonly tags: DecodedTags = new Map();
+  private readonly stopwatch = new Stopwatch();
   private readonly allowance = new ReadingAllowance();
-  private nextSendAt: Instant = 0;
+  private droppedAt: Instant = -Infinity;
   private readonly keys: readonly Secret[];
   /** The key that each address last answered with. A member that missed a rotation needs the old one. */
   private readonly keyAt = new Map<string, Secret>();
@@ -83,6 +92,7 @@ export class Requests {
     private readonly transport: GuestTransport,
     private readonly security: PacketSecurity,
     private readonly random: Random,
+    private readonly pace: Pace,
   ) {
     this.keys = [...(security.keyring?.all ?? [])];
   }
@@ -92,11 +102,9 @@ export class Requests {
   }
 
   get deadline(): Instant {
-    const [next] = this.waiting.values();
-    const [oldest] = this.pings.values();
-    let at = next?.[0] === undefined ? NEVER : this.sendAt(next[0]);
-    if (oldest !== undefined) at = earliest(at, oldest.sentAt + ANSWER_TIMEOUT_MS);
-    for (const open of this.streams.values()) at = earliest(at, dueAt(open));
+    let at = this.pings.size + this.streams.size > 0 ? this.stopwatch.tickAt : NEVER;
+    for (const [request] of this.waiting.values().take(LOOKAHEAD))
+      if (request !== undefined) at = earliest(at, this.pace.sendAt(request));
     return at;
   }
 
@@ -107,57 +115,63 @@ export class Requests {
 
   /** Gives up all requests. Those in progress are forgotten, because they might still have been answered. */
   abandon(out: Outbox<unknown>): void {
-    const open = [...this.pings.values(), ...[...this.streams.values()].map(({ exchange }) => exchange)];
-    for (const exchange of open) this.exchanges.splice(this.exchanges.indexOf(exchange), 1);
+    const open = [...this.pings.values(), ...this.streams.values()];
+    for (const { exchange } of open) this.exchanges.splice(this.exchanges.indexOf(exchange), 1);
     for (const stream of this.streams.keys()) out.close(stream);
     for (const map of [this.waiting, this.pings, this.streams]) map.clear();
   }
 
   step(now: Instant, input: Input<unknown>, out: Outbox<unknown>): void {
+    this.stopwatch.advance(now);
     if (input.kind === "datagram") this.handlePacket(now, input.bytes);
     else if (input.kind === "streamOpened") this.writeRequest(input.stream, out);
     else if (input.kind === "streamData") this.handleData(input.stream, input.bytes, out);
     else if (input.kind === "streamClosed") this.handleEnd(input.stream, input.reason);
-    for (const [seqNo, { sentAt }] of this.pings)
-      if (now >= sentAt + ANSWER_TIMEOUT_MS) this.pings.delete(seqNo);
-    for (const [stream, open] of this.streams) {
-      if (now < dueAt(open)) continue;
-      out.close(stream);
-      this.handleEnd(stream, "timeout");
-    }
+    this.expire(out);
     this.sendNext(now, out);
   }
 
-  private sendAt(request: Request): Instant {
-    const againAt = request.kind === "list" ? request.againAt : undefined;
-    return Math.max(this.nextSendAt, this.paces.freeAt(request.to.endpoint.text), againAt ?? 0);
+  private expire(out: Outbox<unknown>): void {
+    for (const [seqNo, open] of this.pings) {
+      if (this.waitedMs(open) < ANSWER_TIMEOUT_MS) break;
+      this.isFlooded ||= open.exchange.sentAt <= this.droppedAt;
+      if (this.isFlooded) break;
+      this.pings.delete(seqNo);
+      this.pace.ended(open.exchange, this.waitedMs(open));
+    }
+    for (const [stream, open] of this.streams) {
+      if (this.waitedMs(open) < (open.pending.head.length > 0 ? LIST_TIMEOUT_MS : ANSWER_TIMEOUT_MS))
+        continue;
+      out.close(stream);
+      this.handleEnd(stream, "timeout");
+    }
   }
 
   private sendNext(now: Instant, out: Outbox<unknown>): void {
-    const [next] = this.waiting;
-    if (next === undefined) return;
-    const [address, queue] = next;
-    const [request, ...rest] = queue;
-    if (request === undefined || now < this.sendAt(request) || !this.paces.take(address, now)) return;
+    const isDue = ([request]: Request[]): boolean =>
+      request !== undefined && now >= this.pace.sendAt(request);
+    const [request, ...rest] = this.waiting.values().take(LOOKAHEAD).find(isDue) ?? [];
+    if (request === undefined) return;
 
-    this.waiting.delete(address);
-    if (rest.length > 0) this.waiting.set(address, rest);
-    this.nextSendAt = now + 1_000 / REQUESTS_PER_SECOND;
+    const { name: node, endpoint } = request.to;
+    this.waiting.delete(endpoint.text);
+    if (rest.length > 0) this.waiting.set(endpoint.text, rest);
+    this.pace.sent(request, now);
 
     const exchange: SentRequest = { request, sentAt: now, result: "silent" };
     this.exchanges.push(exchange);
     this.sentCount += 1;
 
     const seqNo = this.random.uint32();
-    const { name: node, endpoint } = request.to;
+    const open = { exchange, startMs: this.stopwatch.ms };
     if (request.kind === "list" || request.kind === "tcp") {
       const stream = this.transport.dial(endpoint, out);
-      const pending = new PendingAnswer(stream, endpoint, this.security, now + ANSWER_TIMEOUT_MS);
-      this.streams.set(stream, { exchange, pending, seqNo });
+      const pending = new PendingAnswer(stream, endpoint, this.security, NEVER);
+      this.streams.set(stream, { ...open, pending, seqNo });
       return;
     }
 
-    this.pings.set(seqNo, exchange);
+    this.pings.set(seqNo, open);
     this.useKeyOf(endpoint);
     if (request.kind === "indirect") {
       const { name, endpoint: target } = request.target;
@@ -174,14 +188,25 @@ export class Requests {
   }
 
   private handlePacket(now: Instant, bytes: Uint8Array): void {
-    const opened = this.allowance.take(now) ? openPacket(bytes, this.security) : undefined;
-    for (const message of opened?.ok === true ? opened.value.messages : []) {
+    if (!this.allowance.take(now)) {
+      this.droppedAt = now;
+      return;
+    }
+
+    const opened = openPacket(bytes, this.security);
+    const messages = opened.ok ? opened.value.messages : [];
+    for (const message of messages) {
       if (message.kind !== "ackResp" && message.kind !== "nackResp") continue;
-      const exchange = this.pings.get(message.seqNo);
-      if (exchange === undefined) continue;
+      const open = this.pings.get(message.seqNo);
+      if (open === undefined) continue;
       this.pings.delete(message.seqNo);
+      this.allowance.giveBack();
+
+      const { exchange } = open;
       exchange.result = message.kind === "ackResp" ? "answered" : "notReached";
-      exchange.rttMs = now - exchange.sentAt;
+      exchange.rttMs = this.waitedMs(open);
+      this.pace.ended(exchange, exchange.rttMs);
+      this.pace.heard(messages, now);
     }
   }
 
@@ -210,7 +235,9 @@ export class Requests {
 
     exchange.result = "answered";
     if (!plain.ok) exchange.problem = wireProblem(address, plain.error, pending.head, hasKey);
-    else if (!acceptAnswer(open, plain.value)) exchange.problem = noState(address, plain.value, hasKey);
+    else if (!acceptAnswer(open, plain.value, this.tags))
+      exchange.problem = noState(address, plain.value, hasKey);
+    this.pace.ended(exchange, this.waitedMs(open));
 
     if (key === undefined) {
       if (exchange.problem !== undefined && isAboutKey(exchange.problem)) exchange.key = UNKNOWN_KEY;
@@ -235,20 +262,25 @@ export class Requests {
     this.streams.delete(stream);
     open.exchange.result = reason === "refused" ? "refused" : "silent";
     open.exchange.problem = open.pending.problemAtEnd(reason, this.keys.length > 0, false);
+    this.pace.ended(open.exchange, this.waitedMs(open));
+  }
+
+  private waitedMs({ startMs }: OpenRequest): number {
+    return this.stopwatch.ms - startMs;
   }
 }
 
-function dueAt({ exchange, pending }: OpenStream): Instant {
-  return pending.head.length > 0 ? exchange.sentAt + LIST_TIMEOUT_MS : pending.dueAt;
-}
-
 /** Returns whether the message is the answer that the request asked for, and keeps it if it is a list. */
-function acceptAnswer({ exchange, pending, seqNo }: OpenStream, plain: Uint8Array): boolean {
+function acceptAnswer(
+  { exchange, pending, seqNo }: OpenStream,
+  plain: Uint8Array,
+  tags: DecodedTags,
+): boolean {
   if (exchange.request.kind === "tcp") {
     const message = decodeStreamMessage(plain);
     return message.ok && message.value.kind === "ackResp" && message.value.seqNo === seqNo;
   }
   const rows = plain[0] === MESSAGE_TYPE.pushPull ? decodePushPullColumns(plain) : undefined;
-  if (rows?.ok === true) exchange.list = readMemberList(rows.value, pending.endpoint.text);
+  if (rows?.ok === true) exchange.list = readMemberList(rows.value, pending.endpoint.text, tags);
   return rows?.ok === true;
 }

@@ -36,6 +36,10 @@ export interface CheckTarget {
   readonly isOnePool?: boolean | undefined;
   /** Only the links between datacenters are tried, in the time that the check of a LAN pool has left. */
   readonly onlyLinks?: { readonly spentMs: number } | undefined;
+  /** Members that aren't suspected are pinged as fast as they answer, which is too short to meet their pauses. */
+  readonly isQuick?: boolean | undefined;
+  /** The names of the members that a watcher has lately seen suspected. A check adds those that it doubts itself. */
+  readonly suspects?: ReadonlySet<string> | undefined;
   /** Addresses by member name from earlier observing, for failed members that the lists have forgotten. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
   /** The names of the observers that a watch has seen in the pool. */
@@ -70,6 +74,21 @@ function listsIn(exchanges: readonly SentRequest[]): LiveMemberList[] {
   });
 }
 
+function combine(exchanges: readonly SentRequest[], { observers = [], lastSeen = new Map() }: CheckTarget) {
+  const isRepeated = ({ request }: SentRequest): boolean => "againAt" in request;
+  const { lists: latest, newcomers } = latestLists(
+    listsIn(exchanges.filter((exchange) => !isRepeated(exchange))),
+    listsIn(exchanges.filter(isRepeated)),
+  );
+  const lists = withForgotten(withoutObservers(latest, observers));
+  return {
+    count: exchanges.length,
+    lists,
+    newcomers,
+    listed: [...combineLists(lists, lastSeen), ...newcomers],
+  };
+}
+
 export class Results {
   readonly lists: readonly LiveMemberList[];
   /** They joined during the check, so no list counts as lacking them. */
@@ -82,25 +101,24 @@ export class Results {
   readonly plane: Plane;
   private readonly probeTimeoutMs: number;
   private readonly byAddress = new Map<string, SentRequest[]>();
+  private readonly combined: ReturnType<typeof combine>;
 
+  /** `earlier` is of the same check. In a large pool, combining the lists takes long, so it is done only for a new one. */
   constructor(
     readonly target: CheckTarget,
     private readonly transport: GuestTransport,
     readonly exchanges: readonly SentRequest[],
     readonly raft: readonly RaftAnswer[] = [],
     readonly trials: readonly LinkTrial[] = [],
+    earlier?: Results,
   ) {
     for (const exchange of exchanges) addTo(this.byAddress, exchange.request.to.endpoint.text, exchange);
-    const isRepeated = ({ request }: SentRequest): boolean => "againAt" in request;
-    const { lists: latest, newcomers } = latestLists(
-      listsIn(exchanges.filter((exchange) => !isRepeated(exchange))),
-      listsIn(exchanges.filter(isRepeated)),
-    );
-    const lists = withForgotten(withoutObservers(latest, target.observers ?? []));
+    const withList = exchanges.filter(({ list }) => list !== undefined);
+    this.combined =
+      earlier?.combined.count === withList.length ? earlier.combined : combine(withList, target);
+    const { lists, newcomers, listed } = this.combined;
     this.lists = lists;
     this.newcomers = newcomers;
-
-    const listed = [...combineLists(lists, target.lastSeen ?? new Map()), ...newcomers];
     this.members = listed.filter(({ state }) => state !== "left");
     this.left = listed.filter(({ state }) => state === "left");
     this.kind = transport.isRing ? "ring" : (this.lists[0]?.kind ?? "serf");
@@ -130,6 +148,10 @@ export class Results {
     return this.byAddress.get(endpoint.text) ?? [];
   }
 
+  isSuspect({ name }: Peer): boolean {
+    return this.target.suspects?.has(name) === true;
+  }
+
   answersUdp(peer: Peer): boolean {
     return this.sentTo(peer).some(({ request, result }) => request.kind === "udp" && result === "answered");
   }
@@ -152,7 +174,7 @@ export class Results {
     const exchanges = this.exchanges.filter(
       ({ request }) => isKept(request.to) && (request.kind !== "indirect" || isKept(request.target)),
     );
-    return new Results(this.target, this.transport, exchanges, this.raft, this.trials);
+    return new Results(this.target, this.transport, exchanges, this.raft, this.trials, this);
   }
 
   pairOf(from: Peer, to: Peer): CheckedPair {

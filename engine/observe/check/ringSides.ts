@@ -14,6 +14,7 @@ import type { SentRequest } from "./requests.ts";
 
 /** The instances at whose address no list has a member, with the gossip port of the member whose ring has them. */
 export function lostInstances(lists: readonly LiveMemberList[]): Pick<RingEntry, "name" | "ip" | "port">[] {
+  if (lists.every(({ rings }) => rings === undefined)) return [];
   const listedIps = new Set(lists.flatMap(({ members }) => [...members.values()].map(({ ip }) => ip)));
   const lost = lists.flatMap(({ members, reporter, rings }) => {
     const port = members.get(reporter)?.port;

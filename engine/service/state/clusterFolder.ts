@@ -10,6 +10,7 @@ import type { NamedAccess } from "../../io/network/access/clusterAccess.ts";
 import { acceptArgument } from "../../observe/monitor/decision.ts";
 import { activeDecisions } from "../../observe/monitor/decisions.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
+import { RECENT_MS } from "../../view/cluster/recentSuspicions.ts";
 import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
 import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../view/pool/event.ts";
@@ -160,6 +161,15 @@ export class ClusterFolder {
   entriesOfLast(spanMs: number): Result<ClusterHistory["entries"], string> {
     const read = this.history.read(spanMs, Date.now(), 0);
     return read.ok ? ok(read.value.entries) : read;
+  }
+
+  /** The names of the members that a watcher has lately seen suspected or failed. */
+  recentSuspects(): Set<string> {
+    const history = this.history.read(RECENT_MS, Date.now(), EVENTS_SHOWN_MAX);
+    const doubts = (history.ok ? history.value.events : []).filter(({ kind }) =>
+      ["memberSuspected", "memberRefuted", "memberFailed"].includes(kind),
+    );
+    return new Set(doubts.map(({ member }) => member));
   }
 
   end(): void {

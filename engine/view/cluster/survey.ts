@@ -87,6 +87,8 @@ export interface Survey {
   readonly hasProbes: boolean;
   /** The text for the report's Network row. Set only if all pings of a health check were answered. */
   readonly pinged?: Message | undefined;
+  /** The pings were over too quickly to find a member that pauses now and then. */
+  readonly skipsPauses?: boolean | undefined;
   /** The members of a LAN pool whose hosts neither answered a health check nor refused it, as behind a firewall. */
   readonly silent?: readonly string[] | undefined;
   /** How many links between datacenters there are, and on how many of them pings pass or fail. */

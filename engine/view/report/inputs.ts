@@ -115,6 +115,8 @@ export interface Hints {
   readonly network?: Message | undefined;
   /** The same for the links between datacenters. */
   readonly links?: Message | undefined;
+  /** The same for the members' pauses. */
+  readonly pauses?: Message | undefined;
   /**
    * The command-line arguments that reach the cluster or name the pasted files, for the commands that the report
    * suggests.

@@ -71,7 +71,7 @@ function checked(members: readonly ListedMember[]): Answer {
   const results = new Results({ seeds: [seed], plane: "lan" }, transport, [
     { request, sentAt: 0, result: "answered", list },
   ]);
-  const run = pingRun(results, [], true, { requests: 1, bytes: 0, durationMs: 0 });
+  const run = pingRun(results, [], "complete", { requests: 1, bytes: 0, durationMs: 0 });
   return checkJson(run, makeReport(run));
 }
 

@@ -35,6 +35,7 @@ interface CheckedRow extends ClusterRow {
   readonly next?: string;
   readonly verdict: keyof typeof CHECK_CODES;
   readonly check?: unknown;
+  readonly skipsPauses?: boolean | undefined;
 }
 
 export async function checkNames(
@@ -67,7 +68,8 @@ export async function checkNames(
         twins.length === 0
           ? `check-pool ${words ?? name}`
           : `observe ${twins.map((twin) => twin.name).join(" ")} ${words ?? name} --once`;
-      return { ...clusterRow(name, report), next, verdict: toCheckVerdict(report, failOn), check };
+      const verdict = toCheckVerdict(report, failOn);
+      return { ...clusterRow(name, report), next, verdict, check, skipsPauses: report.survey.skipsPauses };
     }),
   );
 
@@ -108,7 +110,10 @@ function rowsText(rows: readonly CheckedRow[]): string {
 
   const { next } = rows.find((row) => row.status !== "ok" && row.next !== undefined) ?? {};
   const advice = next === undefined ? "" : t`For the whole report, run \`lanekeeper ${next}\`.`;
-  return toTerminal([lines, { kind: "paragraph", texts: [advice] }], terminalOf(streams().stdout));
+  const unchecked = rows.some(({ skipsPauses }) => skipsPauses)
+    ? t`Not checked: whether members pause; check one cluster, and add its --cidr`
+    : "";
+  return toTerminal([lines, { kind: "paragraph", texts: [advice, unchecked] }], terminalOf(streams().stdout));
 }
 
 /** The published shape; `version` grows when it changes. */

@@ -98,7 +98,7 @@ async function hintsOf(
   if (apiView === undefined)
     return {
       ...hints,
-      ...pingHints(run),
+      ...pingHints(run, options.cidr),
       ...(Boolean(run.outside?.length) && { network: hints.network }),
       separate: run.sides && words.separating(run.sides, undefined, run.toAssign),
     };

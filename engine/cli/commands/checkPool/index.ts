@@ -28,7 +28,7 @@ export function addCommand(program: Command): void {
   kubeOptions(apiOptions(program.command("check-pool")))
     .argument("[pool...]", `${POOL_FORMS}; several of one cluster are read together`)
     .description(
-      "find out whether a pool is all right: merges, servers that are down, blocked ports and splits. It doesn't join the pool, sends at most 50 requests a second, and ends within two minutes. Through an API, it reads Raft or the rings. With a gossip address and --cidr, it also pings the members and the WAN links.",
+      "find out whether a pool is all right: merges, servers that are down, blocked ports and splits. It doesn't join the pool, sends at most 500 requests a second, and ends within two minutes. Through an API, it reads Raft or the rings. With a gossip address and IP ranges, it also pings the members and the WAN links. If you type --cidr, it sends at most 50 a second, and so takes long enough to find members that pause.",
     )
     .addOption(
       cidrOption(
@@ -94,7 +94,8 @@ async function checkPool(
     options.okToStop === true
       ? (await import("./okToStop.ts")).runOkToStop
       : (await import("./checkPool.ts")).runCheckPool;
-  process.exitCode = await untilStopped((stopped) => run(addresses, options, stopped), {
+  const isQuick = options.cidr.length === 0;
+  process.exitCode = await untilStopped((stopped) => run(addresses, { ...options, isQuick }, stopped), {
     ignoresClosedOutput: true,
   });
 }

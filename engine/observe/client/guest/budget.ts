@@ -106,10 +106,7 @@ export function budgetRates(
   };
 }
 
-/**
- * Far more than our requests cause. Decoding a packet of 1.7 kB can take 2 ms, so a flood would block the
- * thread.
- */
+/** Decoding a packet of 1.7 kB can take 2 ms, so a flood would block the thread. */
 const OPENED_PER_SECOND_MAX = 100;
 
 /** Limits how many packets are opened per second. In a flood, the rest is dropped unread. */
@@ -124,6 +121,11 @@ export class ReadingAllowance {
     }
     this.opened += 1;
     return this.opened <= OPENED_PER_SECOND_MAX;
+  }
+
+  /** The last packet was an answer that we had asked for, so it is no part of a flood. */
+  giveBack(): void {
+    this.opened -= 1;
   }
 }
 

@@ -10,7 +10,7 @@ import { assert } from "../../../base/assert.ts";
 import { concatBytes } from "../../../base/bytes.ts";
 import type { Outbox, StreamId } from "../../../base/machine.ts";
 import { t } from "../../../base/message.ts";
-import type { Random } from "../../../base/random.ts";
+import { SeededRandom, type Random } from "../../../base/random.ts";
 import { encodeMessage } from "../../../protocol/wire/messageCodec.ts";
 import type { StreamMessage } from "../../../protocol/wire/messages.ts";
 import { sealPacket, type PacketSecurity } from "../../../protocol/wire/packet.ts";
@@ -20,6 +20,9 @@ import { refusalToContact } from "../connection/ranges.ts";
 
 /** The size of a full gossip packet. Source: memberlist config.go, UDPBufferSize. */
 export const PADDED_PACKET_BYTES = 1_400;
+
+/** Beyond this many, the admitted addresses are forgotten. In a cloud, new ones keep coming. */
+const ADMITTED_KEPT = 25_000;
 
 /** The messages that a guest may send in a datagram. */
 export type GuestMessage =
@@ -34,13 +37,13 @@ export type GuestMessage =
 
 /** An address that a `GuestTransport` has admitted for its own pool. Nothing else creates endpoints. */
 export class Endpoint {
+  readonly text: string;
+
   constructor(
     readonly address: Address,
     readonly owner: GuestTransport,
-  ) {}
-
-  get text(): string {
-    return formatAddress(this.address);
+  ) {
+    this.text = formatAddress(address);
   }
 }
 
@@ -53,6 +56,8 @@ export interface TransportTraffic {
 export class GuestTransport {
   readonly traffic: TransportTraffic = { packetsOut: 0, bytesOut: 0, streamsOut: 0 };
   private readonly seeds: Set<string>;
+  /** By address. Each list names the same members again. */
+  private readonly admitted = new Map<string, Endpoint>();
   private readonly seedIsLoopback: boolean;
   /** The IP address of a seed that the pool has listed at the very address that the user gave. */
   private listedIp: string | undefined;
@@ -80,6 +85,17 @@ export class GuestTransport {
   admit(address: Address): Endpoint | string {
     const text = formatAddress(address);
     if (this.seeds.has(text)) return new Endpoint(address, this);
+
+    const known = this.admitted.get(text);
+    if (known !== undefined) return known;
+    if (this.admitted.size >= ADMITTED_KEPT) this.admitted.clear();
+    const answer = this.examine(address, text);
+    if (answer instanceof Endpoint) this.admitted.set(text, answer);
+    return answer;
+  }
+
+  private examine({ ip, port }: Address, text: string): Endpoint | string {
+    const address = { ip, port };
     const refusal = refusalToContact(address, this.seedIsLoopback);
     if (refusal !== undefined) return refusal;
     if (this.confirmed.some((cidr) => cidrContains(cidr, address.ip))) return new Endpoint(address, this);
@@ -117,9 +133,9 @@ export class GuestTransport {
     let bytes = seal(message);
     if (what.kind === "ping" && what.padding !== undefined) {
       // Agents ignore what follows a message. It is random, so that no tunnel can compress it.
-      const { padding } = what;
+      const filler = new SeededRandom(what.padding.uint32());
       const length = PADDED_PACKET_BYTES - bytes.length;
-      bytes = seal(concatBytes([message, Uint8Array.from({ length }, () => padding.below(256))]));
+      bytes = seal(concatBytes([message, new Uint8Array(length).map(() => filler.uint32())]));
     }
 
     this.traffic.packetsOut += 1;

@@ -1,5 +1,6 @@
 /** The member lists that were read by push/pull, and the pool that they describe together. */
 import { formatAddress, type Address } from "../../../base/address.ts";
+import { sameBytes } from "../../../base/bytes.ts";
 import { addTo, majorityOf } from "../../../base/collections.ts";
 import { hasRaft } from "../../../base/products.ts";
 import { decodeSerfState } from "../../../protocol/serf/pushPullMessage.ts";
@@ -33,7 +34,24 @@ export interface LiveMemberList {
   readonly isSettled?: true;
 }
 
-export function readMemberList(rows: PushPullColumns, askedAt: string): LiveMemberList {
+/** What the tags of each member mean, by its name. The lists of one pool have the same tags, which are then decoded once. */
+export type DecodedTags = Map<string, { readonly meta: Uint8Array; readonly agent: Member["agent"] }>;
+
+function factsOf(name: string, meta: Uint8Array, decoded: DecodedTags): Member["agent"] {
+  const known = decoded.get(name);
+  if (known !== undefined && sameBytes(known.meta, meta)) return known.agent;
+
+  const tags = decodeTags(meta);
+  const agent = agentFacts(Object.fromEntries(tags.ok ? tags.value : []));
+  decoded.set(name, { meta, agent });
+  return agent;
+}
+
+export function readMemberList(
+  rows: PushPullColumns,
+  askedAt: string,
+  tags: DecodedTags = new Map(),
+): LiveMemberList {
   const decoded = decodeSerfState(rows.userState);
   const serf = decoded.ok ? decoded.value : undefined;
   const store = decodeRingStore(rows.userState);
@@ -56,8 +74,7 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): LiveMemb
       continue;
     }
 
-    const tags = decodeTags(rows.meta(row));
-    const agent = agentFacts(Object.fromEntries(tags.ok ? tags.value : []));
+    const agent = factsOf(name, rows.meta(row), tags);
     const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
     const state = stateOfRow(rows, row, name, serf);
     const incarnation = rows.incarnations[row] ?? 0;
@@ -95,9 +112,10 @@ export function listsAsActive({ members }: LiveMemberList, name: string, address
 
 /** Whether one list lacks a member that is present in another. */
 export function doListsDiffer(lists: readonly LiveMemberList[]): boolean {
-  const present = lists.flatMap(({ members }) => [...members.values()].filter(isPresent));
-  const names = [...new Set(present.map(({ name }) => name))];
-  return lists.some(({ members }) => names.some((name) => !members.has(name)));
+  const present = new Set<string>();
+  for (const { members } of lists)
+    for (const member of members.values()) if (isPresent(member)) present.add(member.name);
+  return lists.some(({ members }) => present.values().some((name) => !members.has(name)));
 }
 
 export interface LatestLists {
@@ -136,6 +154,9 @@ export function combineLists(
     const best =
       entries.find(({ state }) => isActive(state)) ?? entries.find(({ ip }) => ip !== "") ?? entries[0];
     if (best === undefined) return [];
+    // For speed: the lists agree about nearly all members.
+    if (best.ip !== "" && entries.every(({ state }) => state === best.state)) return best;
+
     const state = majorityOf(entries.map((entry) => entry.state)) ?? best.state;
     return [{ ...best, state, ...(best.ip === "" ? lastSeen.get(name) : undefined) }];
   });

@@ -62,7 +62,7 @@ it.concurrent(
       110_000,
     );
     expect(err).toBe("");
-    expect((await checkPool("--help")).out).toMatch(/at most 50 requests a second.*within two minutes/s);
+    expect((await checkPool("--help")).out).toMatch(/at most 500 requests a second.*within two minutes/s);
     expect(out).toMatch(/^.* is healthy[^]*Tried 20 of 20 pairs/);
     expect(code).toBe(0);
   },

@@ -1,133 +1,17 @@
 /** A check of simulated test clusters, which begins after their trouble did. */
 import { expect, it } from "vitest";
-import { formatAddress, parseCidr, type Address } from "../../../../engine/base/address.ts";
 import { textOf } from "../../../../engine/base/message.ts";
-import { SeededRandom } from "../../../../engine/base/random.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
 import { NodeAead } from "../../../../engine/io/network/gossip/aead.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
-import { checkJson } from "../../../../engine/observe/check/checkJson.ts";
-import type { PingRun } from "../../../../engine/observe/check/checkRun.ts";
-import { PoolCheck, type CheckOptions } from "../../../../engine/observe/check/poolCheck.ts";
-import { checkReportText, pingHints, pingResult } from "../../../../engine/observe/check/reportText.ts";
+import type { CheckOptions } from "../../../../engine/observe/check/poolCheck.ts";
+import { pingResult } from "../../../../engine/observe/check/reportText.ts";
 import { compressIfShorter } from "../../../../engine/protocol/wire/compression.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
-import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
-import type { World } from "../../../../engine/simulate/world/world.ts";
-import type { ClusterSpec, Fault } from "../../../../engine/view/testCluster/testCluster.ts";
-import { specOf } from "../../simulate/testCluster/clusters.ts";
+import type { Fault } from "../../../../engine/view/testCluster/testCluster.ts";
+import { causes, CHECKER, gapsOf, n, printedCheck, Scene, targets } from "./scene.ts";
 
-const n = (number: number): string => `dc1-client-${number}`;
-const targets = [n(3)];
 const isOneWay = false;
-const CHECKER = "checker";
-
-interface Sent {
-  readonly at: number;
-  readonly to: string;
-  readonly bytes?: Uint8Array;
-}
-
-class Scene {
-  readonly cluster;
-  readonly runtime;
-  /** The packets and connections of the last check. */
-  sent: Sent[] = [];
-
-  constructor(size = 6, spec: Partial<ClusterSpec> = {}) {
-    const datacenters = [{ name: "dc1", servers: 0, clients: size }];
-    const simulated = simulateCluster(specOf({ product: "serf", datacenters, ...spec }), 0);
-    if (!simulated.ok) throw new Error(simulated.error);
-    ({ cluster: this.cluster, runtime: this.runtime } = simulated.value);
-  }
-
-  after(fault: Fault, ms = 20_000): this {
-    expect(this.cluster.inject({ fault })).toMatchObject({ ok: true });
-    this.runtime.runFor(ms);
-    return this;
-  }
-
-  address(name: string): Address {
-    return this.cluster.agent(name)?.plan.lan ?? { ip: "", port: 0 };
-  }
-
-  nodeOf(name: string) {
-    return this.cluster.agent(name)?.nodes.get("lan");
-  }
-
-  /** Starts one more agent, which joins through the second. */
-  addClient(): void {
-    const [added, through] = [this.cluster.addRogue("dc1"), this.cluster.agent(n(2))];
-    if (!added.ok || through === undefined) throw new Error("no agent was added");
-    this.cluster.joinThrough(added.value, through);
-  }
-
-  /** Gives a member these keys, the first as its primary one. */
-  setKeys(name: string, keys: readonly Secret[]): void {
-    const keyring = this.nodeOf(name)?.node.options.keyring;
-    const old = [...(keyring?.all ?? [])];
-    for (const key of keys.toReversed()) {
-      keyring?.add(key);
-      keyring?.use(key);
-    }
-    for (const key of old) if (!keys.includes(key)) keyring?.remove(key);
-  }
-
-  check(
-    seeds = [n(1)],
-    options: Partial<CheckOptions> & { cidr?: string; stopAfterMs?: number } = {},
-  ): Checked {
-    const cidr = parseCidr(options.cidr ?? "127.90.0.0/16");
-    const check = new PoolCheck(
-      {
-        seeds: seeds.map((name) => this.address(name)),
-        plane: "lan",
-        security: { label: "" },
-        confirmed: cidr.ok ? [cidr.value] : [],
-        isRing: false,
-        ...options,
-      },
-      new SeededRandom(1),
-    );
-    const world = this.runtime as unknown as World<"stop", PingRun>;
-    const node = world.add({ name: CHECKER, zone: "dc1", address: { ip: "127.89.0.1", port: 1 } }, check);
-    const [send, dial] = [node.send.bind(node), node.dial.bind(node)];
-    this.sent = [];
-    node.send = (to, bytes) => {
-      this.sent.push({ at: world.now, to: formatAddress(to), bytes });
-      send(to, bytes);
-    };
-    node.dial = (to) => {
-      this.sent.push({ at: world.now, to: formatAddress(to) });
-      return dial(to);
-    };
-    // Without the first byte of a ring's stream, our own members can stand in for those of a ring.
-    const write = node.write.bind(node);
-    if (options.isRing === true) node.write = (stream, bytes) => write(stream, bytes.subarray(1));
-    const reports: PingRun[] = [];
-    node.onEvent = (report) => reports.push(report);
-    if (options.stopAfterMs !== undefined) world.after(options.stopAfterMs, () => node.command("stop"));
-    world.runFor(200_000, () => reports.length > 0);
-    world.remove(node);
-    const [report] = reports;
-    if (report === undefined) throw new Error("the check didn't end");
-    return { ...report, ...checkJson(report, makeReport(report)) };
-  }
-}
-
-type Checked = PingRun & ReturnType<typeof checkJson>;
-
-function printedCheck(run: PingRun, options?: { isVerbose: boolean }): string {
-  return checkReportText(run, makeReport({ examined: run.examined }, pingHints(run)), options);
-}
-
-function causes({ findings }: Checked): string[] {
-  return findings.map(({ kind, members }) => [kind, ...members].join(" "));
-}
-
-function gapsOf({ gaps }: Checked): string {
-  return gaps.map((gap) => textOf(gap)).join("\n");
-}
 
 function secured(...keys: Secret[]): Pick<CheckOptions, "security"> {
   return { security: { label: "", keyring: new Keyring(new NodeAead(), keys), verifyIncoming: false } };

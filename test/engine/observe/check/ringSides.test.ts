@@ -40,7 +40,7 @@ function check(scene: string, { ips = ["10.77.1.11"], cidr = "10.77.0.0/16", end
   for (let step = plan.next(); step.done !== true; step = plan.next(results()))
     exchanges.push(...step.value.map(answer));
 
-  const { examined } = pingRun(results(), checked, true, { requests: 0, bytes: 0, durationMs: 0 });
+  const { examined } = pingRun(results(), checked, "complete", { requests: 0, bytes: 0, durationMs: 0 });
   const { problems, step } = makeReport({ examined });
   return {
     errors: problems.filter(({ status }) => status === "error").map(({ kind }) => kind),
