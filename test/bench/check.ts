@@ -1,6 +1,9 @@
-/** `check-pool URL` against the three commands of Consul that it stands for, on an idle and healthy cluster. */
+/** `check-pool URL` against the three commands of Consul that it stands for, and checks with pings, on an idle and healthy cluster. */
 import { execFile, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request, type Server } from "node:http";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { findAgent } from "../support/agents/agents.ts";
@@ -11,17 +14,27 @@ import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
 const PAIRS = 15;
+/** A check of 0.6.0 that pings takes seconds. */
+const PINGED_PAIRS = 5;
 const WAN_MS = 80;
 /** Asking the servers and other datacenters may cost this much. */
 const RATIO_MAX = 1.25;
 const CONSUL = findAgent("consul") ?? "consul";
 const ipOf = (agent: number): string => `${LOOPBACK}.1.${agent}`;
 const url = `http://${ipOf(1)}:8500`;
+const home = mkdtempSync(path.join(tmpdir(), "lanekeeper-bench-"));
+mkdirSync(path.join(home, "lanekeeper"));
+writeFileSync(
+  path.join(home, "lanekeeper", "clusters.yaml"),
+  `prod: { addresses: ["${url}", "${ipOf(1)}:8301"], cidr: [${LOOPBACK}.0.0/16] }`,
+);
 
 /** Must not block: an agent stalls once its log's pipe is full. */
 async function millisecondsOf(program: string, words: readonly string[]): Promise<number> {
   const startedAt = performance.now();
-  await promisify(execFile)(program, words, { env: { CONSUL_HTTP_ADDR: url } });
+  await promisify(execFile)(program, words, {
+    env: { CONSUL_HTTP_ADDR: url, XDG_CONFIG_HOME: home, XDG_STATE_HOME: home },
+  });
   return performance.now() - startedAt;
 }
 
@@ -84,6 +97,15 @@ try {
 
   await compareWithEarlierBuild("the same", checkWith, RATIO_MAX);
 
+  const checkGossip = (dist: string): Promise<number> => checkWith(dist, `${ipOf(1)}:8301`);
+  await compareWithEarlierBuild("`check-pool GOSSIP`", checkGossip, RATIO_MAX, PINGED_PAIRS);
+  await compareWithEarlierBuild(
+    "`check-pool NAME`",
+    (dist) => checkWith(dist, "prod"),
+    RATIO_MAX,
+    PINGED_PAIRS,
+  );
+
   for (const at of [2, 3]) {
     const place = { name: `far-${at}`, ip: `${LOOPBACK}.${at}.1`, datacenter: `dc${at}` };
     agents.push(await startAgent("consul", { ...place, server: true, bootstrapExpect: 1, joinWan: ipOf(1) }));
@@ -92,6 +114,7 @@ try {
   const checkFar = (dist: string): Promise<number> => checkWith(dist, `http://${ipOf(1)}:8599`);
   await compareWithEarlierBuild(`with three datacenters at ${WAN_MS} ms`, checkFar, RATIO_MAX);
 } finally {
+  rmSync(home, { recursive: true });
   for (const proxy of proxies) proxy.close();
   await Promise.all(agents.map((agent) => agent.stop()));
 }

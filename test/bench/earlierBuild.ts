@@ -2,19 +2,18 @@
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
-const PAIRS = 41;
-
 /** `timeWith` runs the command of a `dist` folder, and returns its ms. The builds take turns in going first. */
 export async function compareWithEarlierBuild(
   what: string,
   timeWith: (dist: string) => number | Promise<number>,
   ratioMax = 1.1,
+  pairs = 41,
 ): Promise<void> {
   const earlier = process.env["BENCH_BEFORE"];
   if (earlier === undefined) return;
 
   const builds = ["dist", earlier].map((dist) => ({ dist, times: [] as number[] }));
-  for (let pair = 0; pair < PAIRS; pair += 1)
+  for (let pair = 0; pair < pairs; pair += 1)
     for (const build of pair % 2 === 0 ? builds : builds.toReversed())
       build.times.push(await timeWith(build.dist));
 

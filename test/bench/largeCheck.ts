@@ -1,9 +1,10 @@
 /** `check-pool` of named clusters that are large or many, on stand-ins. With BENCH_BEFORE, that build checks them too. */
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
+import { cpuOfChildrenS } from "./processCpu.ts";
 import { report } from "./rows.ts";
 import { serveCluster } from "./standIn.ts";
 
@@ -56,9 +57,4 @@ async function timeCheck(dist: string, connects: readonly string[], words: strin
   const [startMs, startS] = [performance.now(), cpuOfChildrenS()];
   await run(`check-pool ${words}`);
   return { wallS: (performance.now() - startMs) / 1_000, cpuS: cpuOfChildrenS() - startS };
-}
-
-function cpuOfChildrenS(): number {
-  const fields = readFileSync("/proc/self/stat", "utf8").replace(/.*\) /, "").split(" ");
-  return (Number(fields[13]) + Number(fields[14])) / 100;
 }

@@ -12,9 +12,15 @@ const QUICK = { isQuick: true };
 type Options = Parameters<Scene["check"]>[1];
 
 for (const [what, fault, cause, sinceMs, options] of [
-  ["has paused for 2 s in 5, for 20 s", PAUSES, "slowMember", 20_000, QUICK],
-  ["the same, for 5 minutes", PAUSES, "slowMember", 300_000, QUICK],
-  ["the same, seen by a watcher", PAUSES, "slowMember", 20_000, { ...QUICK, suspects: new Set(targets) }],
+  ["has paused 2 s in 5 for 20 s", PAUSES, "slowMember", 20_000, QUICK],
+  ["has done that for 5 minutes", PAUSES, "slowMember", 300_000, QUICK],
+  [
+    "has done that for 20 s, before a watcher",
+    PAUSES,
+    "slowMember",
+    20_000,
+    { ...QUICK, suspects: new Set(targets) },
+  ],
   ["loses 30 % of its packets", LOSS, "packetLoss", 20_000, QUICK],
 ] as const) {
   // The checks begin at different moments of the member's cycle.
@@ -26,7 +32,7 @@ for (const [what, fault, cause, sinceMs, options] of [
     return `${checks.filter(({ verdict }) => verdict !== "healthy").length} noticed, ${named.length} named`;
   };
   report({
-    what: `${RUNS} checks: one of 5 ${what}`,
+    what: `${RUNS} checks: one of 5 members ${what}`,
     measured: found(options),
     beside: `steady: ${found({})}`,
   });

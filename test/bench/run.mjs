@@ -27,6 +27,7 @@ const PROGRAMS = [
   "memory",
   "history",
   "service",
+  "rest",
   "text",
   "health",
   "pace",

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { PageClient, startDashboard } from "../support/dashboard.ts";
+import { cpuS } from "./processCpu.ts";
 import { report } from "./rows.ts";
 import { serveCluster } from "./standIn.ts";
 
@@ -56,16 +57,14 @@ process.exit(Number(withPages.core > CORE_MAX || withPages.mb > MB_MAX));
 
 /** The memory is the most that was resident since the start. */
 async function measure(): Promise<{ core: number; mb: number }> {
-  const read = (file: string): string => readFileSync(`/proc/${running.child.pid}/${file}`, "utf8");
-  const cpuS = (): number => {
-    const [user = 0, system = 0] = read("stat").replace(/.*\) /, "").split(" ").slice(11).map(Number);
-    return (user + system) / 100;
-  };
-
-  const [startS, startMs] = [cpuS(), performance.now()];
+  const { pid } = running.child;
+  const [startS, startMs] = [cpuS(pid), performance.now()];
   await sleep(1_000 * MEASURED_S);
-  const core = (1_000 * (cpuS() - startS)) / (performance.now() - startMs);
-  return { core, mb: (1_024 * Number(/VmHWM:\s+(\d+)/.exec(read("status"))?.[1])) / 1e6 };
+  const core = (1_000 * (cpuS(pid) - startS)) / (performance.now() - startMs);
+  return {
+    core,
+    mb: (1_024 * Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1])) / 1e6,
+  };
 }
 
 async function keepOpen(page: PageClient, delayMs: number): Promise<void> {

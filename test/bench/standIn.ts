@@ -19,7 +19,7 @@ for (const port of [LAN, WAN]) await serveStreams(port);
 
 /** Its first server is `NETWORK.0.1`. Call `renew` after a change of its agents. */
 export async function serveCluster(number: number, members: number) {
-  const network = `127.${100 + number}`;
+  const network = `127.${20 + number}`;
   const cluster = new StandInCluster(`dc${number}`, `${network}.0`);
   const { agents, datacenter } = cluster;
   for (let at = agents.length; at < members; at += 1) {

@@ -30,15 +30,16 @@ async function startPool(args: readonly string[] = []): Promise<SerfLab> {
   return pool;
 }
 
-/** Runs the command on the router, which no rule is about. */
+/** Runs the command on the router, which no rule is about. With all addresses it needs no `--cidr`, and so is quick. */
 async function check(
   pool: SerfLab,
   hosts: readonly string[],
   args: readonly string[] = [],
 ): Promise<Checked> {
-  const words = [...hosts.map((host) => pool.address(host)), "--cidr", "10.77.1.0/24", "--format", "json"];
+  const ranges = hosts === HOSTS ? [] : ["--cidr", "10.77.1.0/24"];
+  const words = [...hosts.map((host) => pool.address(host)), ...ranges, "--format", "json"];
   const { code, stdout, stderr } = await lanekeeper(pool, "check-pool", ...words, ...args);
-  expect(stderr).toBe("");
+  expect(stderr).toMatch(hosts === HOSTS ? /^[^\n]* are in one pool, [^\n]*\n$/ : /^$/);
   const { findings, pairsTried, cost } = JSON.parse(stdout) as {
     findings: { kind: string; members: string[] }[];
     pairsTried: number;
@@ -70,24 +71,29 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
     const pool = await startPool();
     const checked = await check(pool, ["a1"]);
     expect(checked, checked.stdout).toMatchObject({ code: 0, causes: [], pairsTried: 30 });
+    const quick = await check(pool, HOSTS);
+    expect(quick, quick.stdout).toMatchObject({ code: 0, causes: [], pairsTried: 30 });
     expect([...(await pool.statuses("a1")).keys()].sort()).toEqual(HOSTS);
     const lines = HOSTS.flatMap((host) => pool.lab.log(host).split("\n"));
     expect(lines.filter((line) => /\[(ERR|WARN)\]/.test(line) && line.includes("10.77.1.1:"))).toEqual([]);
   });
 
-  it("finds one cut link", async () => {
+  it.each<[string, Record<string, string>]>([
+    ["linkCut a3 a5", { a3: "ip saddr A5", a5: "ip saddr A3" }],
+    ["largePacketsDropped a3", { a3: "udp length > 400" }],
+    ["udpBlocked a3", { a3: "udp dport 7946" }],
+    ["packetLoss a3", { a3: "udp dport 7946 numgen random mod 100 < 35" }],
+  ])("finds %s at either pace", async (cause, rules) => {
     const pool = await startPool();
-    await pool.lab.drop("a3", `ip saddr ${pool.lab.ip("a5")}`);
-    await pool.lab.drop("a5", `ip saddr ${pool.lab.ip("a3")}`);
-    const checked = await check(pool, ["a1"]);
-    expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["linkCut a3 a5"] });
-  });
-
-  it("finds a member that drops large packets", async () => {
-    const pool = await startPool();
-    await pool.lab.drop("a3", "udp length > 400");
-    const checked = await check(pool, ["a1"]);
-    expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["largePacketsDropped a3"] });
+    for (const [host, rule] of Object.entries(rules))
+      await pool.lab.drop(
+        host,
+        rule.replace(/A\d/, (other) => pool.lab.ip(other.toLowerCase())),
+      );
+    for (const hosts of [HOSTS, ["a1"]]) {
+      const checked = await check(pool, hosts);
+      expect(checked, checked.stdout).toMatchObject({ code: 1, causes: [cause] });
+    }
   });
 
   it("finds the member that missed a new key", async () => {

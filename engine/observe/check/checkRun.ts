@@ -115,9 +115,7 @@ export function pingRun(
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
 
   const examined = toExamined(examination, gaps);
-  const outside = results.members
-    .filter((member) => member.ip !== "" && isPresent(member) && results.peerOf(member) === undefined)
-    .map(({ ip }) => ip);
+  const outside = ipsOutside(results);
   const areAllAnswered = outside.length === 0 && missed.every(({ effect }) => effect?.status === "ok");
   const pinged = areAllAnswered ? pingedText(results, members) : undefined;
 
@@ -150,6 +148,12 @@ export function pingRun(
     pairsTried,
     cost,
   };
+}
+
+function ipsOutside(results: Results): string[] {
+  return results.members
+    .filter((member) => member.ip !== "" && isPresent(member) && results.peerOf(member) === undefined)
+    .map(({ ip }) => ip);
 }
 
 /** The members whose missed pings no finding accounts for. One about the network as a whole accounts for all. */
