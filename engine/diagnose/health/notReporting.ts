@@ -7,6 +7,12 @@ import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { NamedDetection } from "../model/detector.ts";
 import type { Tally } from "../model/tally.ts";
 
+/**
+ * The servers of this release close a stream that was idle for 5 s, and an agent doesn't repeat the update that meets it. So
+ * the coordinate of a healthy, idle agent stands still. Source: consul v2.0.4 agent/consul/rpc.go, handleConsulConn.
+ */
+const LOSES_UPDATES = "2.0.4";
+
 export function notReporting(tally: Tally): NamedDetection[] {
   const members = tally
     .all("stillCoordinate")
@@ -19,6 +25,7 @@ export function notReporting(tally: Tally): NamedDetection[] {
   const servers = tally.pool.members.filter(isServer).filter(isPresent);
   if (servers.length > 0 && servers.every(({ name }) => members.includes(name)))
     return [nothingStored(clusterName(server))];
+  if (servers.some(({ agent }) => agent.build === LOSES_UPDATES)) return [];
 
   return [
     {

@@ -10,7 +10,7 @@ import { INFO, START_MS } from "../../recording/sampleRecording.ts";
  * One letter for each reading, 30 s apart: `m` all coordinates have moved, `s` all but that of web-1, `f` the same
  * while web-1 is failed, `n` none has moved, `l` the same while the leader answers, `?` they can't be read.
  */
-function watch(rounds: string, size = 4): Report[] {
+function watch(rounds: string, size = 4, release = "1.21.4"): Report[] {
   const observer = new Observer({ ...INFO, kind: "consul", attach: "api" });
   const names = Array.from({ length: size }, (_, at) => (at === 0 ? "srv" : `web-${at}`));
   const heights = { own: 0, others: 0 };
@@ -33,7 +33,7 @@ function watch(rounds: string, size = 4): Report[] {
           dc: "dc1",
           port: "8310",
           vsn: "2",
-          build: "1.21.4:",
+          build: `${release}:`,
         }),
       })),
       proof: round === "l" ? { outcome: "reached" } : undefined,
@@ -80,6 +80,12 @@ it("doubts that writes work if none moves although the leader answers", () => {
 
   expect(warnings(watch("mmnnnlm"))).toBe(".......");
   expect(warnings(watch("mmllll", 1))).toBe("......");
+});
+
+it("blames no agent on the release that loses updates, but still doubts the writes", () => {
+  expect(warnings(watch("mmssssm", 4, "2.0.4"))).toBe(".......");
+  expect(warnings(watch("mmlllm", 4, "2.0.4"))).toBe("....!.");
+  expect(warnings(watch("mmssssm", 4, "2.1.0"))).toBe("....!!.");
 });
 
 it("waits longer in a large pool", () => {
