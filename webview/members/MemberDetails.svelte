@@ -38,6 +38,7 @@
   );
   const events = $derived(allEvents.slice(-EVENTS_MAX).reverse());
   const refutes = $derived(allEvents.filter(({ kind }) => kind === "memberRefuted").length);
+  const isFromApi = $derived(view.info.isForwarded && !view.info.isOnlyListed);
 </script>
 
 <Details title={member.name}>
@@ -58,11 +59,11 @@
       {/each}
     </ul>
   {/if}
-  {#if view.info.isForwarded}
+  {#if isFromApi}
     <p class="quiet">{t`Read through your agent, from Autopilot and the catalog of ${member.datacenter}.`}</p>
   {/if}
   {@render children?.()}
-  {#if !view.info.isForwarded}
+  {#if !isFromApi}
     <dl>
       <dt>{t`Address`}</dt>
       <dd>{member.address || t`unknown, because no asked member lists it now`}</dd>

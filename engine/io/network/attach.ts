@@ -435,9 +435,10 @@ async function createGuestPool(
 }
 
 function poolInfo(request: AttachRequest, encrypted: boolean | undefined): PoolInfo {
-  const { poolId: id, poolName: name, kind, plane, environment, testCluster, api } = request;
+  const { poolId: id, poolName: name, kind, plane, environment, testCluster, isOnlyListed, api } = request;
   const attach = api === undefined ? "shadow" : "api";
-  return { id, name, kind, plane, environment, attach, encrypted, ...(testCluster && { testCluster }) };
+  const flags = { ...(testCluster && { testCluster }), ...(isOnlyListed && { isOnlyListed }) };
+  return { id, name, kind, plane, environment, attach, encrypted, ...flags };
 }
 
 function secretOf(bytes: Uint8Array | undefined): Secret | undefined {

@@ -65,7 +65,7 @@ export function withLinks({ reasons, survey }: Gathered, links: Examined | undef
 
 /** Takes the counts for the pinged pool from `own`, and those for the other datacenters from `all`, the watched pools. */
 function withOtherSources(own: Survey, all: Survey): Survey {
-  const { planes, clusters, remote, withoutClients, federated } = all;
+  const { planes, clusters, remote, withoutClients, federated, uncounted, aliveIn = [] } = all;
   const others = [...remote, ...clusters.filter((name) => !own.clusters.includes(name))];
   const isElsewhere = ({ cluster }: { readonly cluster: string }): boolean => others.includes(cluster);
 
@@ -78,6 +78,8 @@ function withOtherSources(own: Survey, all: Survey): Survey {
     remote,
     withoutClients,
     federated,
+    uncounted,
+    alive: own.alive && aliveIn.filter(isElsewhere).reduce((sum, { alive }) => sum + alive, own.alive),
     servers,
     down,
     // The pings count only the gossip addresses as named. The URLs beside them may name more.

@@ -140,13 +140,25 @@ const CLIENTS_NAMED_MAX = 5;
  * The line below the rows that lists the servers and failed clients of each other datacenter that misses a member:
  * "Servers of ams: ams-1 (leader), ams-2 and ams-3 (failed). Failed clients: web-7." The WAN row has no room for that.
  */
-export function federatedNews({ federated, remote }: Survey): Message {
+export function federatedNews({ federated, remote, uncounted = [] }: Survey): Message {
   const short = (federated?.datacenters ?? [])
     .filter(({ name, unread }) => remote.includes(name) && unread === undefined)
     .filter((each) => each.failedClients.length > 0 || runningVoters(each).length < each.size);
-  const isAnyUncounted = !federated?.areClientsCounted && short.some((each) => each.failedClients.length > 0);
+  const named = short.flatMap(({ failedClients }) => failedClients);
+  // These are known from a LAN pool that is only listed.
+  const others = Map.groupBy(
+    uncounted.filter(
+      ({ cluster }) => !short.some((each) => each.name === cluster && each.failedClients.length > 0),
+    ),
+    ({ cluster }) => cluster,
+  );
+  const isAnyUncounted = !federated?.areClientsCounted && named.length + others.size > 0;
   return joinMessages([
     ...short.map((each) => federatedLine(each, CLIENTS_NAMED_MAX)),
+    ...[...others].map(([name, clients]) => {
+      const names = clients.map((each) => each.name);
+      return msg`Failed clients of ${name}: ${listed(names, CLIENTS_NAMED_MAX)}.`;
+    }),
     isAnyUncounted ? CLI.notCounted : "",
   ]);
 }

@@ -25,7 +25,13 @@ import {
 } from "../../view/members/poolFacts.ts";
 import { ALERTMANAGER, isRingView, productIn, systemOf, systemOfName } from "../../view/members/ringRoles.ts";
 import { rpcAddressOf } from "../../view/members/role.ts";
-import { peerCount, placesOf, type DownMember, type Survey } from "../../view/cluster/survey.ts";
+import {
+  peerCount,
+  placesOf,
+  type AliveCount,
+  type DownMember,
+  type Survey,
+} from "../../view/cluster/survey.ts";
 import { arePartitionsRead } from "../../view/pool/ringCopy.ts";
 import { areOneWholeCluster, peerLossesOf } from "../../view/pool/askedPeers.ts";
 import type { Leadership } from "../../view/pool/raft.ts";
@@ -155,7 +161,13 @@ export function surveyCluster(cluster: WholeCluster): Survey {
   }));
   const asked = lans.filter((pool) => !isSilent(pool)).flatMap((pool) => leadershipIn(pool.view));
   const servers = [...asked.map((each) => withAutopilot(each, wan, forwarded)), ...counted];
-  const elsewhere = [...remote, ...forwarded.map(({ info }) => info.name)];
+  const listed = forwarded.flatMap(({ info }) => (info.isOnlyListed ? info.name : []));
+  const unlisted = [...remote, ...forwarded.map(({ info }) => info.name)].filter(
+    (name) => !listed.includes(name),
+  );
+  const aliveIn = aliveByDatacenter(view).filter(({ cluster }) => !unlisted.includes(cluster));
+  // 0 says that no judged pool lists anybody, whatever the others have.
+  const isListRead = aliveIn.some(({ cluster }) => !listed.includes(cluster));
 
   return {
     ...joined,
@@ -163,17 +175,23 @@ export function surveyCluster(cluster: WholeCluster): Survey {
       lans.flatMap((pool) => surveyPool(pool.view).clusters),
       servers,
     ),
-    withoutClients: remote,
+    withoutClients: remote.filter((name) => !listed.includes(name)),
     isOnePartition: lans.some((pool) => isOnePartition(pool.view)),
-    alive: elsewhere.length === 0 ? joined.alive : aliveOutside(elsewhere, view),
+    alive: isListRead ? aliveIn.reduce((sum, { alive }) => sum + alive, 0) : 0,
+    aliveIn,
     servers,
   };
 }
 
 /** Takes the failed clients of other datacenters out of `down`, unless the user wants them counted (`--federation`). */
-function withoutUncounted({ view, federated, forwarded }: WholeCluster): Pick<Survey, "down"> {
+function withoutUncounted({ view, federated, forwarded }: WholeCluster): Pick<Survey, "down" | "uncounted"> {
   const names = federated?.areClientsCounted ? [] : forwarded.map(({ info }) => info.name);
-  return { down: surveyPool(view).down.filter((each) => each.isServer || !names.includes(each.cluster)) };
+  const { down } = surveyPool(view);
+  const uncounted = down.filter((each) => !each.isServer && names.includes(each.cluster));
+  return {
+    down: down.filter((each) => each.isServer || !names.includes(each.cluster)),
+    uncounted: uncounted.filter(({ state }) => state === "failed"),
+  };
 }
 
 /**
@@ -271,9 +289,10 @@ function withLeaderName(servers: Leadership, wan: PoolView | undefined): Leaders
   return id === undefined ? servers : { ...servers, leader: memberName(wan, id) };
 }
 
-function aliveOutside(datacenters: readonly string[], view: PoolView): number {
+function aliveByDatacenter(view: PoolView): AliveCount[] {
   const alive = idsWith(view, view.columns.state, stateCode("alive"));
-  return alive.filter((id) => !datacenters.includes(memberDatacenter(view, id))).length;
+  const groups = Map.groupBy(alive, (id) => memberDatacenter(view, id));
+  return [...groups].map(([cluster, ids]) => ({ cluster, alive: ids.length }));
 }
 
 function datacentersInWan(pools: readonly ClusterPool[]): string[] {

@@ -133,12 +133,14 @@ export class FederatedPools<Own extends Session> {
   missingSourcesOf(given: Own): UnreadSource[] {
     return this.withoutReader(given).flatMap((search): UnreadSource | [] => {
       const { pool, fits } = search.wanted;
+      if (this.sessions.judgesOnlyWanList === true && pool.plane === "lan") return [];
+
       const why = this.whyUnread(search);
       if (why === undefined) return search.tries > 0 ? { state: "awaited", pool } : [];
 
       const isReadByApi = this.sessions.list().some(({ view }) => view !== undefined && fits(view));
       if (isReadByApi || (why.cause !== "failed" && this.sessions.requiresWan !== true)) return [];
-      if (this.sessions.readsOnlyWanList === true && pool.api === undefined) return [];
+      if (this.sessions.judgesOnlyWanList === true && pool.api === undefined) return [];
       return { state: "failed", pool, problem: search.problem ?? whyNotAsked(why) };
     });
   }
@@ -192,8 +194,8 @@ export class FederatedPools<Own extends Session> {
     };
     const own = pool.plane === "lan" ? [wan] : [];
     const wanView = pool.plane === "lan" ? this.readersOf(wan)[0]?.view : view;
-    if (wanView === undefined || pool.api !== undefined || this.sessions.readsOnlyWanList === true)
-      return own;
+    const { judgesOnlyWanList, listsOtherLans } = this.sessions;
+    if (wanView === undefined || pool.api !== undefined || (judgesOnlyWanList && !listsOtherLans)) return own;
     const lans = [...lanAddressesOf(wanView, view)].map(([datacenter, addresses]): Wanted => ({
       pool: lanPoolOf(pool, datacenter),
       addresses,

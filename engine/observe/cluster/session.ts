@@ -73,10 +73,12 @@ export interface SessionHost<Own extends Session> {
   /** Whether to read the WAN pool and the other datacenters along with a pool that the user named. */
   wantsFederation(given: Own): boolean;
   /**
-   * Set if the user hasn't asked for the federation. By gossip, only the WAN pool's list is read then, and it is no problem
-   * of the cluster if that can't be done.
+   * Set if the user hasn't asked for the federation. By gossip, only the WAN pool's list is judged then, and it is no
+   * problem of the cluster if that can't be read.
    */
-  readonly readsOnlyWanList?: boolean;
+  readonly judgesOnlyWanList?: boolean;
+  /** With `judgesOnlyWanList`, the other datacenters' LAN pools are still read, so that their clients are shown. */
+  readonly listsOtherLans?: boolean;
   /** False if the user forbids to ask servers outside the allowed ranges. */
   readonly asksServers?: boolean | undefined;
   /** The user has asked for the WAN pool, so it is also a problem if no server may be asked for it. */

@@ -8,6 +8,7 @@ export function detailsOf(parts: PoolView | ViewDelta): object {
   return {
     ...Object.fromEntries(WHOLE_PARTS.flatMap((key) => (key in parts ? [[key, parts[key] ?? null]] : []))),
     hasMeshGateways: parts.info?.hasMeshGateways,
+    isOnlyListed: parts.info?.isOnlyListed,
     questionStep: parts.census?.question?.step,
     findings: parts.findings,
   };
@@ -15,11 +16,12 @@ export function detailsOf(parts: PoolView | ViewDelta): object {
 
 export function withDetails<Parts extends PoolView | ViewDelta>(parts: Parts, details: ViewDetails): Parts {
   const { info, census, findings } = parts;
-  const { hasMeshGateways, questionStep: step } = details;
+  const { hasMeshGateways, isOnlyListed, questionStep: step } = details;
+  const flags = { ...(hasMeshGateways && { hasMeshGateways }), ...(isOnlyListed && { isOnlyListed }) };
   return {
     ...parts,
     ...asViewParts(details),
-    ...(info && hasMeshGateways && { info: { ...info, hasMeshGateways } }),
+    ...(info && { info: { ...info, ...flags } }),
     ...(census?.question && step && { census: { ...census, question: { ...census.question, step } } }),
     ...(findings && { findings: findings.map((finding, at) => completed(finding, details.findings?.[at])) }),
   };

@@ -249,6 +249,7 @@ export function detailsSchema(treatment: TextTreatment) {
     raftAnswers: v.nullish(v.array(raftAnswerSchema(texts))),
     ...peerPoolFields(texts),
     hasMeshGateways: flag,
+    isOnlyListed: flag,
     questionStep: v.optional(step),
     findings: v.optional(
       v.array(

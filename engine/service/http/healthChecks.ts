@@ -33,7 +33,7 @@ export class HealthChecks {
 
   private async check(run: WatchRun, chosen: LocalSession): Promise<Outcome> {
     const cluster = run.clusterOf(chosen);
-    const sessions = [cluster.main, ...cluster.parts];
+    const sessions = [cluster.main, ...cluster.parts].filter(({ request }) => !request.isOnlyListed);
     const requests = new Map(sessions.map(({ pool, request }) => [pool.id, request]));
     const plan = planHealthCheck(
       sessions.map(({ pool }) => pool),

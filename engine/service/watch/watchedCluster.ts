@@ -30,7 +30,8 @@ export interface WatchOptions
     Pick<
       WatchHost<LocalSession>,
       | "requiresWan"
-      | "readsOnlyWanList"
+      | "judgesOnlyWanList"
+      | "listsOtherLans"
       | "isOnePool"
       | "hintsFor"
       | "describe"
@@ -221,6 +222,7 @@ export class WatchedCluster {
       seed: { host, port },
       fallbacks: undefined,
       seedMember: undefined,
+      isOnlyListed: (plane === "lan" && this.options.judgesOnlyWanList) || undefined,
     };
     return Promise.resolve(this.watch.start(pool, { ...given.request, ...own, watch: "listOnly" }));
   }
@@ -263,7 +265,9 @@ export class WatchedCluster {
     const readAll = async (): Promise<void> => {
       while (this.phase !== "ended" && (await this.watch.read()));
     };
-    const patience = this.options.readsOnlyWanList ? [sleep(WAN_LIST_MS_MAX, undefined, { ref: false })] : [];
+    const patience = this.options.judgesOnlyWanList
+      ? [sleep(WAN_LIST_MS_MAX, undefined, { ref: false })]
+      : [];
     await Promise.race([readAll(), ...patience]);
   }
 

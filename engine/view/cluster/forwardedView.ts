@@ -1,10 +1,11 @@
 /**
  * Builds a `PoolView` (the member table and state of one pool) for a Consul datacenter whose gossip pool Lanekeeper
- * doesn't read, so that screens can show it like any other pool. `wholeCluster.ts` adds its members to the cluster's
+ * doesn't judge, so that screens can show it like any other pool. `wholeCluster.ts` adds its members to the cluster's
  * list.
  *
  * For example, Lanekeeper reads the API of an agent in fra, which forwards requests to ams. The view of ams then has
- * the servers that Autopilot lists there, and the clients that the catalog has as failed. It has no healthy clients.
+ * the servers that Autopilot lists there, and the clients that the catalog has as failed. It has no healthy clients,
+ * unless the LAN pool of ams is listed too.
  */
 import { ipOf, portIn } from "../../base/hostPort.ts";
 import { CONSUL } from "../../base/products.ts";
@@ -15,6 +16,7 @@ import {
   runningVoters,
   type FederatedDatacenter,
 } from "../pool/otherDatacenters.ts";
+import { ownDatacenter } from "../members/datacenters.ts";
 import { serversOf } from "./linkedPools.ts";
 import type { ServerSummary } from "../pool/raft.ts";
 import { withoutDatacenter } from "../kinds/subject.ts";
@@ -29,14 +31,34 @@ interface Row {
 }
 
 /**
- * `source` is the view of the pool whose agent forwarded the requests. `wan` is the WAN pool, if it is observed: it
- * adds the servers that Raft had already dropped when observing began.
+ * The views of the datacenters that `pools` lack. `source` is the pool whose agent forwards our requests, and `lists` are
+ * the LAN pools that are only listed. A list has all members, so it is preferred, but only the API knows the votes.
  */
-export function forwardedView(
-  datacenter: FederatedDatacenter,
-  source: PoolView,
-  wan: PoolView | undefined,
-): PoolView {
+export function forwardedViews(
+  source: PoolView | undefined,
+  pools: readonly PoolView[],
+  lists: readonly PoolView[],
+): PoolView[] {
+  const read = pools.filter(({ info }) => info.plane === "lan").map(ownDatacenter);
+  const wan = pools.find(({ info }) => info.plane === "wan");
+  const views = new Map<string, PoolView>();
+
+  for (const datacenter of source?.federated?.datacenters ?? []) {
+    // If the API has failed to read the datacenter, the WAN pool knows its servers better.
+    if (source && datacenter.servers.length > 0 && !(datacenter.unread && wan))
+      views.set(datacenter.name, viewFromApi(datacenter, source, wan));
+  }
+  for (const list of lists) {
+    const name = ownDatacenter(list);
+    const servers = (views.get(name) ?? wan)?.servers?.filter(({ cluster }) => cluster === name) ?? [];
+    const info = { ...list.info, name, isForwarded: true } as const;
+    views.set(name, { ...list, info, servers, findings: [], problems: [] });
+  }
+  return [...views.values()].filter(({ info }) => !read.includes(info.name));
+}
+
+/** The WAN pool adds the servers that Raft had already dropped when observing began. */
+function viewFromApi(datacenter: FederatedDatacenter, source: PoolView, wan: PoolView | undefined): PoolView {
   const { name, servers, unread } = datacenter;
   const rows = [...serverRows(datacenter, wan), ...clientRows(datacenter)];
   const inWan = wan?.servers?.find(({ cluster }) => cluster === name);

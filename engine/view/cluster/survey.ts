@@ -32,6 +32,10 @@ export interface Survey {
   readonly home?: readonly string[] | undefined;
   /** The datacenters of a watched WAN pool whose LAN pools aren't watched. */
   readonly withoutClients?: readonly string[] | undefined;
+  /** For a watched federation: the datacenters that `alive` counts. */
+  readonly aliveIn?: readonly AliveCount[] | undefined;
+  /** The failed clients of other datacenters, if they are only mentioned. */
+  readonly uncounted?: readonly DownMember[] | undefined;
   /** What an agent's API says about Consul's other datacenters. */
   readonly federated?: Federated | undefined;
   /** The address of an API that gave no member list. Texts name the cluster by it, since no datacenter name is known. */
@@ -112,6 +116,11 @@ interface CurrentList {
   readonly isWhole: boolean;
   /** The list was read on the gossip port, and not from an API. */
   readonly isByGossip: boolean;
+}
+
+export interface AliveCount {
+  readonly cluster: string;
+  readonly alive: number;
 }
 
 export interface DownMember {

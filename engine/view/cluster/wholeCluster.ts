@@ -24,7 +24,7 @@ import { ownDatacenter, shownDatacenter } from "../members/datacenters.ts";
 import { applyDelta } from "../pool/delta.ts";
 import { NO_EVENTS, stateAfter, type EventLog, type EventUpdate, type PoolEvent } from "../pool/event.ts";
 import type { Federated } from "../pool/otherDatacenters.ts";
-import { forwardedView } from "./forwardedView.ts";
+import { forwardedViews } from "./forwardedView.ts";
 import { withoutMeant, type MeantPool } from "../separation/declaredPools.ts";
 import { isActive } from "../members/memberStates.ts";
 import { isAnswering, isRaftOnly } from "../members/poolFacts.ts";
@@ -88,13 +88,13 @@ const WAN_LAG_MS = 180_000;
 export class WholeCluster {
   /** The cluster's main pool, from which the others were found. */
   readonly own: PoolView;
-  /** All observed pools. The first is `own`. */
+  /** The observed pools, except those that are only listed. The first is `own`. */
   readonly pools: readonly ClusterPool[];
   /** What an agent's API says about Consul's other datacenters. Undefined if no API was asked about them. */
   readonly federated: Federated | undefined;
   /**
-   * A view for each datacenter in `federated` whose LAN pool isn't observed. Their members are in the combined list
-   * too.
+   * A view for each other datacenter that isn't among `pools`, but is in `federated`, or whose LAN pool is only listed.
+   * Their members are in the combined list too.
    */
   readonly forwarded: readonly PoolView[];
   /** The combined member list. Members of `own` keep their ids; members of other pools are appended with new ids. */
@@ -114,11 +114,17 @@ export class WholeCluster {
   constructor(own: ObservedPool, others: readonly ObservedPool[] = []) {
     const isWan = ({ view }: ObservedPool): number => Number(view.info.plane === "wan");
     this.own = own.view;
-    this.pools = [own, ...others.toSorted((a, b) => isWan(a) - isWan(b))].map(toClusterPool);
+    const all = [own, ...others.toSorted((a, b) => isWan(a) - isWan(b))].map(toClusterPool);
+    const lists = all.slice(1).filter(({ view }) => view.info.isOnlyListed);
+    this.pools = all.filter((pool) => !lists.includes(pool));
 
     const source = this.pools.find(({ view, isStale }) => view.federated !== undefined && !isStale)?.view;
     this.federated = source?.federated;
-    this.forwarded = source === undefined ? [] : forwardedViews(source, this.pools);
+    this.forwarded = forwardedViews(
+      source,
+      this.pools.map(({ view }) => view),
+      lists.flatMap(({ view, isStale }) => (isStale ? [] : view)),
+    );
 
     const joined = others.length + this.forwarded.length === 0 ? own.view : this.joinMembers();
     this.findings = this.pools.flatMap((pool) => this.findingsOf(pool));
@@ -367,20 +373,6 @@ function toClusterPool(pool: ObservedPool): ClusterPool {
   const isStale =
     isFailing || isRaftOnly(view) || !isAnswering(view) || nowMs >= (view.overdueAtMs ?? Infinity);
   return { view, nowMs, isFailing, meant, compared, isStale };
-}
-
-/**
- * Views of the datacenters that only `source`'s API describes. One that the API failed to read gets no view if the WAN
- * pool is observed, which knows its servers better.
- */
-function forwardedViews(source: PoolView, pools: readonly ClusterPool[]): PoolView[] {
-  const views = pools.map(({ view }) => view);
-  const read = views.filter(({ info }) => info.plane === "lan").map(ownDatacenter);
-  const wan = views.find(({ info }) => info.plane === "wan");
-
-  return (source.federated?.datacenters ?? [])
-    .filter(({ name, servers, unread }) => !read.includes(name) && servers.length > 0 && !(unread && wan))
-    .map((datacenter) => forwardedView(datacenter, source, wan));
 }
 
 /** The members that aren't reaped. Memoized, because an update to one pool usually leaves the others unchanged. */

@@ -163,8 +163,8 @@ export function datacenterParts(
 }
 
 function clientsPart(group: MemberGroup, clients: readonly MemberId[]): string {
-  const { isForwarded, plane } = group.view.info;
-  if (isForwarded) return failedClientsText(clients.length);
+  const { isForwarded, isOnlyListed, plane } = group.view.info;
+  if (isForwarded && !isOnlyListed) return failedClientsText(clients.length);
   if (clients.length > 0) return withMarks(clientsText(group, clients.length), { ...group, ids: clients });
   return plane === "wan" ? t`only servers seen` : "";
 }

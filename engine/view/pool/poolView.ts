@@ -73,8 +73,10 @@ export interface PoolInfo {
   readonly encrypted: boolean | undefined;
   /** Set if a server's API says that its datacenter reaches the others through mesh gateways. Gossip doesn't show that. */
   readonly hasMeshGateways?: true;
-  /** Set if no gossip pool was read: `../cluster/forwardedView.ts` made this view from another datacenter's API. */
+  /** Set on the view of another datacenter whose own pool isn't judged. `../cluster/forwardedView.ts` makes it. */
   readonly isForwarded?: true;
+  /** Set on another datacenter's LAN pool that is read only so that its members are shown and counted. */
+  readonly isOnlyListed?: true;
   /** Whether this machine is too slow for the built-in members of a test cluster that has no fault. Absent in recordings. */
   readonly isMachineTooSlow?: boolean;
   /** Set if the pool belongs to a test cluster that runs on this machine. Absent in recordings. */

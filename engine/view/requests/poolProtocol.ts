@@ -278,6 +278,8 @@ export interface AttachRequest {
    * clients: it only mentions them (`named`), or treats them as problems (`counted`).
    */
   readonly otherClients?: "named" | "counted" | undefined;
+  /** See `PoolInfo.isOnlyListed`. */
+  readonly isOnlyListed?: true | undefined;
   /** Set for a single check, whose user is waiting: one request that times out is enough to call its path broken. */
   readonly isOneLook?: boolean | undefined;
   /** Time between two push/pulls, ms; at least 5,000 for the same member. */

@@ -77,7 +77,8 @@ function shortName(view: PoolView, id: MemberId): string {
 export function dotsOf(group: MarkedGroup, clientsMax: number): Dot[] {
   const { view, ids, servers } = group;
   // Of a forwarded datacenter's clients, only the failed ones are known, so their number is a state too.
-  const areClientsNamed = ids.length - servers.length <= clientsMax && !view.info.isForwarded;
+  const areClientsNamed =
+    ids.length - servers.length <= clientsMax && (!view.info.isForwarded || view.info.isOnlyListed === true);
   const clients = areClientsNamed ? ids.filter((id) => !servers.includes(id)) : [];
 
   return [servers.slice(0, SERVERS_NAMED_MAX), clients].flatMap((some) =>

@@ -48,6 +48,8 @@ export interface PoolPrintOptions {
   readonly once?: boolean;
   readonly verbose?: boolean;
   readonly federation?: boolean;
+  /** Set for a cluster of `clusters.yaml`. A name stands for the whole federation. */
+  readonly named?: object | undefined;
   /** A separation blocks ports on purpose, so the report offers no rules that open them. */
   readonly hasOpenRunbook?: boolean;
   /** The table ends after this many members. */
@@ -310,7 +312,9 @@ export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void 
     (pool) => options.federation === true || pool.view.info.plane === own.info.plane,
   );
   const view =
-    options.federation === true || (whole.federated === undefined && pools.length === whole.pools.length)
+    options.federation === true ||
+    options.named !== undefined ||
+    (whole.federated === undefined && pools.length === whole.pools.length)
       ? whole.view
       : own;
   for (const problem of new Set(pools.flatMap((pool) => pool.view.problems.map(problemText)))) warn(problem);

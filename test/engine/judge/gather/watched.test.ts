@@ -357,3 +357,28 @@ it("leaves it to a guest to say whether a member flaps, if the guest saw it come
   guest.columns.returnedAtMs[2] = guest.atMs - 50_000;
   expect(findingsIn(reportOn(guest, api))).toEqual([]);
 });
+
+it("counts the members of a pool that is only listed, and only mentions its failed clients", () => {
+  const wan = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" });
+  const west = withFinding(poolOf("lan", { west: "west-s1 west-c1 west-c2:failed" }), "flapping", /c1/);
+  const listed = { ...west, info: { ...west.info, isOnlyListed: true } } as const;
+  const [report, counted, unread] = [
+    reportOn(EAST, wan, listed),
+    reportOn(EAST, wan, west),
+    reportOn(EAST, wan),
+  ];
+
+  expect(countStates(wholeOf(EAST, wan, listed).view)).toEqual(countStates(wholeOf(EAST, wan, west).view));
+  expect([report.survey.alive, counted.survey.alive, unread.survey.alive]).toEqual([5, 5, 3]);
+  expect([report.problems, report.status]).toEqual([unread.problems, unread.status]);
+  expect(textOf(report.backgroundLines.federated)).toBe(
+    "Failed clients of west: west-c2. They count only with --federation.",
+  );
+});
+
+it("still finds a dead server of a datacenter whose pool is only listed", () => {
+  const west = poolOf("lan", { west: "west-s1:failed west-s2:failed west-c1" });
+  const report = reportOn(EAST, WAN, { ...west, info: { ...west.info, isOnlyListed: true } });
+  const said = ({ problems }: typeof report) => problems.map(({ sentence }) => textOf(sentence));
+  expect([findingOutcome(report), said(report)]).toEqual(["trouble", said(reportOn(EAST, WAN))]);
+});
