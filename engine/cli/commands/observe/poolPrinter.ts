@@ -1,4 +1,5 @@
 /** What `observe` prints about one pool: its members, then a line for each change. */
+import type { NamedAccess } from "../../../io/network/access/clusterAccess.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { paragraph, type Document } from "../../../base/document.ts";
 import { jsonText } from "../../../base/json.ts";
@@ -49,7 +50,7 @@ export interface PoolPrintOptions {
   readonly verbose?: boolean;
   readonly federation?: boolean;
   /** Set for a cluster of `clusters.yaml`. A name stands for the whole federation. */
-  readonly named?: object | undefined;
+  readonly named?: NamedAccess;
   /** A separation blocks ports on purpose, so the report offers no rules that open them. */
   readonly hasOpenRunbook?: boolean;
   /** The table ends after this many members. */
