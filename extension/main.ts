@@ -10,6 +10,7 @@ import { registerLinting } from "./linting/registerLinting.ts";
 import { registerCommands } from "./workbench/log.ts";
 import { registerNotices } from "./status/notifications.ts";
 import { registerLastSession } from "./pools/lastSession.ts";
+import { followEntries } from "./pools/observeNamed.ts";
 import { registerRecordingEditor } from "./recording/recordings.ts";
 import { registerLinks } from "./registerLinks.ts";
 import { createServices } from "./services.ts";
@@ -29,6 +30,7 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
   const { sessions, recordings, clusters, log } = services;
   const dashboards = new Dashboards(services, commands);
   const tree = poolsView(services);
+  sessions.onEntriesRead = () => followEntries(services, dashboards);
 
   context.subscriptions.push(
     ...registerCommands(log, async () => (await commands()).addCommands(services, dashboards, tree)),

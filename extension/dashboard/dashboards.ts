@@ -68,8 +68,11 @@ export class Dashboards implements vscode.Disposable {
     for (const panel of replaced) panel.close();
   }
 
-  close(poolId: string): void {
-    for (const panel of this.of(poolId)) panel.close();
+  /** Returns whether the pool had a panel. */
+  close(poolId: string): boolean {
+    const panels = this.of(poolId);
+    for (const panel of panels) panel.close();
+    return panels.length > 0;
   }
 
   /** Shows a pool or a recording in a panel that VS Code made. */

@@ -33,6 +33,21 @@ export class NamedPools {
     return this.pools.find((pool) => pool.id === givenId(id));
   }
 
+  /** Whether the file no longer has this pool of an entry. A broken entry, and a broken or empty file, remove nothing. */
+  hasLost({ id, entry }: KnownPool): boolean {
+    if (entry === undefined || this.get(id) !== undefined) return false;
+    return this.clusters.length > 0 && !this.faults.some(({ name }) => name === entry);
+  }
+
+  /** The pool that stands for a lost one: of the same entry at a new first address, or of a renamed entry at the same. */
+  successorOf(lost: KnownPool): KnownPool | undefined {
+    const { pools } = this;
+    return (
+      pools.find(({ entry, api }) => entry === lost.entry && api?.kind === lost.api?.kind) ??
+      pools.find((pool) => poolId(pool) === poolId(lost))
+    );
+  }
+
   /** Those in the state folder, which the entry shares with `lanekeeper accept` and its watchers. */
   acceptancesOf(name: string | undefined): Acceptances | undefined {
     return this.shared.get(name ?? "");

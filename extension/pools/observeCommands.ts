@@ -14,7 +14,7 @@ import type { PoolsView } from "../trees/views.ts";
 import { confirmRanges } from "../unmix/grantAccess.ts";
 import { type KnownPool } from "./pool.ts";
 import { noPool, type ObserveArgument, type PoolArgument } from "./poolPick.ts";
-import { requireNetwork } from "./sessions.ts";
+import { observeNamed } from "./observeNamed.ts";
 import type { PoolSession } from "./poolSession.ts";
 
 export function registerObserve(services: Services, dashboards: Dashboards, tree: PoolsView): void {
@@ -84,17 +84,6 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     return show(isResumed ? about.poolId : await observeAgain(givenId(about.poolId)), { mayCoverFile: true });
   });
   onCommand(INCLUDE_MEMBERS, (about: RangesArgument) => includeMembers(services, about));
-}
-
-/** The user has confirmed its ranges in `lanekeeper connect`, and its secrets are in files. */
-function observeNamed(sessions: Services["sessions"], pool: KnownPool): Promise<string | undefined> {
-  requireNetwork();
-  return sessions.logins.keptDuring(async () => {
-    if (!(await sessions.logins.confirm(pool))) return undefined;
-    const problem = await sessions.logins.open(pool);
-    if (problem !== undefined) throw new Error(t`${problem.message} ${problem.advice}`);
-    return (await sessions.attach(pool)).pool.id;
-  });
 }
 
 interface RangesArgument extends PoolArgument {

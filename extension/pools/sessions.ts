@@ -83,6 +83,8 @@ export class Sessions implements vscode.Disposable {
   readonly logins = new Logins(() => this.list().map(({ pool }) => pool));
 
   readonly namedPools = new NamedPools();
+  /** Called after each reading of `clusters.yaml`. */
+  onEntriesRead = (): Promise<void> => Promise.resolve();
   private readonly endNamesWatch: () => void;
 
   readonly memory: Memory;
@@ -113,7 +115,10 @@ export class Sessions implements vscode.Disposable {
       this.namedPools.clusters.map((pools) => pools.map(({ id }) => id)),
     );
     this.watch = new Watch(this.host(), this.memory, Date.now);
-    this.endNamesWatch = this.namedPools.watch(() => this.listEmitter.fire());
+    this.endNamesWatch = this.namedPools.watch(() => {
+      this.listEmitter.fire();
+      this.onEntriesRead().catch((error: unknown) => this.log.error(String(error)));
+    });
     this.declared = this.readDeclared();
     this.listening = vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(POOLS_SETTING)) this.declared = this.readDeclared();
