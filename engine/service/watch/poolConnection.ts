@@ -60,7 +60,10 @@ export class PoolConnection {
   async failOver(memory: PoolMemory | undefined): Promise<ReachableAgent | undefined> {
     if ((this.request.api ?? this.request.fallbacks) === undefined) return undefined;
 
-    const moved = await attachElsewhere({ ...this.request, ...this.movedTo, memory });
+    // A server that we have moved to is no longer among the peers once it has left, but it still leads to the others.
+    const { movedTo } = this;
+    const known = memory && movedTo?.api ? { ...memory, listedIp: movedTo.seed.host } : memory;
+    const moved = await attachElsewhere({ ...this.request, ...movedTo, memory: known });
     if (moved !== undefined) await this.use(moved.reader, moved.address, moved.why);
     return moved?.address;
   }
