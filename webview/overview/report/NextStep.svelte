@@ -72,7 +72,7 @@
         needsSource &&
         !IS_BROWSER &&
         lead !== undefined &&
-        hasRaft(whole.own.info.kind) &&
+        hasRaft(report.survey.kind) &&
         dashboard.pool.isLive
       }
         <p>
