@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { listed, t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
-import { parseClusterAccess, type ClusterAccess } from "../../io/network/access/clusterAccess.ts";
+import { parseClusterAccess, requestsOf, type ClusterAccess } from "../../io/network/access/clusterAccess.ts";
 import {
   recoverySteps,
   serversToRecover,
@@ -11,6 +11,7 @@ import {
 } from "../../remediate/runbook/lostQuorum/lostQuorum.ts";
 import { shownName, type PoolView } from "../../view/pool/poolView.ts";
 import { readRoster, withNamedSource, withSources, type RosterOptions } from "../input/rosterSource.ts";
+import { ClusterFolder } from "../../service/state/clusterFolder.ts";
 import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
 import {
   apiOptions,
@@ -68,7 +69,10 @@ async function printRecovery(options: RosterOptions): Promise<number> {
 
 /** In an outage of a secured cluster, only gossip may have the members, and only an API the peers. */
 async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], string>> {
-  const cluster = await WatchedCluster.open(await withTestServers(access));
+  const { named } = access;
+  // The survivor may have come after `connect`, so that only a watcher knows it.
+  const state = named && ClusterFolder.open(requestsOf(access), "check", { named });
+  const cluster = await WatchedCluster.open(await withTestServers(access), { state });
   const parts = cluster.given.flatMap((named) => cluster.partsOf(named));
   const apis = [...parts, ...cluster.raftApis].flatMap(({ view }) => view ?? []);
   await cluster.end();
@@ -82,8 +86,7 @@ async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], s
     if (problem !== undefined) return fail(problemText(problem));
     if (view !== undefined) views.push(withLeadersOf(apis, view));
   }
-  if (access.named !== undefined)
-    warn(t`${access.named.name} was read through ${listed(views.map(askedIn))}`);
+  if (named !== undefined) warn(t`${named.name} was read through ${listed(views.map(askedIn))}`);
   return ok(views);
 }
 

@@ -30,6 +30,8 @@ import { problemText } from "../../service/advice/problemText.ts";
 import { checkLinks } from "./checkLinks.ts";
 import { ClusterFolder, type StateOptions } from "../../service/state/clusterFolder.ts";
 import { attachOrFallBack, type LocalSession } from "../../service/watch/localSession.ts";
+import { isSaved, usableAddresses } from "../../io/network/fallbackAddresses.ts";
+import { contactable } from "../../observe/client/connection/ranges.ts";
 import { federationOptions } from "../../service/watch/otherDatacenters.ts";
 import { whileReading } from "./waiting.ts";
 import { WatchedCluster } from "../../service/watch/watchedCluster.ts";
@@ -183,10 +185,29 @@ export function openCluster(
     accepted: accept,
     ...federationOptions(access, federation),
     isOneLook: true,
-    // A guest reads only the list at its address, and leaves the other members to the pings.
-    attach: (request, onMove) =>
-      attachOrFallBack(request.api === undefined ? { ...request, confirmedCidrs: [] } : request, onMove),
+    attach: (request, onMove) => attachOrFallBack(request.api ? request : forListOnly(request), onMove),
   });
+}
+
+/**
+ * A guest reads only the list at its address, and leaves the other members to the pings. If all addresses of a named cluster
+ * are down, it asks the servers that a watcher has seen since.
+ */
+function forListOnly(request: AttachRequest): AttachRequest {
+  const { identity, memory, seed, confirmedCidrs } = request;
+  if (identity === undefined) return { ...request, confirmedCidrs: [] };
+
+  const learned = (memory?.members ?? [])
+    .filter(contactable(seed.host, confirmedCidrs))
+    .flatMap(({ isServer, ip, port }) =>
+      isServer ? { seed: { host: ip, port }, seedMember: undefined } : [],
+    )
+    .filter((address) => !isSaved(identity, address));
+  return {
+    ...request,
+    confirmedCidrs: [],
+    fallbacks: { addresses: [...usableAddresses(request), ...learned] },
+  };
 }
 
 /** What the cluster's sessions show now. Undefined if none has answered. */

@@ -18,7 +18,7 @@ import { ASIDE_TIMEOUT_MS, ConsulHttp } from "./api/consulNomad/consulHttp.ts";
 import { AddressProof } from "./api/consulNomad/addressProof.ts";
 import { attachPool, type AttachedPool } from "./attach.ts";
 import { readTlsAgain } from "./rotatedSecrets.ts";
-import { addressText, doubtAbout, usableAddresses } from "./fallbackAddresses.ts";
+import { addressText, doubtAbout, isSaved, usableAddresses } from "./fallbackAddresses.ts";
 import { strangersAmong, watchStrangers, whyUnread } from "./strangers.ts";
 import { openTunnel } from "./transport/openTunnel.ts";
 
@@ -109,7 +109,7 @@ class Search {
   async find(takesOutage: boolean): Promise<Moved | undefined> {
     let secondBest: Found | undefined;
     for await (const address of this.candidates()) {
-      const request = { ...this.request, ...address };
+      const request = askingAt(this.request, address);
       const attached = await attachPool(request);
       const view = attached.ok ? attached.value.snapshot() : undefined;
       const problem = attached.ok ? view && doubtAbout(request, view) : attached.error;
@@ -179,6 +179,15 @@ class Search {
     const own = problems.get(addressText(request));
     return { address, reader, why: own === undefined || isTransient(own) ? "silent" : "unproved" };
   }
+}
+
+/** A remembered gossip address must prove the cluster as a saved one does. */
+function askingAt(request: AttachRequest, address: ReachableAgent): AttachRequest {
+  const { identity } = request;
+  if (identity === undefined || address.api !== undefined || isSaved(identity, address))
+    return { ...request, ...address };
+  const addresses = [...identity.addresses, { seed: address.seed }];
+  return { ...request, ...address, identity: { ...identity, addresses } };
 }
 
 /** Why a URL of Consul or Nomad isn't worth reading: it is silent, or a stranger. It is sent no token. */

@@ -21,7 +21,7 @@ import { PoolConnection, type Attacher } from "./poolConnection.ts";
 
 /** For a single reading. An address that the user has typed has no fallback, and is reported as down. */
 export const attachOrFallBack: Attacher = (request, onMove) =>
-  request.fallbacks === undefined ? attachPool(request) : attachAtAnyServer(request, onMove);
+  request.identity === undefined ? attachPool(request) : attachAtAnyServer(request, onMove);
 
 /** The same outside of a session, which would log the move. */
 export function attachOnce(request: AttachRequest): ReturnType<Attacher> {

@@ -64,7 +64,7 @@ export class Watch<Own extends MovableSession> {
     };
     // A further pool reads no Raft, so its URL proves the cluster by the peers of the given one.
     const peerIps = identity && given && this.memoryOf(given.pool)?.peerIps;
-    const memory = this.memoryToStart(pool) ?? (peerIps && { members: [], peerIps });
+    const memory = this.memoryToStart(pool, identity !== undefined) ?? (peerIps && { members: [], peerIps });
     return { ...request, ...given?.movedTo, identity, memory, knownId };
   }
 
@@ -127,11 +127,11 @@ export class Watch<Own extends MovableSession> {
   }
 
   /**
-   * Only a watch may read another server in place of one that is down. A check says that its address is. Nor does a
-   * check get the times of failures: it would wait for fresh ones to settle, as a watch does, and exit with 0.
+   * A check of a typed address says that it is down, and reads no other server in its place. Nor does a check get the
+   * times of failures: it would wait for fresh ones to settle, as a watch does, and exit with 0.
    */
-  private memoryToStart(pool: Own["pool"]): PoolMemory | undefined {
-    const memory = this.host.isCheck === true ? this.memoryOf(pool) : this.memoryWithId(pool);
+  private memoryToStart(pool: Own["pool"], isNamed = false): PoolMemory | undefined {
+    const memory = this.host.isCheck === true && !isNamed ? this.memoryOf(pool) : this.memoryWithId(pool);
     if (memory === undefined) return undefined;
     if (this.host.isCheck === true) return { ...memory, failedAtMs: [] };
 
