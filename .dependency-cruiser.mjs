@@ -67,7 +67,7 @@ const USES_PACKAGES = [
   "^engine/base/address\\.ts$",
   "^engine/protocol/serf/tagPattern\\.ts$",
   "^engine/lint/(parse/|ansible/jinja\\.ts$|report/|config/filterFindings\\.ts$)",
-  "^engine/observe/recording/(lineSchemas|reportSchemas|reader|writer)\\.ts$",
+  "^engine/observe/recording/(lineSchemas|reportSchemas|journalSchema|reader|writer)\\.ts$",
   "^engine/remediate/firewall/formats/",
 ];
 

@@ -83,6 +83,7 @@ export { REAL_DATACENTERS, SERF_CLUSTER, STOP_KINDS, USUAL_TURNS } from "./view/
 export { expectedOf, faultText } from "./view/testCluster/faultTexts.ts";
 export { isApiOf, showSamePool, type SharedRaft } from "./view/cluster/sameCluster.ts";
 export { choicesIn, decisionKey, type Decision, type Choice } from "./observe/monitor/decision.ts";
+export type { LogStorage } from "./observe/monitor/logKeeper.ts";
 export { Memory } from "./observe/monitor/memory.ts";
 export type { ClusterEvent, MonitoredCluster } from "./observe/monitor/monitor.ts";
 export type { MovableSession } from "./service/watch/failover.ts";

@@ -72,3 +72,4 @@ export { recoveryPage } from "./remediate/runbook/lostQuorum/lostQuorum.ts";
 export { isClusterRunning } from "./io/clusterControl.ts";
 export { findConsul } from "./simulate/testCluster/real/consul.ts";
 export { SharedAcceptances } from "./service/state/sharedAcceptances.ts";
+export { readWatchersLog } from "./service/state/historyFolder.ts";

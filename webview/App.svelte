@@ -137,7 +137,7 @@
     <OtherPools
       pools={pools.filter(({ id, partOf }) => id !== (status?.partOf ?? status?.id) && partOf === undefined)}
     />
-    {#if IS_BROWSER}<Notices {status} />{/if}
+    {#if IS_BROWSER}<Notices />{/if}
     <Messages />
     <div
       id="page"
@@ -150,6 +150,7 @@
         <Separate view={pool.view} />
       {:else if view === undefined}
         <NoPicture />
+        {#if page === "timeline" && dashboard.log.fromMs !== undefined}<Timeline {view} />{/if}
       {:else if view.count === 0 && page !== "overview"}
         <div class="notice">
           <p>{t`The pool answered with an empty member list.`}</p>

@@ -12,7 +12,8 @@ import type { KeyringAnswer } from "../engine/view/requests/keyring.ts";
 import type { Playback } from "../engine/view/requests/playback.ts";
 import type { PoolUpdate } from "../engine/view/pool/poolMirror.ts";
 import type { Hints } from "../engine/view/report/inputs.ts";
-import type { ClusterHistory } from "../engine/incidents/history.ts";
+import type { JournalLog } from "../engine/incidents/past/journalLog.ts";
+import type { LogNews } from "../engine/incidents/past/logNews.ts";
 import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/incidents/poolStatus.ts";
 import type { Remediation } from "../engine/view/separation/runbookPage.ts";
 import { RULE_SCOPES, type RulesView } from "../engine/view/separation/firewallRules.ts";
@@ -87,6 +88,9 @@ export type Push =
   | { readonly kind: "pools"; readonly pools: readonly PoolStatus[] }
   /** For each of those statuses, the fields that have changed. */
   | { readonly kind: "poolChanges"; readonly changes: readonly Partial<PoolStatus>[] }
+  /** The cluster's journal, and later what is new in it. */
+  | { readonly kind: "journal"; readonly log: JournalLog }
+  | { readonly kind: "journalNews"; readonly news: LogNews }
   /** The other observed pools of its cluster and federation, and those of them that changed. */
   | { readonly kind: "federation"; readonly ids: readonly string[]; readonly changed: readonly RelatedPool[] }
   | { readonly kind: "result"; readonly result: ShownResult }
@@ -260,8 +264,8 @@ export function requestSchemas() {
     openRecovery: v.strictObject({ pool: shortText, datacenter: shortText }),
     copy: v.strictObject({ text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)) }),
     showLog: nothing,
-    /** The cluster's last seven days. Null where they aren't kept. */
-    history: nothing,
+    /** In VS Code: what a watcher on this machine has written of this named cluster. Null for any other cluster. */
+    watchersJournal: nothing,
     /** Queries every member for its gossip keys, so it is sent only after a click. */
     keyring: nothing,
     /**
@@ -425,7 +429,7 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
 
 /** The other requests have no result: the answer only says that it was done. */
 interface Results {
-  history: ClusterHistory | null;
+  watchersJournal: JournalLog | null;
   keyring: KeyringAnswer;
   wireMessages: WireAnswer;
   whoChanged: string;

@@ -32,7 +32,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
       () => import("./commands/dashboard/index.ts"),
     ],
     accept: ["tell a cluster's watcher what you already know", () => import("./commands/accept.ts")],
-    history: ["list what a cluster's watcher has seen", () => import("./commands/history.ts")],
+    history: ["list what a cluster's watcher has seen", () => import("./commands/history/index.ts")],
   },
   "check configs and joins": {
     lint: ["check that agents will start and join the right pool", () => import("./commands/lint/index.ts")],

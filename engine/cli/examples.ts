@@ -27,7 +27,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper accept https://10.1.0.4:8501 new-id",
     "lanekeeper accept prod",
   ],
-  history: ["lanekeeper history prod --since 12h", "lanekeeper history prod --verbose --format json"],
+  history: [
+    "lanekeeper history prod --since 12h",
+    "lanekeeper history --all --since 2027-01-04 --until 2027-01-08",
+    "lanekeeper history prod --incident 1799440031282-0 --format markdown",
+  ],
   "check-pool": [
     "lanekeeper check-pool prod",
     "lanekeeper check-pool --all",

@@ -1,7 +1,6 @@
 /**
- * Keeps the "journal" of a cluster: a short history of its incidents, its changes of leader, and the times when
- * Lanekeeper wasn't watching. The dashboard's timeline shows it, and the editor stores it, so it outlasts a reload of
- * the window:
+ * Writes the entries of a cluster's journal: its incidents, its changes of leader, and the times when Lanekeeper wasn't
+ * watching. `past/readJournal.ts` reads them, along with the members' events:
  *
  *     10:36:02  Quorum lost in ams (recovered after 3 min)
  *     10:39:05  ams-server-2 became the leader of ams
@@ -11,19 +10,19 @@
  * from the result. An "incident" is one trouble followed across reports, and its "symptoms" are the problems that it
  * remembers.
  */
-import { msg, type Message } from "../base/message.ts";
-import type { PoolEvent } from "../view/pool/event.ts";
+import { listed, msg, type Message } from "../base/message.ts";
 import { durationText } from "../view/text/formatting.ts";
-import { isProblemKind } from "../view/kinds/problemKinds.ts";
+import { isKind, isProblemKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import { hasProblem, type Problem, type Report } from "../view/report/report.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
-import { withoutDatacenter } from "../view/kinds/subject.ts";
+import { distinctDatacenters, whereIs, withoutDatacenter } from "../view/kinds/subject.ts";
 import { isLeaderNamed } from "../view/pool/raft.ts";
 import { stateOf } from "../view/pool/poolView.ts";
 import { acceptedTroubles, acceptanceOf, type Acceptance, type AcceptedTrouble } from "./acceptances.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { TRACES_MS, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
+import { MEMBER_TROUBLES } from "./severity.ts";
 import { isOutage, isPossibleCut, isSameSymptom, symptomOf, type Symptom } from "./symptom.ts";
 import {
   areAccepted,
@@ -38,6 +37,7 @@ import {
   type Tracking,
 } from "./track.ts";
 import { distinctMerges } from "./merges.ts";
+import { GOOD_MS } from "./waits.ts";
 
 export interface ClusterJournal {
   readonly tracking: Tracking;
@@ -49,10 +49,12 @@ export interface ClusterJournal {
   /** The symptoms that an earlier process had only just seen. They must last anew, but their entries begin with them. */
   readonly earlierSigns?: Tracking["pending"];
   readonly accepted?: readonly AcceptedTrouble[];
-  /** Oldest first. */
+  /** The latest ones, oldest first. */
   readonly entries: readonly JournalEntry[];
   /** The last known leader of each datacenter, to notice a change. */
   readonly leaders: readonly (readonly [datacenter: string, leader: string])[];
+  /** Those that were last read. Absent in what 0.6.0 has stored. */
+  readonly datacenters?: readonly string[];
   /** The incidents that have just ended, so that screens can recognize their aftermath in the lists. They aren't stored. */
   readonly ended?: readonly Incident[];
   /** When the cluster was last read; undefined before its first answer. */
@@ -61,16 +63,39 @@ export interface ClusterJournal {
 
 export type JournalEntry =
   | IncidentEntry
-  | { readonly kind: "leader"; readonly fromMs: number; readonly label: Message }
-  /** A receiver hasn't accepted an alert. */
-  | { readonly kind: "undelivered"; readonly fromMs: number; readonly label: Message }
+  | NoteEntry
+  | PartedEntry
   | { readonly kind: "unwatched"; readonly fromMs: number; readonly toMs: number };
+
+/** Something that happened at one moment. */
+export type NoteEntry =
+  | AlertEntry
+  | { readonly kind: "leader"; readonly fromMs: number; readonly label: Message };
+
+/** A receiver has accepted an alert, or hasn't. */
+export interface AlertEntry {
+  readonly kind: "delivered" | "undelivered";
+  readonly fromMs: number;
+  readonly label: Message;
+  /** 0.6.0 stored none of these. */
+  readonly incident?: string | undefined;
+  readonly receiver?: string | undefined;
+  readonly isEnd?: boolean | undefined;
+}
+
+/** These members ran, whatever the other side of a merge said of them (see `past/partings.ts`). */
+export interface PartedEntry {
+  readonly kind: "parted";
+  readonly members: readonly string[];
+  readonly fromMs: number;
+  readonly toMs?: number | undefined;
+}
 
 /**
  * An incident, or a phase of one. An outage gets an entry of its own, because the rest of the incident may last much
  * longer: a server is down for an hour, but the quorum is lost for only three minutes of it.
  */
-interface IncidentEntry {
+export interface IncidentEntry {
   readonly kind: "incident";
   /** The incident's id. */
   readonly incident: string;
@@ -84,7 +109,17 @@ interface IncidentEntry {
   readonly sentence: Message;
   /** `unread`: we can't tell whether it goes on. `recovering`: it was seen to be gone, but not for long. */
   readonly state: "lasting" | "unread" | "recovering" | "over";
+  /** The first sign of the trouble. */
   readonly fromMs: number;
+  /** When Lanekeeper concluded that there is one. 0.6.0 stored neither this nor the next four fields. */
+  readonly concludedAtMs?: number | undefined;
+  /** The kind of problem that `label` is about. */
+  readonly problem?: ProblemKind | undefined;
+  /** The first `MEMBERS_MAX` of the members in trouble, without their datacenters. */
+  readonly members?: readonly string[] | undefined;
+  readonly datacenters?: readonly string[] | undefined;
+  /** How often those members have failed. */
+  readonly failures?: number | undefined;
   /** When the recovery was first seen. */
   readonly toMs?: number;
   /** The trouble may have ended before `toMs`, while Lanekeeper wasn't watching or couldn't read it. */
@@ -92,6 +127,9 @@ interface IncidentEntry {
   /** The entry ends because the user has accepted the trouble, and not because it has recovered. */
   readonly isAccepted?: boolean;
   readonly acceptance?: Acceptance | undefined;
+  /** The accepted trouble goes on, or went on until then. */
+  readonly isStillAccepted?: boolean;
+  readonly acceptedToMs?: number | undefined;
   /** Why Lanekeeper couldn't read the cluster at all. */
   readonly cause?: Message | undefined;
   /** The entry ends because its members are no longer listed, and not because they have recovered. */
@@ -107,6 +145,7 @@ const FIRST_SIGN_MS = 180_000;
  * incidents.
  */
 const ENTRIES_MAX = 30;
+export const MEMBERS_MAX = 20;
 
 /**
  * Starts the journal of the cluster with the id `watch`. It continues the `earlier` ones: the stored journal of this
@@ -136,6 +175,7 @@ export function startJournal(watch: string, earlier: readonly ClusterJournal[] =
     accepted: earlier.flatMap(({ accepted = [] }) => accepted),
     entries: earlier.flatMap(({ entries }) => entries),
     leaders: [],
+    datacenters: distinctDatacenters(earlier.flatMap(datacentersOf)),
     readAtMs: readAt.length === 0 ? undefined : Math.max(...readAt),
   };
 }
@@ -150,6 +190,7 @@ export function continueJournal(
   // False if no member answers, or none has answered yet.
   const isRead = !hasProblem(report, "silent", "waiting");
   const { readAtMs = nowMs } = journal;
+  const { survey } = report;
   const wasAway = isRead && nowMs - readAtMs > UNWATCHED_MS;
 
   const entries = earlier
@@ -189,8 +230,11 @@ export function continueJournal(
       doubts,
       earlierSigns: signs.filter((sign) => !open.some((incident) => belongsTo(incident, sign))),
       accepted,
-      entries: trimEntries(entries),
+      entries: trimEntries(entries.map((entry) => withAcceptedTime(entry, accepted, nowMs))),
       leaders: [...leaders],
+      datacenters: isRead
+        ? distinctDatacenters([...survey.clusters, ...survey.remote])
+        : datacentersOf(journal),
       readAtMs: isRead ? nowMs : journal.readAtMs,
     },
     events,
@@ -245,6 +289,22 @@ function withAcceptance(
   return { ...entry, acceptance: acceptanceOf(incident.symptoms, accepted, report) };
 }
 
+/** An accepted trouble has the start of its entry. */
+function withAcceptedTime(
+  entry: JournalEntry,
+  troubles: readonly AcceptedTrouble[],
+  nowMs: number,
+): JournalEntry {
+  if (entry.kind !== "incident" || !hasEndedByAcceptance(entry) || entry.acceptedToMs !== undefined)
+    return entry;
+  const own = troubles.filter(({ sinceMs }) => sinceMs === entry.fromMs);
+  if (own.some(({ goneAtMs }) => goneAtMs === undefined))
+    return entry.isStillAccepted === true ? entry : { ...entry, isStillAccepted: true };
+  // It may be missing from the reports for only a moment.
+  if (entry.isStillAccepted !== true || own.length > 0) return entry;
+  return { ...entry, isStillAccepted: false, acceptedToMs: nowMs - GOOD_MS.trouble };
+}
+
 function backdated(incident: Incident, startsMs: readonly number[]): Incident {
   return { ...incident, startedAtMs: Math.min(incident.startedAtMs, ...startsMs) };
 }
@@ -259,6 +319,10 @@ function justEnded(before: ClusterJournal, { open }: Tracking, report: Report, n
   return [...(before.ended ?? []), ...fresh].filter(({ symptoms }) =>
     symptoms.some(({ goodSinceMs = 0 }) => Math.abs(nowMs - goodSinceMs) < TRACES_MS),
   );
+}
+
+export function datacentersOf({ datacenters, leaders }: ClusterJournal): readonly string[] {
+  return datacenters ?? distinctDatacenters(leaders.map(([place]) => place));
 }
 
 /** The open incidents and those that have just ended, as `shownReport` and `leadOf` need them. */
@@ -353,8 +417,29 @@ function newEntryFor(
       ...(kind === "silent" && { cause: cause?.message }),
       state: "lasting",
       fromMs,
+      concludedAtMs: nowMs,
+      problem: kind,
+      ...subjectOf(isDown ? incident.symptoms.filter(isOutage) : incident.symptoms),
     },
   ];
+}
+
+/** Whom and where the symptoms are about, added to what is `known`. A merge or a certificate is no trouble of members. */
+function subjectOf(
+  symptoms: readonly Symptom[],
+  known?: IncidentEntry,
+): Pick<IncidentEntry, "members" | "datacenters"> {
+  const { members = [], datacenters = [] } = known ?? {};
+  const names = symptoms.flatMap(({ topic, names }) =>
+    topic === "servers" || topic === "members" ? names.slice(0, MEMBERS_MAX) : [],
+  );
+  return {
+    members: [...new Set([...members, ...names])].slice(0, MEMBERS_MAX),
+    datacenters: distinctDatacenters([
+      ...datacenters,
+      ...symptoms.flatMap(({ subject }) => whereIs(subject)),
+    ]),
+  };
 }
 
 /** Updates an entry that isn't over from the current state of its incident. */
@@ -397,10 +482,21 @@ function updatedEntry(
   if (incident.unreadSinceMs !== undefined && !isStillDown)
     return { ...entry, state: "unread", isEndUnseen: true };
 
-  // Only the entry of an outage, or of two merged pools, is reworded as more becomes known.
-  const mayChange = entry.isOutage || incident.topic === "merge";
-  const { label, sentence } = (mayChange ? bestLabel(incident, report, events) : undefined) ?? entry;
-  return { ...entry, label, sentence, state: "lasting", isEndUnseen: false };
+  const isReworded = entry.isOutage || incident.topic === "merge";
+  const better = isReworded ? bestLabel(incident, report, events) : causeOf(entry, incident, report);
+  return {
+    ...entry,
+    ...(better && { label: better.label, sentence: better.sentence, problem: better.kind }),
+    ...subjectOf(symptoms, entry),
+    state: "lasting",
+    isEndUnseen: false,
+  };
+}
+
+/** That a member flaps is only a symptom. Its cause, such as pauses or blocked UDP, may be found later. */
+function causeOf({ problem }: IncidentEntry, incident: Incident, report: Report): Problem | undefined {
+  if (problem !== "flapping") return undefined;
+  return problemOf(incident, report, (each) => each.kind !== "flapping" && isKind(each, ...MEMBER_TROUBLES));
 }
 
 /**
@@ -449,7 +545,7 @@ function isNewLeader(known: string | undefined, leader: string): boolean {
 
 function trimEntries(entries: readonly JournalEntry[]): JournalEntry[] {
   return [...Map.groupBy(entries, ({ kind }) => kind).values()]
-    .flatMap((all) => all.filter((entry, at) => at >= all.length - ENTRIES_MAX || isOpen(entry)))
+    .flatMap((all) => all.filter((entry, at) => at >= all.length - ENTRIES_MAX || !isFinal(entry)))
     .sort((a, b) => a.fromMs - b.fromMs);
 }
 
@@ -457,21 +553,36 @@ export function isOpen(entry: JournalEntry): boolean {
   return entry.kind === "incident" && entry.state !== "over";
 }
 
-export function hasEndedByAcceptance({ isAccepted, state }: IncidentEntry): boolean {
-  return isAccepted === true && (state === "recovering" || state === "over");
+/** Whether the entry will never change again. */
+export function isFinal(entry: JournalEntry): boolean {
+  if (entry.kind === "parted") return entry.toMs !== undefined;
+  return entry.kind !== "incident" || (entry.state === "over" && entry.isStillAccepted !== true);
+}
+
+export function hasEnded({ state }: IncidentEntry): boolean {
+  return state === "recovering" || state === "over";
+}
+
+/** Undefined while it lasts. */
+export function endOf(entry: IncidentEntry): number | undefined {
+  return hasEnded(entry) ? entry.toMs : undefined;
+}
+
+export function hasEndedByAcceptance(entry: IncidentEntry): boolean {
+  return entry.isAccepted === true && hasEnded(entry);
 }
 
 /** The entry as one line. An incident's state follows in parentheses, because its label may end with a question mark. */
 export function entryText(entry: JournalEntry): Message {
-  if (entry.kind === "leader" || entry.kind === "undelivered") return entry.label;
+  if (entry.kind === "parted") return msg`Parted from the other side: ${listed(entry.members)}`;
+  if (entry.kind !== "incident" && entry.kind !== "unwatched") return entry.label;
 
   const duration = durationText((entry.toMs ?? entry.fromMs) - entry.fromMs);
   if (entry.kind === "unwatched") return msg`Not watched for ${duration}`;
 
   const { label, state, isEndUnseen } = entry;
   if (hasEndedByAcceptance(entry)) return msg`${label} (accepted)`;
-  if (entry.isUnlisted === true && (state === "recovering" || state === "over"))
-    return msg`${label} (no longer listed)`;
+  if (entry.isUnlisted === true && hasEnded(entry)) return msg`${label} (no longer listed)`;
   return {
     lasting: msg`${label} (ongoing)`,
     unread: msg`${label} (can't tell whether it is over)`,
@@ -480,11 +591,4 @@ export function entryText(entry: JournalEntry): Message {
       ? msg`${label} (recovered within ${duration})`
       : msg`${label} (recovered after ${duration})`,
   }[state];
-}
-
-/** A pool's events and the journal's entries, as one list in the order of time. */
-export function withJournal(events: readonly PoolEvent[], entries: readonly JournalEntry[]): PoolEvent[] {
-  const note = { kind: "note", member: "", by: "", incarnation: 0 } as const;
-  const notes = entries.map((entry) => ({ ...note, atMs: entry.fromMs, detail: entryText(entry) }));
-  return [...events, ...notes].sort((a, b) => a.atMs - b.atMs);
 }

@@ -4,13 +4,12 @@
  * "merged with dc2 · web-1 failed". This file also has the order in which clusters are listed.
  *
  * A status also carries to the dashboard what a pool's view (its member table) lacks: the cluster's incidents (troubles
- * followed over time), their history, and the further inputs of its report. A cluster may have several observed pools;
+ * followed over time), and the further inputs of its report. A cluster may have several observed pools;
  * its "main pool" is the one from which the others were found.
  */
 import { textOf } from "../base/message.ts";
 import type { Background } from "../view/report/background.ts";
 import type { Incident } from "./incident.ts";
-import type { JournalEntry } from "./journal.ts";
 import { CERTAINTIES } from "../view/kinds/kindRow.ts";
 import type { MeantPool } from "../view/separation/declaredPools.ts";
 import { compareNames } from "../view/text/nameOrder.ts";
@@ -63,8 +62,6 @@ export interface PoolStatus {
   readonly background?: Background | undefined;
   readonly gaps?: readonly Gap[];
   readonly pings?: EarlierPings | undefined;
-  /** The cluster's history (see `journal.ts`). Only the main pool has it. */
-  readonly story?: readonly JournalEntry[];
   readonly incidents?: readonly Incident[];
   readonly tone: Tone;
   /**
@@ -100,7 +97,6 @@ export type PoolTitle = Pick<
   | "background"
   | "gaps"
   | "pings"
-  | "story"
   | "incidents"
   | "partOf"
   | "leftOut"

@@ -121,6 +121,7 @@ export class WatchRun {
     const { cluster, options } = this;
     for (const note of cluster.notes) warn(note);
     if (options.once === true && cluster.state?.taken !== undefined) warn(cluster.state.taken);
+    for (const line of cluster.state?.openIncidents ?? []) warn(line);
 
     cluster.onChange = () => this.handleChange();
     if (options.once !== true) this.timer = setInterval(() => this.round(), ROUND_MS).unref();

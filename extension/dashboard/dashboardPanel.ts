@@ -161,6 +161,7 @@ export class DashboardPanel {
     // The rest of the cluster comes first, or the page would judge this pool alone for a moment.
     this.sendRelated();
     this.sendStatuses();
+    this.sendJournal();
 
     const playback = this.recording?.playback;
     if (playback !== undefined) this.push({ kind: "playback", playback });
@@ -204,6 +205,7 @@ export class DashboardPanel {
   handle(update: RecordingUpdate): void {
     if (update.kind === "playback") return this.push(update);
     if (update.kind === "otherPools") return this.sendRelated();
+    if (update.kind === "journal") return this.sendJournal();
     if (update.kind === "problem") return this.sendLack(problemPush(update.problem));
     if (update.kind === "ended") {
       const usual = update.hasStopped ? t`The test cluster has stopped.` : t`You detached from this pool.`;
@@ -224,6 +226,12 @@ export class DashboardPanel {
     this.sendPool();
     if (this.pastMs === undefined) this.sendRelated();
     this.sendStatuses();
+    this.sendJournal();
+  }
+
+  private sendJournal(): void {
+    const { recording, services, poolId } = this;
+    this.send("journal", () => this.feed.journal(recording?.journal ?? services.statuses.logOf(poolId)));
   }
 
   private sendStatuses(): void {

@@ -90,7 +90,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     showLog: () => Promise.resolve(log.show()),
     closeResult: () => Promise.resolve(panel.closeResult()),
     noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),
-    history: () => Promise.resolve(null),
+    watchersJournal: () => services.statuses.watchersLogOf(poolId),
     keyring: async () => panel.apiSession?.keyring() ?? NOT_OBSERVED,
     wireMessages: async (request) => panel.session?.wireMessages(request) ?? NOT_OBSERVED,
     poolCommand: ({ command, pool = poolId }) =>
@@ -120,7 +120,7 @@ const READ_ONLY: ReadonlySet<string> = new Set<RequestName>([
   "copy",
   "noteSelected",
   "showLog",
-  "history",
+  "watchersJournal",
   "moveTo",
   "goLive",
   "step",

@@ -3,6 +3,7 @@
  * one of a workspace. Their secrets are read from the entry's files at each attach, and are never stored. No VS Code here.
  */
 import { existsSync, unwatchFile, watchFile } from "node:fs";
+import { SHOWN_SIZES, type JournalLog } from "../../engine/incidents/past/journalLog.ts";
 import { givenId, usualClustersFile, type AttachRequest, type Decision } from "../../engine/index.ts";
 import { loadTools, type Tools } from "../tools.ts";
 import { poolId, seedText, type EntryAccess, type KnownApi, type KnownPool } from "./pool.ts";
@@ -51,6 +52,15 @@ export class NamedPools {
   /** Those in the state folder, which the entry shares with `lanekeeper accept` and its watchers. */
   acceptancesOf(name: string | undefined): Acceptances | undefined {
     return this.shared.get(name ?? "");
+  }
+
+  /** The journal in the entry's state folder. Throws if that can't be read. */
+  async watchersLog(name: string | undefined): Promise<JournalLog | null> {
+    const folder = this.acceptancesOf(name)?.folder;
+    if (folder === undefined) return null;
+    const log = (await loadTools()).readWatchersLog(folder, SHOWN_SIZES);
+    if (!log.ok) throw new Error(log.error);
+    return log.value;
   }
 
   /** What the state folder has accepted for the entries of these pools. */

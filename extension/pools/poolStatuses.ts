@@ -3,6 +3,7 @@
  * timer, because a silent pool sends none.
  */
 import * as vscode from "vscode";
+import type { JournalLog } from "../../engine/incidents/past/journalLog.ts";
 import { parseCondition } from "../../engine/view/report/background.ts";
 import { t } from "../../webview/l10n.ts";
 import {
@@ -82,6 +83,19 @@ export class PoolStatuses implements vscode.Disposable {
   /** The cluster's report for a screen, with the incidents that are unread or recovering. */
   shownReportOf(cluster: EditorCluster): Report {
     return this.monitor.shownReportOf(cluster);
+  }
+
+  /** The journal of the cluster that has this pool, even if it isn't observed now. */
+  logOf(poolId: string): JournalLog {
+    const cluster = this.clusterOf(poolId);
+    return cluster === undefined ? this.monitor.memory.journals.logOf(poolId) : this.monitor.logOf(cluster);
+  }
+
+  /** What a watcher on this machine has written of that cluster; null unless it is a named one. */
+  watchersLogOf(poolId: string): Promise<JournalLog | null> {
+    const { namedPools } = this.sessions;
+    const cluster = this.clusterOf(poolId);
+    return namedPools.watchersLog((cluster && entryOf(cluster)) ?? namedPools.get(poolId)?.entry);
   }
 
   /** Makes a health check part of the report of the cluster that has this main pool. */

@@ -33,6 +33,7 @@ import {
   type AttachSecrets,
   type KnownPool,
 } from "./pool.ts";
+import { WorkspaceLogs } from "./workspaceLogs.ts";
 import { WorkspaceStore } from "./workspaceStore.ts";
 import {
   PendingJoin,
@@ -109,7 +110,7 @@ export class Sessions implements vscode.Disposable {
     private readonly secrets: PoolSecrets,
     private readonly log: Log,
   ) {
-    this.memory = new Memory(new WorkspaceStore(memento));
+    this.memory = new Memory(new WorkspaceStore(memento), [], new WorkspaceLogs(memento));
     this.memory.decisions.elsewhere = () => this.namedPools.acceptances(this.list().map(({ pool }) => pool));
     this.stored = new StoredClusters(memento, () =>
       this.namedPools.clusters.map((pools) => pools.map(({ id }) => id)),

@@ -69,7 +69,7 @@ function historyOf({ histories, statuses }: Services, session: PoolSession): Rec
   const others = [cluster.main, ...cluster.parts].filter((each) => each !== session);
   return joinHistories(
     [session, ...others].map((each) => histories.entries(each)),
-    cluster,
+    { ...cluster, log: statuses.logOf(session.pool.id) },
   );
 }
 
@@ -77,14 +77,12 @@ function stateOf({ statuses }: Services, poolId: string) {
   const cluster = statuses.clusterOf(poolId);
   if (cluster === undefined) throw noPool();
 
-  const { main, parts, whole, report } = cluster;
-  const logs = Object.fromEntries(parts.map(({ pool, mirror }) => [pool.id, mirror.events.log()]));
+  const { whole, report } = cluster;
   return {
     atMs: Date.now(),
     views: whole?.pools.map(({ view }) => view) ?? [],
     report,
-    story: statuses.get(main.pool.id)?.story ?? [],
-    events: whole?.log(main.mirror.events.log(), logs).events ?? [],
+    log: statuses.logOf(poolId),
   };
 }
 
@@ -116,7 +114,8 @@ async function replay(entries: readonly RecordingEntry[], fromMs: number, isReda
   const report = new IncidentReport(fromMs);
   for (const entry of entries) {
     writer.handle(entry);
-    if (entry.kind !== "cluster" && entry.pool === undefined) report.handle(forReport?.entry(entry) ?? entry);
+    if (entry.kind !== "cluster" && entry.kind !== "journal" && entry.pool === undefined)
+      report.handle(forReport?.entry(entry) ?? entry);
     // Hours of a large pool take seconds, and other extensions share this thread.
     await new Promise((resolve) => setImmediate(resolve));
   }

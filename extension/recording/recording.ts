@@ -10,6 +10,7 @@ import {
   type RecordingReply,
   type RecordingRequest,
 } from "../../engine/index.ts";
+import { EMPTY_LOG } from "../../engine/incidents/past/journalLog.ts";
 import { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
@@ -118,7 +119,8 @@ export class SessionRecording {
 export type RecordingUpdate =
   | SessionUpdate
   | { readonly kind: "playback"; readonly playback: Playback }
-  | { readonly kind: "otherPools" };
+  | { readonly kind: "otherPools" }
+  | { readonly kind: "journal" };
 
 /** A file name that makes a recording open at `atMs` (ms since 1970), even after the file is copied. */
 export function nameAtMoment(atMs: number): string {
@@ -133,6 +135,7 @@ export class RecordingInEditor {
   session: PoolSession;
   /** The cluster's other pools at the moment that is shown. */
   otherPools: readonly PoolMirror[] = [];
+  journal = EMPTY_LOG;
   /** The part of the file that was read, 0 to 1. */
   part = 0;
   private readonly thread: ThreadPort | undefined;
@@ -195,6 +198,9 @@ export class RecordingInEditor {
           return mirror;
         });
         return this.onUpdate({ kind: "otherPools" });
+      case "journal":
+        this.journal = reply.log;
+        return this.onUpdate({ kind: "journal" });
       case "pool":
         return this.session.handle(reply.reply);
       case "playback":

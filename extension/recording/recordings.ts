@@ -46,7 +46,9 @@ export class RunningRecordings implements vscode.Disposable {
       startThread: this.startThread,
       cluster: () => {
         const cluster = this.statuses.clusterOf(id);
-        return cluster && { ...cluster, sessions: [cluster.main, ...cluster.parts] };
+        return (
+          cluster && { ...cluster, log: this.statuses.logOf(id), sessions: [cluster.main, ...cluster.parts] }
+        );
       },
       onChange: () => this.changes.fire(),
     });

@@ -80,10 +80,10 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
     if (interruption === "nearMerge" && problem.live !== undefined)
       void warnBeforeMerge(problem.live.view, problem.live.finding, dashboards);
     if (interruption === "outage") {
-      const { name = main.pool.name, story = [] } = statuses.get(main.pool.id) ?? {};
+      const { name = main.pool.name } = statuses.get(main.pool.id) ?? {};
       // Without a member list, only the asked pool is known to be out, and not each datacenter in its cluster's name.
       const place = whole.own.count === 0 ? main.pool.name : name;
-      announceOutage(outageText(problem, place, startIn(story, incident)));
+      announceOutage(outageText(problem, place, startIn(statuses.logOf(main.pool.id).open, incident)));
     }
   });
 }

@@ -1,79 +1,105 @@
-/** `lanekeeper history` and the Timeline's request, on a history that has reached its size limit. */
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+/** `lanekeeper history` and the Timeline, on a journal that has reached its size limit. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { msg } from "../../engine/base/message.ts";
-import { HistoryFolder } from "../../engine/service/state/historyFolder.ts";
+import { startJournal, type JournalEntry } from "../../engine/incidents/journal.ts";
+import { JOURNAL_MS, SHOWN_SIZES } from "../../engine/incidents/past/journalLog.ts";
+import { readJournal } from "../../engine/incidents/past/readJournal.ts";
+import { FolderStore } from "../../engine/io/files/stateFolder.ts";
+import type { StoredParts } from "../../engine/observe/monitor/store.ts";
 import {
   clustersFolder,
   findStoredCluster,
   type ClusterIndex,
 } from "../../engine/service/state/folderIndex.ts";
-import { HISTORY_MS } from "../../engine/incidents/history.ts";
-import { startJournal, type JournalEntry } from "../../engine/incidents/journal.ts";
-import { FolderStore } from "../../engine/io/files/stateFolder.ts";
-import { storeInRam } from "../../engine/observe/monitor/store.ts";
-import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../engine/view/pool/event.ts";
+import { HistoryFolder, readWatchersLog } from "../../engine/service/state/historyFolder.ts";
+import type { JournalEvent } from "../../engine/view/cluster/journalEvents.ts";
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
 const MINUTE_MS = 60_000;
 const RUNS = 5;
 const OPENS_MS_MAX = 1_000;
+const OPENS_MB_MAX = 200;
 
 const stateDir = mkdtempSync(path.join(tmpdir(), "lanekeeper-bench-"));
 const { folder } = findStoredCluster(clustersFolder(stateDir), "prod", []);
-const store = storeInRam();
-const history = new HistoryFolder(folder, store);
+const history = new HistoryFolder(folder);
 
 // In each minute of the week: an incident, and 50 events.
 const nowMs = Date.now();
-for (let atMs = nowMs - HISTORY_MS; atMs < nowMs; atMs += MINUTE_MS) {
-  const story = { ...startJournal("prod"), entries: [incidentAt(atMs)], readAtMs: atMs };
-  store.write("stories", { prod: story });
-  history.add(eventsAt(atMs), atMs);
-}
-const files = new FolderStore<{ index: ClusterIndex }>(folder, { mayWrite: () => true, warn: console.warn });
+for (let atMs = nowMs - JOURNAL_MS; atMs < nowMs; atMs += MINUTE_MS)
+  history.add({ entries: [incidentAt(atMs)], events: eventsAt(atMs) }, atMs);
+const files = new FolderStore<StoredParts & { index: ClusterIndex }>(folder, {
+  mayWrite: () => true,
+  warn: console.warn,
+});
 files.write("index", { name: "prod", ways: [], readAtMs: nowMs });
+files.write("stories", { prod: { ...startJournal("prod"), readAtMs: nowMs } });
 
-const startMs = timeOf(() => run("--version"));
+const meter = path.join(stateDir, "meter.cjs");
+writeFileSync(
+  meter,
+  'process.on("exit", () => process.stderr.write(`\\n${process.resourceUsage().maxRSS}`));',
+);
+const start = measured("--version");
 const opened = {
-  "`history` of a full week, 10,080 incidents": timeOf(() => run("history", "prod", "--state-dir", stateDir)),
-  "the same for the Timeline, with 4,000 events": timeOf(() =>
-    JSON.stringify(history.read(HISTORY_MS, nowMs, EVENTS_SHOWN_MAX)),
-  ),
+  "`history` of a full week, 10,080 incidents": measured("history", "prod", "--state-dir", stateDir),
+  "the same with `--verbose`": measured("history", "prod", "--verbose", "--state-dir", stateDir),
+  "the same for the Timeline, with 4,000 events": { ms: timeOf(openTimeline), mb: undefined },
 };
 rmSync(stateDir, { recursive: true });
 
-for (const [what, ms] of Object.entries(opened)) {
-  const beside = `${(ms / startMs).toFixed(1)} × \`--version\`, ${startMs.toFixed(0)} ms`;
-  report({ what, measured: `${ms.toFixed(0)} ms`, beside });
-  if (ms > OPENS_MS_MAX) process.exitCode = 1;
+for (const [what, { ms, mb }] of Object.entries(opened)) {
+  const beside = `${(ms / start.ms).toFixed(1)} × \`--version\`, ${start.ms.toFixed(0)} ms`;
+  report({ what, measured: `${ms.toFixed(0)} ms${mb === undefined ? "" : `, ${mb.toFixed(0)} MB`}`, beside });
+  if (ms > OPENS_MS_MAX || (mb ?? 0) > OPENS_MB_MAX) process.exitCode = 1;
 }
 
 function incidentAt(fromMs: number): JournalEntry {
-  const label = msg`Server down: ${"srv-3"}`;
-  const words = { label, sentence: msg`Server ${"srv-3"} (${"10.1.0.3"}) is down.` };
-  const incident = `prod/${fromMs}`;
   return {
     kind: "incident",
-    incident,
+    incident: `prod ${fromMs}-0`,
     isOutage: false,
-    ...words,
+    label: msg`Server down: ${"srv-3"}`,
+    sentence: msg`Server ${"srv-3"} (${"10.1.0.3"}) is down.`,
+    members: ["srv-3"],
+    datacenters: ["fra"],
     state: "over",
     fromMs,
     toMs: fromMs + 30_000,
   };
 }
 
-function eventsAt(atMs: number): PoolEvent[] {
-  const event = { atMs, kind: "memberSuspected", by: "srv-1", incarnation: 1, detail: "" } as const;
-  return Array.from({ length: 50 }, (_, at) => ({ ...event, member: `web-${at}` }));
+/** 25 members are suspected, and refute it. */
+function eventsAt(atMs: number): JournalEvent[] {
+  const common = { by: "srv-1", reportedBy: "10.1.0.1:8301", incarnation: 1, detail: "", datacenter: "fra" };
+  return Array.from({ length: 50 }, (_, at) => ({
+    atMs: atMs + 1_000 * at,
+    member: `web-${at % 25}`,
+    ...(at < 25 ? { kind: "memberSuspected", was: "alive" } : { kind: "memberRefuted", was: "suspect" }),
+    ...common,
+  }));
 }
 
-function run(...words: string[]): void {
-  execFileSync(process.execPath, ["dist/lanekeeper.cjs", ...words], { maxBuffer: Infinity });
+function openTimeline(): void {
+  const log = readWatchersLog(folder, SHOWN_SIZES);
+  if (!log.ok) throw new Error(log.error);
+  readJournal(structuredClone(log.value), { fromMs: nowMs - JOURNAL_MS, toMs: nowMs });
+}
+
+function measured(...words: string[]): { ms: number; mb: number } {
+  let mb = 0;
+  const ms = timeOf(() => {
+    const { status, stderr } = spawnSync(process.execPath, ["-r", meter, "dist/lanekeeper.cjs", ...words], {
+      maxBuffer: Infinity,
+    });
+    if (status !== 0) throw new Error(String(stderr));
+    mb = Math.max(mb, Number(String(stderr).split("\n").at(-1)) / 1_024);
+  });
+  return { ms, mb };
 }
 
 function timeOf(work: () => unknown): number {

@@ -21,6 +21,7 @@ import { openChecks } from "../support/vscode/overview.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 import { numbered, poolOf, withFinding } from "../webview/overview/scenes.ts";
 import { troublesIn } from "../webview/overview/troubles.ts";
+import { sampleWeek } from "../webview/timeline/sampleWeek.ts";
 import { samplePush } from "../webview/sampleDay.ts";
 import { samplePool } from "../webview/samplePool.ts";
 import { reportOn, statusAt, wholeOf } from "../engine/view/judged.ts";
@@ -66,7 +67,7 @@ async function open(
   const done = () => Promise.resolve();
   const handlers = {
     ...sheetHandlers({ whole: wholeOf(view), report: reportOn(view) }, {}),
-    history: () => Promise.resolve(null),
+    watchersJournal: () => Promise.resolve(null),
     wireMessages: () =>
       Promise.resolve({ kind: "unknown", reason: "No packets pass through here." } as const),
     snapshot: done,
@@ -236,6 +237,36 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     }
     expect([...shares].sort()).toEqual([0, 1]);
     await page.close();
+  });
+
+  it.each([
+    ["dark", 1_280],
+    ["light", 400],
+  ] as const)("shows the past and one incident of a cluster that is down, %s", async (scheme, width) => {
+    const pushes: Push[] = [
+      { kind: "journal", log: sampleWeek(Date.now()) },
+      { kind: "detached", reason: "10.1.0.4:8301 doesn't answer." },
+    ];
+    const page = await open("a", pushes, scheme, { page: "timeline" });
+    await page.setViewportSize({ width, height: 1_100 });
+    await page.getByText("1 incident in the last 60 min, with 1 outage.").waitFor();
+    await page.getByRole("button", { name: "7 d" }).click();
+    await page.getByText(/^3 incidents in the last 7 d, with 1 outage\. Not watched for 2 h/).waitFor();
+    await page.getByRole("region", { name: "Suspected most often" }).getByText("4 failures").waitFor();
+    expect(await seriousFindings(page.mainFrame())).toEqual([]);
+    await takePicture(page, `timeline-${scheme}`);
+
+    await page.getByRole("button", { name: /^Server down: ams-s2/ }).click();
+    await page.getByRole("heading", { name: "Quorum lost in ams" }).waitFor();
+    const steps = await page
+      .getByRole("region", { name: "What happened" })
+      .getByRole("listitem")
+      .allInnerTexts();
+    expect(steps.join()).toMatch(
+      /ams-s2: suspected.*delivered to Slack.*ams-s3: failed.*became the leader.*ams-s3: joined/s,
+    );
+    expect(await page.getByText("What to do now").count()).toBe(0);
+    await look(page, `incident-${scheme}`);
   });
 
   it("tells who suspects a member when it has the focus, and pulses unless motion is unwanted", async () => {

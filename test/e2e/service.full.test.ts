@@ -266,8 +266,9 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
       await look("trouble", tab);
 
       await tab.goto(generatorURL);
-      await tab.getByText(/The alarm's incident.*srv-3/).waitFor();
+      await tab.getByRole("heading", { name: /srv-3/ }).waitFor();
       await look("incident", tab);
+      await tab.getByRole("button", { name: "Show Overview" }).click();
       await tab.getByRole("button", { name: "What to Do" }).click();
       await tab.getByRole("button", { name: "Accept as Known" }).click();
       await tab.getByLabel("Reason").fill("disk swap");

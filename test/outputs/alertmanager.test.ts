@@ -7,11 +7,11 @@ import { members } from "../../webview/overview/report/numbers.ts";
 import { kindOf } from "../../webview/overview/report/checkMarks.ts";
 import { recentLines } from "../../webview/overview/recentLines.ts";
 import { countsText, pictureOf } from "../../webview/overview/picture/picture.ts";
-import { withReporterNames } from "../../webview/timeline/reporterNames.ts";
+import { pastWith, reportedBy } from "../engine/view/toldEvents.ts";
 import { reportOn, wholeOf } from "../engine/view/judged.ts";
 import { factsOf, rowFor } from "../extension/samplePool.ts";
 import { SAMPLE_MS } from "../webview/samplePool.ts";
-import { happened, logOf } from "../webview/timeline/sampleLog.ts";
+import { happened } from "../webview/timeline/sampleLog.ts";
 
 const PEERS = [1, 2, 3].map((n) => ({ name: `01HZZZZZZZAAAAAAAAAAAAAAA${n}`, address: `10.1.0.${n}:9094` }));
 
@@ -44,14 +44,14 @@ it("a forgotten peer is in the picture, the side bar and the numbers", () => {
 });
 
 it("a peer that is dropped from the list is in the last minutes", () => {
-  const event = happened(1_000, "memberReaped");
-  const log = logOf([event], [[event.member, "alive"]]);
-  const lines = recentLines({ view: viewAfter(3), log, story: [], suspicions: [] }, event.atMs + 1_000);
+  const event = happened(SAMPLE_MS - 1_000, "memberReaped");
+  const past = pastWith([{ ...event, was: "alive" }]);
+  const lines = recentLines({ view: viewAfter(3), past, suspicions: [] }, SAMPLE_MS);
   expect(lines).toMatchObject([{ text: `${event.member} was dropped from the list` }]);
 });
 
 it("an accuser goes by its address", () => {
   const view = viewAfter(3);
-  const log = logOf([{ ...happened(1_000, "memberFailed"), by: memberName(view, 1) }], []);
-  expect(withReporterNames(log, [view]).events).toMatchObject([{ by: "10.1.0.2" }]);
+  const event = { ...happened(SAMPLE_MS, "memberFailed"), by: memberName(view, 1) };
+  expect(pastWith(reportedBy([view, [event]])).events).toMatchObject([{ by: "10.1.0.2" }]);
 });

@@ -114,7 +114,7 @@ describe("opens whole", () => {
 const NEWER_FILES: readonly (readonly [name: string, text: string, lines: readonly string[]])[] = [
   [
     "newer.lkrec",
-    stored("pool.lkrec").replace('"version":1', '"version":3'),
+    stored("pool.lkrec").replace('"version":1', '"version":4'),
     ["replay newer.lkrec", "redact newer.lkrec"],
   ],
   [

@@ -38,6 +38,7 @@ it("has the history, by the cluster's name and by its address", async () => {
       "Not watched for 26 min",
       "fra-s2 became the leader of fra",
       "Server down: fra-s3 (recovered after 50 s)",
+      "web-2 failed (can't tell whether it is over)",
       expect.stringContaining("ams unreachable from fra"),
       "Not watched for 32 min",
     ]);

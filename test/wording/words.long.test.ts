@@ -36,7 +36,6 @@ const FOR_TERMINAL = [
   "engine/observe/client/connection/problems.ts --via",
   "engine/remediate/runbook/commands/practiceCommands.ts --name",
   "engine/remediate/runbook/screens/stepText.ts --why",
-  "webview/timeline/EarlierEvents.svelte --verbose",
 ];
 
 it("names Lanekeeper's flags only through `CLI`, which the editor rewords, or in texts for the terminal", () => {

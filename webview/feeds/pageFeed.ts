@@ -2,6 +2,8 @@
  * Keeps one page current, in VS Code or in a browser. Each method returns what the page lacks of one thing: first all of it,
  * and then what has changed. The host decides when to ask.
  */
+import { EMPTY_LOG, type JournalLog } from "../../engine/incidents/past/journalLog.ts";
+import { continues, newsSince } from "../../engine/incidents/past/logNews.ts";
 import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
 import type { PoolMirror } from "../../engine/view/pool/poolMirror.ts";
 import type { PoolView } from "../../engine/view/pool/poolView.ts";
@@ -23,6 +25,7 @@ export class PageFeed {
   private changes: PoolFeed | undefined;
   private federation = new FederationFeed();
   private readonly statusChanges = new StatusFeed();
+  private sentLog: JournalLog | undefined;
   private readonly sentTexts = new Map<Push["kind"], string>();
 
   /** The page's own pool. With `pastMs`, the page shows that moment, and gets only new events. */
@@ -58,6 +61,16 @@ export class PageFeed {
 
   statuses(all: readonly PoolStatus[]): Push | undefined {
     return this.statusChanges.next(all);
+  }
+
+  /** A page keeps the journal of a test cluster that has stopped. */
+  journal(log: JournalLog): Push | undefined {
+    if (log === EMPTY_LOG) return undefined;
+    const { sentLog } = this;
+    const news = sentLog && continues(sentLog, log) ? newsSince(sentLog, log) : "whole";
+    if (news === undefined) return undefined;
+    this.sentLog = log;
+    return news === "whole" ? { kind: "journal", log } : { kind: "journalNews", news };
   }
 
   /** For what is renewed every few seconds, but seldom changes. */

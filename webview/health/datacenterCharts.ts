@@ -12,7 +12,8 @@ import {
   type PoolView,
 } from "../../engine/view/pool/poolView.ts";
 import { t } from "../l10n.ts";
-import { flapsOf, spanAt, swimlanesOf } from "../timeline/swimlanes.ts";
+import { spanAt, swimlanesOf } from "../../engine/incidents/past/swimlanes.ts";
+import { flapsOf } from "../timeline/swimlanes.ts";
 import { datacenterText, STATE_WORDS } from "../words.ts";
 import type { HealthChart, Series } from "./series.ts";
 

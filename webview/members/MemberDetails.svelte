@@ -8,7 +8,6 @@
   import Details from "../controls/Details.svelte";
   import StateBadge from "../controls/StateBadge.svelte";
   import { listed, t, textOf } from "../l10n.ts";
-  import { isOwn } from "../overview/picture/open.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { eventWords, sourceText } from "../../engine/view/text/eventWords.ts";
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
@@ -31,11 +30,7 @@
     const memberlist = t`memberlist ${wire} (${wireMin} to ${wireMax})`;
     return serfMax === 0 ? memberlist : t`${memberlist}, Serf ${serf} (${serfMin} to ${serfMax})`;
   });
-  const allEvents = $derived(
-    (isOwn(view) || view.info.plane === "wan" ? dashboard.log.events : []).filter(
-      ({ member: name }) => name === member.name,
-    ),
-  );
+  const allEvents = $derived(dashboard.eventsOf({ view, id }));
   const events = $derived(allEvents.slice(-EVENTS_MAX).reverse());
   const refutes = $derived(allEvents.filter(({ kind }) => kind === "memberRefuted").length);
   const isFromApi = $derived(view.info.isForwarded && !view.info.isOnlyListed);

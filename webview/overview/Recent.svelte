@@ -15,7 +15,7 @@
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { asInHeadline, mostUrgent, recentLines, type Bar } from "./recentLines.ts";
+  import { mostUrgent, recentLines, type Bar } from "./recentLines.ts";
   import AcceptButton from "./report/AcceptButton.svelte";
   import { KIND_SIGNS, type SignKind } from "./signs.ts";
 
@@ -23,10 +23,9 @@
 
   const LINES_MAX = 6;
 
-  const { log, pool, lead, suspicions, cluster, report } = $derived(dashboard);
+  const { recent: past, pool, lead, suspicions, cluster, report } = $derived(dashboard);
   const fromMs = $derived(nowMs - RECENT_MS);
-  const story = $derived(pool.isLive ? dashboard.story.map((entry) => asInHeadline(entry, lead)) : []);
-  const lines = $derived(recentLines({ view, log, story, suspicions, excused: excusedIn(report) }, nowMs));
+  const lines = $derived(recentLines({ view, past, lead, suspicions, excused: excusedIn(report) }, nowMs));
   const more = $derived(lines.length - LINES_MAX);
   // In the demo, the guide undoes the faults.
   const faults = $derived(pool.isLive && cluster?.guide === undefined ? (cluster?.faults ?? []) : []);
@@ -92,7 +91,7 @@
       {@render row(clockText(atMs), kind, words, bars)}
     {:else}
       <li class="quiet is-empty">
-        {t`No member seen to fail or leave since ${clockText(Math.max(fromMs, log.fromMs || nowMs))}.`}
+        {t`No member seen to fail or leave since ${clockText(Math.max(fromMs, past.unwatched.at(-1)?.toMs ?? 0))}.`}
       </li>
     {/each}
     {#if leftovers !== undefined}

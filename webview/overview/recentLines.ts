@@ -5,28 +5,20 @@
  *     12:52:43  ✕  fra-s1 suspected nyc-s1, nyc-s2 and nyc-s3 · failed 30 s to 45 s later
  *     12:47:10  ✓  fra-s1 suspected web-12 · refuted 2 s later
  *
- * An incident of the cluster's story has a line. A member is in one line, with the last thing that happened to it, and
+ * An incident has a line. A member is in one line, with the last thing that happened to it, and
  * shares it with the members to which the same happened at about that time. Pure.
  */
 import type { Lead } from "../../engine/incidents/lead.ts";
-import { entryText, type JournalEntry } from "../../engine/incidents/journal.ts";
+import { endOf, entryText, type IncidentEntry } from "../../engine/incidents/journal.ts";
+import type { TimeWindow } from "../../engine/incidents/past/journalLog.ts";
+import { gapsWithin, type ClusterPast } from "../../engine/incidents/past/readJournal.ts";
+import { swimlanesOf, type Swimlane } from "../../engine/incidents/past/swimlanes.ts";
+import { rowIn } from "../../engine/view/cluster/journalEvents.ts";
 import { endingText, RECENT_MS, type RecentSuspicion } from "../../engine/view/cluster/recentSuspicions.ts";
-import { fullName } from "../../engine/view/kinds/subject.ts";
-import { shownDatacenter } from "../../engine/view/members/datacenters.ts";
-import type { EventLog } from "../../engine/view/pool/event.ts";
-import {
-  idsByName,
-  idsWith,
-  memberName,
-  shownName,
-  stateCode,
-  type MemberId,
-  type PoolView,
-} from "../../engine/view/pool/poolView.ts";
+import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
 import { escapeControlChars } from "../../engine/view/text/formatting.ts";
 import { compareNames } from "../../engine/view/text/nameOrder.ts";
 import { listed, t, textOf } from "../l10n.ts";
-import { endOf, swimlanesOf, type Swimlane, type TimeWindow } from "../timeline/swimlanes.ts";
 import type { SignKind } from "./signs.ts";
 
 export interface Bar extends TimeWindow {
@@ -47,8 +39,9 @@ export interface RecentLine {
 interface Happenings {
   /** The cluster's combined member list. */
   readonly view: PoolView;
-  readonly log: EventLog;
-  readonly story: readonly JournalEntry[];
+  readonly past: ClusterPast;
+  /** The trouble that the headline is about. */
+  readonly lead?: Lead | undefined;
   readonly suspicions: readonly RecentSuspicion[];
   /** The members that the cut between the sides of a merge has suspected or failed. That is no news. */
   readonly excused?: ReadonlySet<string>;
@@ -83,11 +76,21 @@ const ALIKE_MS = 60_000;
 const RELOAD_MS = 60_000;
 
 export function recentLines(happenings: Happenings, nowMs: number): RecentLine[] {
-  const incidents = happenings.story.flatMap((entry) => ofEntry(entry, nowMs));
+  const { past, lead } = happenings;
+  const incidents = past.incidents
+    .flatMap(({ phases, severity }) => (severity === "minor" ? [] : phases))
+    .filter(({ fromMs }) => fromMs <= nowMs)
+    .map((phase) => ofPhase(asInHeadline(phase, lead), nowMs));
+  const gaps = gapsWithin(past)
+    .filter(({ fromMs, toMs }) => toMs - fromMs >= RELOAD_MS)
+    .map((gap): RecentLine => {
+      const bars = [{ ...gap, kind: "question" as const }];
+      return { atMs: gap.fromMs, kind: "question", text: textOf(entryText(gap)), detail: "", bars };
+    });
   const episodes = episodesOf(happenings, nowMs).filter(({ name }) => happenings.excused?.has(name) !== true);
   const members = alike(episodes).flatMap(ofEpisodes);
 
-  return [...incidents, ...members]
+  return [...incidents, ...gaps, ...members]
     .map((line) => ({ ...line, bars: line.bars.filter(({ toMs }) => toMs >= nowMs - RECENT_MS) }))
     .filter(({ bars }) => bars.length > 0)
     .sort((a, b) => b.atMs - a.atMs);
@@ -105,37 +108,37 @@ export function mostUrgent(lines: readonly RecentLine[], count: number): RecentL
  * headline does so until the member lists have caught up with the repair. `lead` is the trouble that the headline is
  * about.
  */
-export function asInHeadline(entry: JournalEntry, lead: Lead | undefined): JournalEntry {
-  const isOwn = entry.kind === "incident" && entry.state === "over" && entry.incident === lead?.incident?.id;
+export function asInHeadline(entry: IncidentEntry, lead: Lead | undefined): IncidentEntry {
+  const isOwn = entry.state === "over" && entry.incident === lead?.incident?.id;
   return isOwn && lead.state === "recovering" ? { ...entry, state: "recovering" } : entry;
 }
 
-function ofEntry(entry: JournalEntry, nowMs: number): RecentLine[] {
-  if (entry.kind === "leader" || entry.kind === "undelivered") return [];
-  if (entry.kind === "unwatched" && entry.toMs - entry.fromMs < RELOAD_MS) return [];
-
+function ofPhase(phase: IncidentEntry, nowMs: number): RecentLine {
+  // The page may show a moment at which it wasn't over yet.
+  const entry: IncidentEntry = (endOf(phase) ?? 0) > nowMs ? { ...phase, state: "lasting" } : phase;
   const line = { atMs: entry.fromMs, text: escapeControlChars(textOf(entryText(entry))), detail: "" };
   const time = { fromMs: entry.fromMs, toMs: endOf(entry) ?? nowMs };
-  if (entry.kind === "unwatched")
-    return [{ ...line, kind: "question", bars: [{ ...time, kind: "question" }] }];
-
   const trouble = entry.isOutage ? "broken" : "degraded";
   const kinds = { lasting: trouble, unread: "question", recovering: "recovering", over: "well" } as const;
   // An incident that ends by being accepted, or by its members being forgotten, hasn't recovered.
   const isSetAside = endOf(entry) !== undefined && (entry.isAccepted === true || entry.isUnlisted === true);
-  return [{ ...line, kind: isSetAside ? "known" : kinds[entry.state], bars: [{ ...time, kind: trouble }] }];
+  return { ...line, kind: isSetAside ? "known" : kinds[entry.state], bars: [{ ...time, kind: trouble }] };
 }
 
-function episodesOf({ view, log, suspicions }: Happenings, nowMs: number): Episode[] {
-  const lanes = new Map(swimlanesOf(log, nowMs).map((lane) => [lane.member, lane]));
-  const ids = idsByName(view);
-  // The log has what only the WAN pool saw under a name such as srv-1.fra.
-  const wanNameOf = (row: MemberId): string => fullName(memberName(view, row), shownDatacenter(view, row));
-  const wanIds = new Map([...(view.wanRows ?? [])].map((row) => [wanNameOf(row), row]));
+function episodesOf({ view, past, suspicions }: Happenings, nowMs: number): Episode[] {
+  const overWan = past.events.flatMap(({ isSecondhand, ...event }) => (isSecondhand ? event : []));
+  const lanes = [
+    ...past.lanes.map((lane) => ({ lane, isOverWan: false })),
+    ...swimlanesOf({ fromMs: past.fromMs, events: overWan }, nowMs).map((lane) => ({
+      lane,
+      isOverWan: true,
+    })),
+  ].map((each) => ({ ...each, id: rowIn(view, each.lane) }));
+  const lanesOf = Map.groupBy(lanes, ({ id }) => id);
 
   const suspected = suspicions.map((suspicion): Episode => {
     const { name, row, outcome, isOverWan, lastMs, fromMs = lastMs } = suspicion;
-    const bars = barsOf(lanes.get(isOverWan ? wanNameOf(row) : memberName(view, row))?.spans ?? []);
+    const bars = barsOf(lanesOf.get(row)?.find((each) => each.isOverWan === isOverWan)?.lane.spans ?? []);
     const own: Bar = { kind: "degraded", fromMs, toMs: outcome === "open" ? nowMs : lastMs };
     return { name, id: row, atMs: fromMs, outcome, isOverWan, suspicion, bars: [own, ...bars] };
   });
@@ -143,28 +146,13 @@ function episodesOf({ view, log, suspicions }: Happenings, nowMs: number): Episo
   // A suspicion tells the rest of its own pool's events, but one over the WAN doesn't hide a failure in the LAN pool.
   const toldInWan = new Set(suspicions.map(({ row }) => row));
   const toldInLan = new Set(suspicions.flatMap(({ row, isOverWan }) => (isOverWan ? [] : row)));
-  const others = [...lanes.values()].flatMap(({ member, spans }) => {
-    const id = ids.get(member) ?? wanIds.get(member);
-    const change = lastChangeIn(spans);
-    const told = ids.has(member) ? toldInLan : toldInWan;
+  const others = lanes.flatMap(({ lane, id, isOverWan }) => {
+    const change = lastChangeIn(lane.spans);
+    const told = isOverWan ? toldInWan : toldInLan;
     if (change === undefined || change.atMs < nowMs - RECENT_MS || told.has(id ?? -1)) return [];
-
-    const name = id === undefined ? escapeControlChars(member) : shownName(view, id);
-    return { ...change, id, name, isOverWan: id !== undefined && !ids.has(member) };
+    return { ...change, id, name: escapeControlChars(lane.title), isOverWan };
   });
-  const seen = [...suspected, ...others];
-  const seenIds = new Set(seen.map(({ id }) => id));
-  return [...seen, ...failedEarlier(view, log, nowMs).filter(({ id }) => !seenIds.has(id))];
-}
-
-/** The failures from before the log begins. After a reload, only their times are known. */
-function failedEarlier(view: PoolView, log: EventLog, nowMs: number): Episode[] {
-  return idsWith(view, view.columns.state, stateCode("failed")).flatMap((id): Episode | [] => {
-    const atMs = view.columns.stateSinceMs[id] ?? 0;
-    if (atMs === 0 || atMs < nowMs - RECENT_MS || atMs >= log.fromMs) return [];
-    const bars = [{ kind: "broken", fromMs: atMs, toMs: nowMs }] as const;
-    return { name: shownName(view, id), id, atMs, outcome: "failed", isOverWan: false, bars };
-  });
+  return [...suspected, ...others];
 }
 
 /** Undefined if the member never went down, or had already failed or left when it was first listed. */

@@ -1,261 +1,162 @@
 <script lang="ts">
-  /** The Timeline page: what happened first, and who suspects whom? */
+  /** The Timeline page: what has happened, and what came first? It shows the journal, so it needs no member list. */
   import { onMount } from "svelte";
-  import type { ClusterHistory } from "../../engine/incidents/history.ts";
-  import type { PoolEvent } from "../../engine/view/pool/event.ts";
-  import { idsByName, shownName, type PoolView } from "../../engine/view/pool/poolView.ts";
-  import { clockText, wholeText } from "../../engine/view/text/formatting.ts";
-  import { withJournal } from "../../engine/incidents/journal.ts";
+  import { isWithin, JOURNAL_MS } from "../../engine/incidents/past/journalLog.ts";
+  import { hasId } from "../../engine/incidents/past/pastIncidents.ts";
+  import { pastSentence } from "../../engine/incidents/past/pastWords.ts";
+  import { readJournal } from "../../engine/incidents/past/readJournal.ts";
+  import { rowIn, type JournalEvent } from "../../engine/view/cluster/journalEvents.ts";
+  import type { PoolView } from "../../engine/view/pool/poolView.ts";
+  import { clockText, momentText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
-  import HowToRead from "../controls/HowToRead.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
+  import Sentence from "../controls/Sentence.svelte";
   import FilterBox from "../frame/FilterBox.svelte";
-  import { t } from "../l10n.ts";
+  import { msg, t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Suspicions from "../suspicion/Suspicions.svelte";
-  import EarlierEvents from "../timeline/EarlierEvents.svelte";
   import EventTable from "../timeline/EventTable.svelte";
   import Incidents from "../timeline/Incidents.svelte";
-  import Swimlanes from "../timeline/Swimlanes.svelte";
-  import {
-    eventsText,
-    hasKnownState,
-    isWithin,
-    marksOf,
-    marksWithJournal,
-    swimlanesOf,
-    swimlanesWithin,
-    withUnwatched,
-  } from "../timeline/swimlanes.ts";
-  import { LIVE, moved, windowOf, zoomed, type Zoom } from "../timeline/picture.ts";
-  import { countText } from "../words.ts";
+  import IncidentView from "../timeline/IncidentView.svelte";
+  import MostSuspected from "../timeline/MostSuspected.svelte";
+  import Picture from "../timeline/Picture.svelte";
+  import { LIVE, moved, RANGES, windowOf, zoomed, type Zoom } from "../timeline/picture.ts";
+  import { eventsText } from "../timeline/swimlanes.ts";
   import { IS_BROWSER } from "../vscodeApi.ts";
 
-  let { view }: { view: PoolView } = $props();
+  let { view }: { view: PoolView | undefined } = $props();
 
-  const KEY = [
-    ["alive", "━", t`alive`],
-    ["suspect", "▨", t`suspect`],
-    ["failed", "■", t`failed`],
-    ["left", "▭", t`leaving, left`],
-    ["unknown", "┄", t`unknown`],
-    ["plain", "░", t`not watched`],
-    ["plain", "▾", t`refuted`],
-    ["plain", "⚑", t`fault`],
-  ] as const;
-  /** The most swimlanes and marks at once, so that they fit on a screen. */
-  const LANES_MAX = 40;
-  const MARKS_MAX = 8;
+  type Member = Pick<JournalEvent, "member" | "datacenter">;
 
-  const isTable = $derived(dashboard.picture.isTable);
   let zoom = $state.raw<Zoom>(LIVE);
-  let lanesMax = $state(LANES_MAX);
-  let history = $state.raw<ClusterHistory | null>(null);
   const { filter, moment, pool } = dashboard;
-  /** The moment at which all pages stand still; undefined while they are live. */
-  const atMs = $derived(moment.atMs);
-  const story = $derived(dashboard.story.filter(({ fromMs }) => fromMs >= dashboard.log.fromMs));
-  const log = $derived({ ...dashboard.log, events: withJournal(dashboard.log.events, story) });
-  const all = $derived({ fromMs: log.fromMs, toMs: Math.max(pool.lastMs, log.events.at(-1)?.atMs ?? 0) });
+  const { playback } = $derived(pool);
+  const { lastMs } = $derived(dashboard);
+  const { incident: incidentId } = $derived(dashboard.place);
+  const range = $derived(
+    RANGES.find(({ name }) => name === dashboard.place.range) ?? RANGES[IS_BROWSER ? 2 : 1],
+  );
+  const spanMs = $derived(incidentId === undefined ? range.spanMs : JOURNAL_MS);
+  const past = $derived(
+    readJournal(dashboard.log, { fromMs: playback?.fromMs ?? lastMs - spanMs, toMs: lastMs }),
+  );
+  const incident = $derived(
+    past.incidents.find((each) => incidentId !== undefined && hasId(each, incidentId)),
+  );
+  /** A young journal fills the picture. */
+  const all = $derived({ fromMs: Math.min(past.beginsAtMs ?? past.fromMs, lastMs), toMs: lastMs });
   const shown = $derived(windowOf(zoom, all));
-  const ids = $derived(idsByName(view));
-  const events = $derived(log.events.filter((event) => isMatching(event) && isWithin(event.atMs, shown)));
-  const lanes = $derived(
-    swimlanesOf(log, all.toMs, titleOf)
-      .filter((lane) => hasKnownState(lane) && isShown(lane.member))
-      .map((lane) => (pool.playback === undefined ? withUnwatched(lane, dashboard.story) : lane)),
-  );
-  const earlier = $derived(
-    (history?.events ?? []).filter((event) => event.atMs <= log.fromMs && isMatching(event)),
-  );
-  const within = $derived(swimlanesWithin(lanes, shown, lanesMax));
-  const marks = $derived(
-    (pool.playback === undefined
-      ? marksWithJournal(dashboard.log.events, dashboard.story)
-      : marksOf(log.events)
-    )
-      .filter((mark) => mark.fromMs <= shown.toMs && (mark.toMs ?? all.toMs) >= shown.fromMs)
-      .slice(-MARKS_MAX),
-  );
+  const events = $derived(past.events.filter((event) => isMatching(event) && isWithin(event.atMs, shown)));
+  const { certificates } = $derived(dashboard.report.backgroundLines);
 
-  const summary = $derived.by(() => {
-    const count = countText(log.events.length, "event");
-    const since = clockText(log.fromMs);
-    const members = countText(lanes.length, "member");
-    return filter.text === ""
-      ? t`${count} since ${since}, of ${members}.`
-      : t`${count} since ${since}, of ${members} that match the filter.`;
-  });
-
-  onMount(() => {
-    dashboard.ask("history", {}).then((told) => (history = told), dashboard.showError);
-  });
+  onMount(() => dashboard.askWatcher());
 
   /** The filter selects members; events about the whole pool are always shown. */
-  function isMatching({ member, kind }: PoolEvent): boolean {
-    return member === "" || kind === "mixFound" || isShown(member);
+  function isMatching(event: JournalEvent): boolean {
+    return event.member === "" || event.kind === "mixFound" || isShown(event);
   }
 
-  function isShown(member: string): boolean {
-    const id = ids.get(member);
-    return filter.text === "" || (id !== undefined && filter.filter.matches(view, id));
+  function isShown(member: Member): boolean {
+    if (filter.text === "" || view === undefined) return true;
+    const row = rowIn(view, member);
+    return row !== undefined && filter.filter.matches(view, row);
   }
 
-  function titleOf(member: string): string {
-    const id = ids.get(member);
-    return id === undefined ? member : shownName(view, id);
+  function openMember(member: Member): void {
+    const row = view && rowIn(view, member);
+    if (row !== undefined) dashboard.openMember(row);
   }
 
-  function openMember(member: string): void {
-    const id = ids.get(member);
-    if (id !== undefined) dashboard.openMember(id);
-  }
-
-  /** Changes the moment on all pages; undefined goes back to live. */
-  function showMoment(ms: number | undefined): void {
-    if (ms === undefined) moment.goLive();
-    else moment.moveTo(ms);
-  }
-
-  function zoomAround(factor: number, aroundMs: number): void {
-    zoom = zoomed(zoom, all, aroundMs, factor);
+  function choose(name: string): void {
+    dashboard.goTo("timeline", { range: name });
+    zoom = LIVE;
+    if (moment.atMs !== undefined) moment.goLive();
   }
 </script>
 
-{#if log.events.length === 0}
-  <div class="timeline-page"><Incidents {history} /><Suspicions {view} /></div>
-  <div class="notice">
-    <p>{t`No events since ${clockText(log.fromMs || view.atMs)}, when observing began.`}</p>
-    <p class="quiet">
-      {view.info.attach === "api"
-        ? t`An agent's API doesn't report suspicions, and states are read only every few seconds. Short changes in between aren't visible.`
-        : t`Members that join, are suspected, refute, fail, or leave appear here, and so do the faults of a test cluster.`}
-    </p>
-  </div>
-  <div class="timeline-page"><EarlierEvents events={earlier} fromMs={history?.eventsFromMs} {titleOf} /></div>
-{:else}
-  <div class="timeline-page">
-    <Incidents {history} />
+<div class="timeline-page">
+  {#if incidentId !== undefined}
+    <p><Button label={t`‹ All Incidents`} look="link" onclick={() => dashboard.goTo("timeline")} /></p>
+    {#if incident === undefined}
+      <p>{t`The journal doesn't have this incident. It keeps seven days.`}</p>
+    {:else}
+      <IncidentView {incident} {past} onmember={openMember} />
+    {/if}
+  {:else}
     <div class="verdict">
-      <p>
-        {summary}
-        {#if earlier.length > 0}
-          <Button
-            label={t`${wholeText(earlier.length)} earlier ${earlier.length}{event is|events are} listed below.`}
-            look="link"
-            onclick={() => document.getElementById("earlier-events")?.scrollIntoView()}
-          />
-        {/if}
-        {#if log.dropped > 0}
-          <span class="quiet">
-            {log.dropped === 1
-              ? t`The oldest event was removed to save memory.`
-              : t`The oldest ${wholeText(log.dropped)} events were removed to save memory.`}
-          </span>
-        {/if}
-        {#if view.info.attach === "api"}
-          <span class="quiet">
-            {t`An agent's API doesn't report suspicions.`}
-          </span>
-        {/if}
-      </p>
+      <p class="past-sentence">{textOf(pastSentence(past, playback && msg`this recording`))}</p>
       <div class="tools">
-        <FilterBox {view} />
-        {#if !isTable}
-          <button
-            type="button"
-            class="tool"
-            aria-label={t`Show less time`}
-            title={t`Show less time (+)`}
-            onclick={() => zoomAround(0.5, atMs ?? shown.toMs)}
-          >
-            +
-          </button>
-          <button
-            type="button"
-            class="tool"
-            aria-label={t`Show more time`}
-            title={t`Show more time (-)`}
-            onclick={() => zoomAround(2, atMs ?? shown.toMs)}
-          >
-            −
-          </button>
-          <Button
-            label={t`All, Live`}
-            onclick={() => {
-              zoom = LIVE;
-              moment.goLive();
-            }}
-          />
+        {#if playback === undefined}
+          <div class="ranges" role="group" aria-label={t`Time range`}>
+            {#each RANGES as { name, spanMs: ms } (name)}
+              <Button
+                label={name.replace(/\d+/, "$& ")}
+                look="tool"
+                aria-pressed={ms === spanMs && zoom === LIVE}
+                onclick={() => choose(name)}
+              />
+            {/each}
+          </div>
         {/if}
+        {#if view !== undefined}<FilterBox {view} />{/if}
         <PictureSwitch />
-        <Button
-          label={t`Copy Events`}
-          onclick={() =>
-            dashboard.copy(eventsText(events.map((event) => ({ ...event, member: titleOf(event.member) }))))
-          }
-        />
       </div>
     </div>
-    {#if !isTable}
-      <section class="card" aria-label={t`Members over time`}>
-        <Swimlanes
-          lanes={within.shown}
-          {marks}
-          window={shown}
-          nowMs={all.toMs}
-          {atMs}
-          onmoment={showMoment}
-          onmember={openMember}
-          onzoom={zoomAround}
-          onmove={(byPart: number) => (zoom = moved(zoom, all, byPart))}
-        />
-        {#if within.left > 0}
-          <p class="quiet">
-            {within.left === 1
-              ? t`1 member with fewer changes isn't shown.`
-              : t`${wholeText(within.left)} members with fewer changes aren't shown.`}
-            <Button label={t`Show more`} look="link" onclick={() => (lanesMax += 3 * LANES_MAX)} />
-          </p>
-        {/if}
-        <p class="quiet key">
-          {#each KEY as [state, shape, word] (word)}
-            <span class="state-{state}"><span class="shape">{shape}</span> {word}</span>
-          {/each}
-        </p>
-        <HowToRead>
-          {t`Each row is a member whose state changed. If many rows change at once, look for one cause: the
-          events above the rows, or a deployment at that time. A member that is suspected and refutes again
-          and again is slow, not gone.`}
-          {#if !IS_BROWSER}
-            {t`Click, or press Left or Right, to see all pages as they were at that moment.`}
-          {/if}
-        </HowToRead>
-      </section>
+    {#if !dashboard.picture.isTable}
+      <Picture
+        {past}
+        window={shown}
+        datacenters={past.datacenters}
+        lanes={past.lanes.filter(isShown)}
+        onmember={openMember}
+        onzoom={(factor, aroundMs) => (zoom = zoomed(zoom, all, aroundMs, factor))}
+        onmove={(byPart) => (zoom = moved(zoom, all, byPart))}
+      />
     {/if}
-    <Suspicions {view} />
+    <div class="past-columns">
+      <Incidents {past} />
+      <div>
+        <MostSuspected suspected={past.suspected.filter(({ lane }) => isShown(lane))} onmember={openMember} />
+        {#if textOf(certificates) !== ""}
+          <section aria-label={t`Certificates`}>
+            <h2>{t`Certificates`}</h2>
+            <p><Sentence text={certificates} /></p>
+          </section>
+        {/if}
+      </div>
+    </div>
+    {#if view !== undefined}<Suspicions {view} />{/if}
     <section class="card" aria-label={t`Events`}>
-      <h2>
-        {isTable || zoom.spanMs === undefined
-          ? t`Events`
-          : t`Events from ${clockText(shown.fromMs)} to ${clockText(shown.toMs)}`}
-      </h2>
-      {#if events.length === 0}
-        <p class="quiet">
-          {filter.text === ""
-            ? t`No events in this time range.`
-            : t`No events match the filter in this time range.`}
-        </p>
-      {:else}
+      <header class="verdict">
+        <h2>
+          {zoom.spanMs === undefined
+            ? t`Events`
+            : t`Events from ${clockText(shown.fromMs)} to ${clockText(shown.toMs)}`}
+        </h2>
+        {#if events.length > 0}
+          <Button label={t`Copy Events`} onclick={() => dashboard.copy(eventsText(events))} />
+        {/if}
+      </header>
+      {#if events.length > 0}
         <EventTable
           {events}
-          {atMs}
-          {titleOf}
+          atMs={moment.atMs}
           onmember={openMember}
-          {...!IS_BROWSER && { onmoment: showMoment }}
+          {...!IS_BROWSER && { onmoment: (atMs: number) => moment.moveTo(atMs) }}
         />
+      {:else if filter.text === ""}
+        <p class="quiet">{t`No events since ${momentText(shown.fromMs, lastMs)}.`}</p>
+      {:else}
+        <p class="quiet">{t`No events match the filter in this time range.`}</p>
+      {/if}
+      {#if past.eventsFromMs !== undefined}
+        <p class="quiet">{t`Events before ${momentText(past.eventsFromMs, lastMs)} aren't shown.`}</p>
+      {/if}
+      {#if view?.info.attach === "api"}
+        <p class="quiet">
+          {t`An agent's API doesn't report suspicions, and states are read only every few seconds. Short changes in between aren't visible.`}
+        </p>
       {/if}
     </section>
-    <EarlierEvents events={earlier} fromMs={history?.eventsFromMs} {titleOf} />
-  </div>
-{/if}
+  {/if}
+</div>

@@ -6,12 +6,15 @@ import { makeReport } from "../../engine/judge/makeReport.ts";
 import { leadOf } from "../../engine/incidents/lead.ts";
 import { shownReport } from "../../engine/incidents/shownReport.ts";
 import { startOf } from "../../engine/incidents/journal.ts";
+import { concludedEvents } from "../../engine/incidents/past/concludedEvents.ts";
+import { readJournal } from "../../engine/incidents/past/readJournal.ts";
 import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
-import { recentSuspicions } from "../../engine/view/cluster/recentSuspicions.ts";
+import { rowIn, type JournalEvent } from "../../engine/view/cluster/journalEvents.ts";
+import { RECENT_MS, recentSuspicions } from "../../engine/view/cluster/recentSuspicions.ts";
 import { memberMarks } from "../../engine/view/report/memberMarks.ts";
 import { liveAmong } from "../../engine/view/report/places.ts";
 import type { MemberId, PoolView } from "../../engine/view/pool/poolView.ts";
-import { WholeCluster, type ObservedPool } from "../../engine/view/cluster/wholeCluster.ts";
+import { WholeCluster, type MemberRef, type ObservedPool } from "../../engine/view/cluster/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
 import { pageHints } from "../overview/hints.ts";
 import { LinkRoundTrips } from "../overview/picture/roundTrips.ts";
@@ -27,10 +30,10 @@ import {
   type ShownResult,
 } from "../protocol.ts";
 import { IS_BROWSER, keepState, keptState, postMessage, type PageState } from "../vscodeApi.ts";
-import { withReporterNames } from "../timeline/reporterNames.ts";
 import { Announcer } from "./announcer.svelte.ts";
 import { FilterState, PictureState, RemedyState, SelectionState } from "./choices.svelte.ts";
 import { FederationState } from "./federation.svelte.ts";
+import { JournalState } from "./journal.svelte.ts";
 import { MomentState, PoolState } from "./pool.svelte.ts";
 import { rowAfter } from "./rowAfter.ts";
 import { ServiceState } from "./service.svelte.ts";
@@ -46,8 +49,9 @@ const FORMER_PAGES = new Map<unknown, Page>([
 ]);
 
 function keptPage(): Page | undefined {
-  const { page } = keptState();
-  return pageOf(page) ?? FORMER_PAGES.get(page);
+  const { page, incident } = keptState();
+  // An alert's link names only its incident.
+  return pageOf(page) ?? FORMER_PAGES.get(page) ?? (incident === undefined ? undefined : "timeline");
 }
 
 class Dashboard {
@@ -68,6 +72,7 @@ class Dashboard {
     () => this.send("goLive", {}),
   );
   readonly federation = new FederationState();
+  private readonly journal = new JournalState();
   readonly filter = new FilterState();
   readonly picture = new PictureState();
   readonly roundTrips = new LinkRoundTrips();
@@ -127,10 +132,9 @@ class Dashboard {
   });
   private readonly ownStatus = $derived(this.pool.view && this.statusOf(this.pool.view.info.id));
   private readonly poolMs = $derived(this.whole?.pools[0]?.nowMs ?? 0);
-  private readonly incidents = $derived((this.pool.isLive ? this.ownStatus?.incidents : undefined) ?? []);
+  readonly incidents = $derived((this.pool.isLive ? this.ownStatus?.incidents : undefined) ?? []);
   /** The trouble that has the headline. */
   readonly lead = $derived(leadOf(this.plainReport, this.incidents, this.poolMs));
-  readonly leadSinceMs = $derived(this.lead && startOf(this.lead, this.ownStatus?.story ?? [], this.poolMs));
   readonly report = $derived(shownReport(this.plainReport, this.incidents, this.poolMs));
   readonly marks = $derived(this.whole && memberMarks(this.whole, this.report));
   /** The report's findings, also those that are out of date. */
@@ -139,20 +143,24 @@ class Dashboard {
   readonly named: ReadonlySet<MemberId> = $derived(
     new Set(this.findings.flatMap(({ live }) => live.shown.members)),
   );
-  /** The events of `whole`. */
-  readonly log = $derived(
-    withReporterNames(
-      this.whole?.log(this.pool.log, this.federation.logs) ?? this.pool.log,
-      this.whole?.pools.map(({ view }) => view) ?? [],
-    ),
-  );
-  readonly suspicions = $derived.by(() => {
-    const { whole, pool, federation } = this;
-    return whole
-      ? recentSuspicions(whole, (id) => (id === whole.own.info.id ? pool.log : federation.logs[id]))
-      : [];
+  /** The present on the cluster's clock, or the end of the recording, whichever moment is shown. */
+  readonly lastMs = $derived.by(() => {
+    const { playback, view, lastMs, clockAheadMs } = this.pool;
+    if (playback !== undefined) return playback.toMs;
+    const { readAtMs = 0, events } = this.journal.own;
+    const clockMs = view?.info.attach === "simulation" ? 0 : this.judgedAtMs - clockAheadMs;
+    return Math.max(clockMs, lastMs, readAtMs, events.at(-1)?.atMs ?? 0);
   });
-  readonly story = $derived(this.ownStatus?.story ?? []);
+  readonly log = $derived(this.journal.logAt(this.lastMs));
+  /** The minutes before the moment that is shown. A suspicion is shown for `RECENT_MS` after its end, so this reaches further. */
+  readonly recent = $derived.by(() => {
+    const toMs = this.pool.isLive ? this.lastMs : this.poolMs;
+    return readJournal(this.log, { fromMs: toMs - 2 * RECENT_MS, toMs });
+  });
+  readonly suspicions = $derived(this.whole ? recentSuspicions(this.whole, this.recent.events) : []);
+  readonly leadSinceMs = $derived(
+    this.lead && startOf(this.lead, [...this.log.entries, ...this.log.open], this.poolMs),
+  );
   /** The view of the API that can be asked about this pool, if there is one. */
   readonly api = $derived(
     [
@@ -227,15 +235,15 @@ class Dashboard {
     this.send("copy", { text });
   }
 
-  /** In a browser, each call is one step for Back. */
+  /** In a browser, each call is one step for Back. It keeps the range, and leaves an incident. */
   goTo(page: Page, place: Dashboard["place"] = {}): void {
     // After the rules of the WAN pool, the way back leads to the cluster's own picture.
     const main = this.ownStatus?.partOf;
     if (main !== undefined && page === "overview") return this.send("openPool", { pool: main, page });
 
     this.page = page;
-    this.place = { ...this.place, ...place };
-    keepState({ page, ...place });
+    this.place = { range: this.place.range, incident: undefined, ...place };
+    keepState({ page, ...this.place });
   }
 
   /** After a browser's Back or Forward. */
@@ -245,6 +253,22 @@ class Dashboard {
     this.place = kept;
     this.filter.text = kept.filter ?? "";
     this.remedy.sheet = undefined;
+  }
+
+  /** Completes VS Code's journal of a named cluster with that of its watcher. */
+  askWatcher(): void {
+    if (IS_BROWSER || this.pool.playback !== undefined) return;
+    this.ask("watchersJournal", {}).then((log) => (this.journal.watchers = log), this.showError);
+  }
+
+  /** The journal's events about one member. */
+  eventsOf(member: MemberRef): JournalEvent[] {
+    const { whole } = this;
+    const row = whole?.rowOf(member);
+    if (whole === undefined || row === undefined) return [];
+    return concludedEvents(this.log).filter(
+      (event) => event.member !== "" && rowIn(whole.view, event) === row,
+    );
   }
 
   openMember(id: MemberId | undefined): void {
@@ -290,6 +314,7 @@ class Dashboard {
     const isFirst = pool.view === undefined;
     pool.handle(push);
     this.service.handle(push);
+    this.journal.handle(push);
 
     // Members get new ids when their pool is observed again.
     if (push.kind === "detached" || push.kind === "offline" || (push.kind === "snapshot" && push.hasNewIds)) {
@@ -307,6 +332,7 @@ class Dashboard {
       // For a recording, the `playback` push below carries the moment.
       if (pool.playback === undefined) moment.finishRequest();
       this.page ??= "overview";
+      if (isFirst) this.askWatcher();
     } else if (push.kind === "playback" || push.kind === "detached") moment.finishRequest();
     else if (push.kind === "page") {
       if (push.runbook !== undefined) remedy.choose(push.runbook);

@@ -1,27 +1,26 @@
 <script lang="ts">
   /** The events as a table, newest first. */
-  import type { PoolEvent } from "../../engine/view/pool/event.ts";
+  import type { JournalEvent } from "../../engine/view/cluster/journalEvents.ts";
   import { momentText, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { millisText } from "../words.ts";
-  import { eventWords } from "../../engine/view/text/eventWords.ts";
+  import { placedWords } from "./swimlanes.ts";
 
   interface Props {
     /** Oldest first. */
-    events: readonly PoolEvent[];
-    titleOf: (member: string) => string;
+    events: readonly JournalEvent[];
     /** The moment at which all pages stand still. */
     atMs?: number | undefined;
-    /** Without these two, members and times aren't links. */
-    onmember?: (member: string) => void;
+    onmember: (event: JournalEvent) => void;
+    /** Without it, the times aren't links. */
     onmoment?: (atMs: number) => void;
   }
-  let { events, atMs, titleOf, onmember, onmoment }: Props = $props();
+  let { events, atMs, onmember, onmoment }: Props = $props();
 
-  const SIGNS: Partial<Record<PoolEvent["kind"], string>> = { fault: "⚑ ", mixFound: "⚠ " };
+  const SIGNS: Partial<Record<JournalEvent["kind"], string>> = { fault: "⚑ ", mixFound: "⚠ " };
   /** Rows at once; older ones are shown when asked for. */
   const ROWS = 50;
   let most = $state(ROWS);
@@ -49,13 +48,11 @@
         {/if}
       </td>
       <td>
-        {#if onmember && event.member !== ""}
-          <Button label={titleOf(event.member)} look="link" onclick={() => onmember(event.member)} />
-        {:else}
-          {titleOf(event.member)}
+        {#if event.member !== ""}
+          <Button label={event.title ?? event.member} look="link" onclick={() => onmember(event)} />
         {/if}
       </td>
-      <td>{SIGNS[event.kind] ?? ""}{eventWords(event)}</td>
+      <td>{SIGNS[event.kind] ?? ""}{placedWords(event)}</td>
       <td class="quiet">{event.by}</td>
     </tr>
   {/each}

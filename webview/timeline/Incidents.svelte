@@ -1,62 +1,57 @@
 <script lang="ts">
-  /** The incidents, newest first, with the times in which nobody watched. */
-  import {
-    distinctEntries,
-    historySentence,
-    historyText,
-    type ClusterHistory,
-  } from "../../engine/incidents/history.ts";
+  /** The incidents as a table, newest first, with the elections and the times that weren't watched. */
+  import { entryText } from "../../engine/incidents/journal.ts";
+  import { alertedText, phaseText } from "../../engine/incidents/past/pastWords.ts";
+  import { gapsWithin, type ClusterPast } from "../../engine/incidents/past/readJournal.ts";
   import { escapeControlChars, momentText, wholeText } from "../../engine/view/text/formatting.ts";
-  import { isOpen } from "../../engine/incidents/journal.ts";
   import Button from "../controls/Button.svelte";
+  import Table from "../controls/Table.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import Severity from "./Severity.svelte";
 
-  let { history }: { history: ClusterHistory | null } = $props();
+  let { past }: { past: ClusterPast } = $props();
 
-  /** This many of each kind are shown at first, and all that are open. */
+  /** This many of each kind are shown at first, and all that go on. */
   let most = $state(10);
-  const { story, nowMs } = $derived(dashboard);
-  const entries = $derived(
-    (history === null ? story : withJournal(history)).filter(({ kind }) => kind !== "leader"),
+  const notes = $derived([...past.notes, ...gapsWithin(past)].sort((a, b) => a.fromMs - b.fromMs));
+  const { incidents } = $derived(past);
+  const rows = $derived(
+    [
+      ...incidents.filter(({ toMs }, at) => toMs === undefined || at >= incidents.length - most),
+      ...notes.slice(-most),
+    ].sort((a, b) => b.fromMs - a.fromMs),
   );
-  const latest = $derived(
-    new Set(
-      ["incident", "undelivered", "unwatched"].flatMap((wanted) =>
-        entries.filter(({ kind }) => kind === wanted).slice(-most),
-      ),
-    ),
-  );
-  const shown = $derived(entries.filter((entry) => isOpen(entry) || latest.has(entry)).reverse());
-
-  /** The history was read when the page opened, and the story goes on. */
-  function withJournal({ entries: kept, toMs }: ClusterHistory) {
-    const isNews = ({ kind, fromMs }: (typeof story)[number]) => kind === "incident" || fromMs >= toMs;
-    return distinctEntries([...kept.filter((entry) => !isOpen(entry)), ...story.filter(isNews)]);
-  }
+  const older = $derived(incidents.length + notes.length - rows.length);
 </script>
 
-{#if shown.length > 0 || history !== null}
+{#if rows.length > 0}
   <section class="incidents" aria-label={t`Incidents`}>
     <h2>{t`Incidents`}</h2>
-    {#if history !== null}
-      <p>{textOf(historySentence({ ...history, entries }))}</p>
-    {/if}
-    <ol>
-      {#each shown as entry, at (at)}
-        <li class={{ "is-open": isOpen(entry), quiet: entry.kind === "unwatched" }}>
-          <time class="quiet">{momentText(entry.fromMs, nowMs)}</time>
-          <span title={entry.kind === "incident" ? escapeControlChars(textOf(entry.sentence)) : undefined}>
-            {escapeControlChars(textOf(historyText(entry)))}
-          </span>
-        </li>
+    <Table caption={t`Incidents, newest first`} heads={[t`Began`, t`What`, t`Alerted`]}>
+      {#each rows as row, at (at)}
+        <tr>
+          <td class="quiet">{momentText(row.fromMs, dashboard.nowMs)}</td>
+          {#if "phases" in row}
+            {const [first, ...later] = $derived(row.phases)}
+            <td class={{ "is-open": row.toMs === undefined }}>
+              <Severity severity={row.severity} />
+              <Button
+                label={escapeControlChars(textOf(phaseText(first)))}
+                look="link"
+                onclick={() => dashboard.goTo("timeline", { incident: row.id })}
+              />
+              {#each later as phase, index (index)}
+                <span class="phase">{escapeControlChars(t`then ${phaseText(phase)}`)}</span>
+              {/each}
+            </td>
+            <td class="quiet">{textOf(alertedText(row))}</td>
+          {:else}
+            <td class="quiet note" colspan="2">{escapeControlChars(textOf(entryText(row)))}</td>
+          {/if}
+        </tr>
       {/each}
-    </ol>
-    {#if entries.length > shown.length}
-      <Button
-        label={t`Show Older (${wholeText(entries.length - shown.length)})`}
-        onclick={() => (most += 100)}
-      />
-    {/if}
+    </Table>
+    {#if older > 0}<Button label={t`Show Older (${wholeText(older)})`} onclick={() => (most += 100)} />{/if}
   </section>
 {/if}

@@ -1,18 +1,14 @@
 <script lang="ts">
   /** The canvas of swimlanes: arrow keys go from lane to lane and from event to event, a click shows a moment. */
+  import type { TimeWindow } from "../../engine/incidents/past/journalLog.ts";
+  import type { Swimlane } from "../../engine/incidents/past/swimlanes.ts";
   import { onThemeChange } from "../controls/canvas.ts";
   import { t } from "../l10n.ts";
-  import { layoutPicture, paintPicture, rowAt, timeAt } from "./picture.ts";
-  import {
-    markSentence,
-    neighbourMs,
-    swimlaneSentence,
-    type TimelineMark,
-    type Swimlane,
-    type TimeWindow,
-  } from "./swimlanes.ts";
+  import { layoutPicture, paintPicture, rowAt, timeAt, type Band } from "./picture.ts";
+  import { markSentence, neighbourMs, swimlaneSentence, type TimelineMark } from "./swimlanes.ts";
 
   interface Props {
+    bands: readonly Band[];
     lanes: readonly Swimlane[];
     marks: readonly TimelineMark[];
     window: TimeWindow;
@@ -20,16 +16,27 @@
     /** The moment at which all pages stand still; undefined while they are live. */
     atMs: number | undefined;
     onmoment: (atMs: number | undefined) => void;
-    onmember: (member: string) => void;
+    onmember: (lane: Swimlane) => void;
     /** `onzoom` shows `factor` times as much time around a moment; `onmove` moves by a part of the shown time. */
     onzoom?: (factor: number, atMs: number) => void;
     onmove?: (byPart: number) => void;
   }
-  let { lanes, marks, window: shown, nowMs, atMs, onmoment, onmember, onzoom, onmove }: Props = $props();
+  let {
+    bands,
+    lanes,
+    marks,
+    window: shown,
+    nowMs,
+    atMs,
+    onmoment,
+    onmember,
+    onzoom,
+    onmove,
+  }: Props = $props();
 
   let widthPx = $state(600);
   let chosen = $state<string | undefined>();
-  const picture = $derived(layoutPicture(Math.max(200, widthPx), shown, marks, lanes));
+  const picture = $derived(layoutPicture(Math.max(200, widthPx), shown, marks, lanes, bands));
   /** Identify rows by their content, so that the chosen one stays chosen when others come or go. */
   const keys = $derived([...marks.map(markKey), ...lanes.map(({ member }) => member)]);
   const row = $derived.by(() => {
@@ -77,7 +84,7 @@
       ArrowRight: () => (event.ctrlKey ? onmove?.(0.5) : step(1)),
       "+": () => onzoom?.(0.5, atMs ?? shown.toMs),
       "-": () => onzoom?.(2, atMs ?? shown.toMs),
-      Enter: () => lane !== undefined && onmember(lane.member),
+      Enter: () => lane !== undefined && onmember(lane),
     };
     const act = acts[event.key];
     if (act === undefined) return;

@@ -1,16 +1,27 @@
 /** Lays out and paints the rows of the timeline. */
+import { isSuspicion } from "../../engine/incidents/past/concludedEvents.ts";
+import { isWithin, type TimeWindow } from "../../engine/incidents/past/journalLog.ts";
+import type { BandSpan } from "../../engine/incidents/past/readJournal.ts";
+import type { StateSpan, Swimlane } from "../../engine/incidents/past/swimlanes.ts";
 import type { MemberState } from "../../engine/view/pool/poolView.ts";
-import { clockText } from "../../engine/view/text/formatting.ts";
+import { clockText, dateText, zoneOffsetMs } from "../../engine/view/text/formatting.ts";
 import { prepareCanvas, type Brush } from "../controls/canvas.ts";
 import { stateColourName } from "../words.ts";
-import { isWithin, type TimelineMark, type Swimlane, type TimeWindow } from "./swimlanes.ts";
+import type { TimelineMark } from "./swimlanes.ts";
 
 /** Heights in px at a text of 13 px. */
 const AXIS_PX = 22;
 const ROW_PX = 22;
+const BAND_PX = 28;
 const GAP_PX = 8;
 /** The least width, so that a short state stays visible. */
-const SPAN_PX_MIN = 3;
+const SPAN_PX_MIN = 4;
+
+/** A datacenter over time. It was healthy wherever it has no span. */
+export interface Band {
+  readonly title: string;
+  readonly spans: readonly BandSpan[];
+}
 
 export interface TimelinePicture {
   readonly widthPx: number;
@@ -18,6 +29,7 @@ export interface TimelinePicture {
   /** Width of the names on the left. */
   readonly labelPx: number;
   readonly window: TimeWindow;
+  readonly bands: readonly Band[];
   readonly marks: readonly TimelineMark[];
   readonly lanes: readonly Swimlane[];
 }
@@ -25,7 +37,7 @@ export interface TimelinePicture {
 /** Room for the longest name, but at most about a third of the picture, px. */
 function labelWidth(widthPx: number, labels: readonly string[]): number {
   const longest = Math.max(0, ...labels.map(({ length }) => length));
-  return Math.round(Math.min(Math.max(180, 7 * longest + 20), 0.34 * widthPx));
+  return Math.round(Math.min(Math.max(100, 7 * longest + 20), 0.34 * widthPx));
 }
 
 export function layoutPicture(
@@ -33,19 +45,30 @@ export function layoutPicture(
   window: TimeWindow,
   marks: readonly TimelineMark[],
   lanes: readonly Swimlane[],
+  bands: readonly Band[] = [],
 ): TimelinePicture {
   const labelPx = labelWidth(
     widthPx,
-    lanes.map(({ title }) => title),
+    [...bands, ...lanes].map(({ title }) => title),
   );
   const rows = marks.length + lanes.length;
-  const heightPx = AXIS_PX + rows * ROW_PX + (marks.length > 0 && lanes.length > 0 ? GAP_PX : 0) + 4;
-  return { widthPx, heightPx, labelPx, window, marks, lanes };
+  const heightPx =
+    AXIS_PX +
+    bands.length * BAND_PX +
+    rows * ROW_PX +
+    (marks.length > 0 && lanes.length > 0 ? GAP_PX : 0) +
+    4;
+  return { widthPx, heightPx, labelPx, window, bands, marks, lanes };
 }
 
-/** Top of a row, px. Marks are the first rows, lanes follow. */
-export function rowTop({ marks, lanes }: TimelinePicture, row: number): number {
-  return AXIS_PX + row * ROW_PX + (row >= marks.length && marks.length > 0 && lanes.length > 0 ? GAP_PX : 0);
+/** Top of a row, px. Below the bands, marks are the first rows, and lanes follow. */
+export function rowTop({ bands, marks, lanes }: TimelinePicture, row: number): number {
+  return (
+    AXIS_PX +
+    bands.length * BAND_PX +
+    row * ROW_PX +
+    (row >= marks.length && marks.length > 0 && lanes.length > 0 ? GAP_PX : 0)
+  );
 }
 
 /** The row at the height `y`, px; undefined outside of the rows. */
@@ -84,6 +107,7 @@ export function paintPicture(
   if (plain === undefined) return;
   const brush = { ...plain, picture };
   paintAxis(brush);
+  picture.bands.forEach((band, at) => paintBand(brush, band, AXIS_PX + at * BAND_PX));
   picture.marks.forEach((mark, row) => paintMark(brush, mark, row));
   picture.lanes.forEach((lane, index) => paintSwimlane(brush, lane, picture.marks.length + index));
   paintCursor(brush, cursor);
@@ -92,21 +116,66 @@ export function paintPicture(
 function paintAxis({ context, picture, colour }: Painter): void {
   const quiet = colour("--vscode-descriptionForeground");
   const { window, widthPx, heightPx, labelPx } = picture;
-  const most = Math.max(2, Math.floor((widthPx - labelPx) / 90));
+  const most = Math.max(2, Math.floor((widthPx - labelPx) / 70));
   context.lineWidth = 1;
-  for (const atMs of ticksOf(window, most)) {
+  for (const atMs of ticksOf(window, most, zoneOffsetMs(window.toMs))) {
     const x = Math.round(xOf(picture, atMs)) + 0.5;
     context.strokeStyle = quiet;
     context.globalAlpha = 0.25;
     line(context, x, AXIS_PX - 4, x, heightPx);
     context.globalAlpha = 1;
     context.fillStyle = quiet;
-    const text = clockText(atMs);
+    const text = tickText(atMs, window);
     const width = context.measureText(text).width;
     // A narrow picture may have only one tick, which must keep its time.
     context.fillText(text, Math.min(x - width / 2, widthPx - width), AXIS_PX / 2);
   }
 }
+
+/** Midnight has its date, and only a short range has seconds. */
+function tickText(atMs: number, { fromMs, toMs }: TimeWindow): string {
+  const time = clockText(atMs);
+  if (time === "00:00:00" || toMs - fromMs > 3 * DAY_MS) return dateText(atMs).slice(5);
+  return toMs - fromMs < 10 * 60_000 || !time.endsWith(":00") ? time : time.slice(0, 5);
+}
+
+function paintBand(brush: Painter, { title, spans }: Band, top: number): void {
+  const { context, picture, colour, foreground, background, font } = brush;
+  const { labelPx, widthPx, window } = picture;
+  const middle = top + BAND_PX / 2;
+  const height = BAND_PX - 10;
+  const fill = (tint: string, from: number, to: number, part = 1): void => {
+    context.fillStyle = tint;
+    context.fillRect(from, middle - (height * part) / 2, to - from, height * part);
+  };
+
+  context.save();
+  context.font = `600 12px ${font}`;
+  context.fillStyle = foreground;
+  context.fillText(title, 2, middle, labelPx - 10);
+  context.globalAlpha = 0.55;
+  fill(colour(stateColourName("alive")), labelPx, widthPx);
+  context.restore();
+
+  for (const { kind, fromMs, toMs } of spans) {
+    if (toMs < window.fromMs || fromMs > window.toMs) continue;
+    const from = Math.max(labelPx, Math.min(widthPx - SPAN_PX_MIN, xOf(picture, fromMs)));
+    // A restart of a few seconds mustn't hide the outage around it.
+    const to = Math.min(
+      widthPx,
+      Math.max(from + (kind === "unwatched" ? 0 : SPAN_PX_MIN), xOf(picture, toMs)),
+    );
+    if (kind === "minor") fill(colour(stateColourName("suspect")), from, to, 0.3);
+    else {
+      const state = BAND_STATES[kind];
+      fill(state === "left" || state === "unknown" ? background : colour(stateColourName(state)), from, to);
+      paintSpan(brush, state, from, to, middle);
+    }
+  }
+}
+
+/** A band has the shapes of the lanes. */
+const BAND_STATES = { outage: "failed", trouble: "suspect", accepted: "left", unwatched: "unknown" } as const;
 
 /** Its text is a sentence, so it has the whole width, and the bar runs below it. */
 function paintMark(
@@ -117,7 +186,7 @@ function paintMark(
   const { widthPx, labelPx, window, heightPx } = picture;
   const top = rowTop(picture, row);
   const bottom = top + ROW_PX - 2;
-  const tint = mark.kind === "note" || mark.kind === "unwatched" ? foreground : foreign;
+  const tint = mark.kind === "note" ? foreground : foreign;
   const from = Math.max(labelPx, xOf(picture, mark.fromMs));
 
   const text = `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`;
@@ -132,13 +201,6 @@ function paintMark(
   context.fillStyle = tint;
   context.strokeStyle = tint;
   context.lineWidth = 1;
-  if (mark.kind === "unwatched") {
-    // A shade across all rows: nothing in them was seen.
-    context.globalAlpha = 0.12;
-    context.fillRect(from, AXIS_PX - 4, to - from, heightPx);
-    context.globalAlpha = 1;
-    return;
-  }
   context.fillRect(from, bottom - 4, to - from, 4);
 
   if (!isWithin(mark.fromMs, window)) return;
@@ -156,16 +218,21 @@ function paintSwimlane(brush: Painter, lane: Swimlane, row: number): void {
   // Names may differ anywhere, so a long one is condensed instead of cut.
   context.fillText(lane.title, 2, middle, labelPx - 10);
 
-  for (const span of lane.spans) {
+  // A short failure is widened, and must not be painted over.
+  const rankOf = ({ state }: StateSpan): number => ["suspect", "failed"].indexOf(state);
+  for (const span of lane.spans.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (span.toMs < window.fromMs || span.fromMs > window.toMs) continue;
-    const from = Math.max(labelPx, xOf(picture, span.fromMs));
+    const from = Math.max(labelPx, Math.min(widthPx - SPAN_PX_MIN, xOf(picture, span.fromMs)));
     const to = Math.min(widthPx, Math.max(from + SPAN_PX_MIN, xOf(picture, span.toMs)));
     paintSpan(brush, span.state, from, to, middle);
   }
 
   for (const event of lane.events) {
-    if (event.kind !== "memberRefuted" || !isWithin(event.atMs, window)) continue;
+    if (!isWithin(event.atMs, window)) continue;
     const x = xOf(picture, event.atMs);
+    if (event.isSecondhand === true && isSuspicion(event))
+      paintSpan(brush, "suspect", x, x + SPAN_PX_MIN, middle);
+    if (event.kind !== "memberRefuted") continue;
     context.fillStyle = foreground;
     context.beginPath();
     context.moveTo(x - 4, middle - 9);
@@ -260,6 +327,16 @@ function line(context: CanvasRenderingContext2D, x1: number, y1: number, x2: num
 
 // Which time span the Timeline shows: the latest, which moves on, or one that was chosen.
 
+const DAY_MS = 86_400_000;
+
+/** The ranges to choose from, by their names in a URL. */
+export const RANGES = [
+  { name: "15min", spanMs: 900_000 },
+  { name: "1h", spanMs: 3_600_000 },
+  { name: "24h", spanMs: DAY_MS },
+  { name: "7d", spanMs: 7 * DAY_MS },
+] as const;
+
 /** The shortest time span that can be shown, ms. */
 const SPAN_MS_MIN = 1_000;
 
@@ -308,12 +385,12 @@ const STEPS = [
   ...[1, 2, 6, 12, 24].map((hours) => hours * 3_600_000),
 ];
 
-/** Ticks of a time axis at round times, about `most` of them at most. */
-export function ticksOf({ fromMs, toMs }: TimeWindow, most: number): number[] {
+/** Ticks of a time axis at round times, about `most` of them at most. `zoneMs` is how far the local time is ahead of UTC. */
+export function ticksOf({ fromMs, toMs }: TimeWindow, most: number, zoneMs = 0): number[] {
   const wantedMs = (toMs - fromMs) / Math.max(1, most);
-  const day = 86_400_000;
-  const stepMs = STEPS.find((step) => step >= wantedMs) ?? Math.ceil(wantedMs / day) * day;
+  const stepMs = STEPS.find((step) => step >= wantedMs) ?? Math.ceil(wantedMs / DAY_MS) * DAY_MS;
   const ticks: number[] = [];
-  for (let atMs = Math.ceil(fromMs / stepMs) * stepMs; atMs <= toMs; atMs += stepMs) ticks.push(atMs);
+  for (let atMs = Math.ceil((fromMs + zoneMs) / stepMs) * stepMs - zoneMs; atMs <= toMs; atMs += stepMs)
+    ticks.push(atMs);
   return ticks;
 }

@@ -273,6 +273,7 @@ function notesOn({ given, notes, state, reader }: WatchedCluster, whole: WholeCl
   });
   return [
     ...(state?.taken === undefined ? [] : [textOf(state.taken)]),
+    ...(state?.openIncidents ?? []).map((line) => textOf(line)),
     ...notes,
     ...given
       .flatMap((session) => (session.pool.api ? [] : reader.unreadOf(session)))

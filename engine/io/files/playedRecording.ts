@@ -102,6 +102,7 @@ export class PlayedRecording {
       return this.reply({ kind: "failed", message: `${this.path}: ${why}` });
     }
     this.player = new Player(this.lines, index);
+    this.reply({ kind: "journal", log: index.log });
     this.sendView();
     this.reply({ kind: "playback", playback: this.player.playback(0) });
   }

@@ -67,15 +67,15 @@ export class RollingLog<Value> {
     }
   }
 
-  /** Reads whole files, the newest first, until they reach back to `sinceMs` or have `enough` values. */
-  read(sinceMs: number, enough = Infinity): LogPart<Value> {
+  /** Reads whole files, the newest first, until they have `enough` values. */
+  read(enough = Infinity): LogPart<Value> {
     let part: LogPart<Value> = { values: [], fromMs: undefined, unreadable: 0 };
     for (const { file, fromMs } of this.files().reverse()) {
       const lines = readFileSync(file, "utf8").split("\n").filter(Boolean);
       const values = lines.flatMap((line) => valueIn(line) as Value | []);
       const unreadable = part.unreadable + lines.length - values.length;
       part = { values: values.concat(part.values), fromMs, unreadable };
-      if (fromMs <= sinceMs || part.values.length >= enough) break;
+      if (part.values.length >= enough) break;
     }
     return part;
   }

@@ -1,4 +1,4 @@
-/** The journal of each cluster: its incidents and merges, by the id of its main pool. */
+/** The journal of each cluster, by the id of its main pool: what follows its incidents and merges, and the log of its past. */
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import {
   continueJournal,
@@ -7,8 +7,12 @@ import {
   type ClusterJournal,
   type JournalEntry,
 } from "../../incidents/journal.ts";
+import { EMPTY_LOG, type JournalLog } from "../../incidents/past/journalLog.ts";
+import { withPartings } from "../../incidents/past/partings.ts";
 import type { Tracking } from "../../incidents/track.ts";
 import type { Report } from "../../view/report/report.ts";
+import type { PoolEvents } from "./eventCollector.ts";
+import { LogKeeper, type LogStorage } from "./logKeeper.ts";
 import type { Store, StoredParts } from "./store.ts";
 
 /** Without news, the time up to which a cluster was watched is stored this often. */
@@ -21,12 +25,24 @@ export class Journals {
   private stored = { atMs: -Infinity, news: "" };
   private unstored: StoredParts["stories"] | undefined;
 
-  constructor(private readonly store: Store) {
+  private readonly keepers = new Map<string, LogKeeper>();
+
+  /** Without `storage`, a log ends with its process, except for its latest entries. */
+  constructor(
+    private readonly store: Store,
+    private readonly storage?: LogStorage,
+  ) {
     this.journals = new Map(Object.entries(store.read("stories") ?? {}));
   }
 
   entriesOf(mainId: string): readonly JournalEntry[] {
     return this.journals.get(mainId)?.entries ?? [];
+  }
+
+  /** The latest part of the log, as pages show it. */
+  logOf(mainId: string): JournalLog {
+    const journal = this.journals.get(mainId);
+    return journal === undefined ? EMPTY_LOG : this.keeperOf(mainId).logWith(journal);
   }
 
   /** The open incidents, and those that have just ended. */
@@ -63,15 +79,25 @@ export class Journals {
   ): IncidentEvent[] {
     const own = this.journals.get(mainId);
     const ofParts = partIds.flatMap((id) => this.journals.get(id) ?? []);
-    for (const id of partIds) this.journals.delete(id);
+    const keeper = this.keeperOf(mainId);
+    for (const id of partIds.filter((each) => this.journals.has(each))) {
+      keeper.takeOver(this.keeperOf(id));
+      this.forget(id);
+    }
 
     const goesOn = own !== undefined && this.watched.has(mainId) && ofParts.length === 0;
     const before = goesOn ? own : startJournal(mainId, [own ?? [], ofParts].flat());
     const prepared = { ...before, tracking: prepare(before.tracking) };
     const { journal, events } = continueJournal(prepared, report, nowMs);
-    this.journals.set(mainId, journal);
+    const entries = withPartings(journal.entries, report, nowMs);
+    this.journals.set(mainId, keeper.follow({ ...journal, entries }));
     this.watched.add(mainId);
     return events;
+  }
+
+  /** Takes the events that these pools have had since the last call. Call it before `follow`. */
+  collect(mainId: string, pools: readonly PoolEvents[], { whole }: Report): void {
+    this.keeperOf(mainId).collect(pools, whole);
   }
 
   /** Adds an entry that no report shows. */
@@ -85,8 +111,9 @@ export class Journals {
   save(observed: readonly string[], isStored: (mainId: string) => boolean, nowMs: number): void {
     for (const id of [...this.journals.keys()].filter((each) => !observed.includes(each))) {
       this.watched.delete(id);
-      if (!isStored(id)) this.journals.delete(id);
+      if (!isStored(id)) this.forget(id);
     }
+    for (const [id, keeper] of this.keepers) keeper.save(isStored(id) ? this.storage : undefined, id, nowMs);
 
     const kept = [...this.journals]
       .filter(([id]) => isStored(id))
@@ -104,5 +131,17 @@ export class Journals {
   flush(): void {
     if (this.unstored !== undefined) this.store.write("stories", this.unstored);
     this.unstored = undefined;
+  }
+
+  private keeperOf(mainId: string): LogKeeper {
+    const keeper = this.keepers.get(mainId) ?? new LogKeeper(this.storage?.read(mainId));
+    this.keepers.set(mainId, keeper);
+    return keeper;
+  }
+
+  private forget(mainId: string): void {
+    this.journals.delete(mainId);
+    this.keepers.delete(mainId);
+    this.storage?.forget?.(mainId);
   }
 }

@@ -5,6 +5,7 @@ import { givenId } from "../cluster/session.ts";
 import type { Decision } from "./decision.ts";
 import { Decisions } from "./decisions.ts";
 import { KnownNames } from "./knownNames.ts";
+import type { LogStorage } from "./logKeeper.ts";
 import { PoolMemories } from "./poolMemories.ts";
 import { ServerLists } from "./serverLists.ts";
 import type { Store } from "./store.ts";
@@ -17,7 +18,7 @@ export class Memory {
   readonly pools: PoolMemories;
   /** Which servers should run, and how the others went. */
   readonly servers: ServerLists;
-  /** Incidents and merges. */
+  /** Incidents, merges, and the past. */
   readonly journals: Journals;
   readonly decisions: Decisions;
   /** What the user could accept by name, and who ran. */
@@ -27,11 +28,12 @@ export class Memory {
   constructor(
     readonly store: Store,
     options: readonly Decision[] = [],
+    logs?: LogStorage,
   ) {
     this.clusters = new KnownClusters(store.read("clusters"), (all) => store.write("clusters", all));
     this.pools = new PoolMemories(store);
     this.servers = new ServerLists(store);
-    this.journals = new Journals(store);
+    this.journals = new Journals(store, logs);
     this.decisions = new Decisions(store, options);
     this.names = new KnownNames(store);
   }

@@ -10,6 +10,7 @@
 import { withProgress } from "../../incidents/acceptances.ts";
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
 import { endedByUser, withRunbooks, type RunbookMerge } from "../../incidents/merges.ts";
+import type { JournalLog } from "../../incidents/past/journalLog.ts";
 import { shownReport } from "../../incidents/shownReport.ts";
 import { backgroundOf, takeOverIncidents, type Tracking } from "../../incidents/track.ts";
 import { makeReport } from "../../judge/makeReport.ts";
@@ -30,10 +31,12 @@ import {
   type SessionHost,
 } from "../cluster/session.ts";
 import { choicesIn, decisionKey, type Decision, type Choice } from "./decision.ts";
+import type { PoolEvents } from "./eventCollector.ts";
 import type { Memory } from "./memory.ts";
 import { expectedAt } from "./serverList.ts";
 
 export interface MonitoredSession extends Session {
+  readonly mirror: PoolEvents;
   setMeant(meant: readonly MeantPool[]): void;
 }
 
@@ -139,6 +142,11 @@ export class Monitor<Own extends MonitoredSession> {
     return this.memory.journals.incidentsOf(givenIn(cluster).pool.id);
   }
 
+  /** The cluster's journal, for `readJournal`. */
+  logOf(cluster: SessionGroup<Own>): JournalLog {
+    return this.memory.journals.logOf(givenIn(cluster).pool.id);
+  }
+
   /** The cluster's report for a screen, with the incidents that are unread or recovering. */
   shownReportOf(cluster: MonitoredCluster<Own>): Report {
     return shownReport(cluster.report, this.incidentsOf(cluster), this.timeOf(cluster));
@@ -201,6 +209,8 @@ export class Monitor<Own extends MonitoredSession> {
 
     const given = [...new Set([id, ...partIds.map(givenId)])];
     this.memory.servers.follow(given, others, cluster.report, this.timeOf(cluster));
+    const mirrors = [cluster.main, ...cluster.parts].map(({ mirror }) => mirror);
+    journals.collect(id, mirrors, cluster.report);
     return journals.follow(id, others, cluster.report, this.timeOf(cluster), (tracking) =>
       this.withDecisions(earlier.length > 0 ? takeOverIncidents(tracking, earlier) : tracking, aliases),
     );

@@ -29,6 +29,7 @@ export class ClusterFold {
 
   apply(entry: RecordingEntry): void {
     if (entry.kind === "cluster") return void (this.facts = entry.facts);
+    if (entry.kind === "journal") return;
 
     const { pool = MAIN_POOL } = entry;
     const known = this.views.get(pool);

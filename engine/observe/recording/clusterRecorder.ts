@@ -1,4 +1,7 @@
-/** Turns a live cluster into the entries of one recording: the updates of each pool, and the facts when they change. */
+/** Turns a live cluster into the entries of one recording: the updates of each pool, the facts when they change, and its journal. */
+import type { JournalEntry } from "../../incidents/journal.ts";
+import type { JournalLog } from "../../incidents/past/journalLog.ts";
+import { newsSince, type LogNews } from "../../incidents/past/logNews.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
 import { NO_BACKGROUND } from "../../view/report/background.ts";
 import type { LiveReadings } from "../../view/report/inputs.ts";
@@ -15,6 +18,7 @@ export interface JudgedSources<Own extends Source> {
   readonly sessions: readonly Own[];
   readonly readings: LiveReadings;
   readonly report: Report;
+  readonly log: JournalLog;
 }
 
 /** Passes a session's present view to `handle`, and then every update, until the returned function is called. */
@@ -25,6 +29,7 @@ export class ClusterRecorder<Own extends Source> {
   /** By the pool's id, so that a pool keeps its number in its next session. */
   private readonly numbers = new Map<string, number>();
   private lastFacts = "";
+  private writtenLog: JournalLog | undefined;
 
   /** `main` must have a view. Call `renew` at once. */
   constructor(
@@ -35,7 +40,7 @@ export class ClusterRecorder<Own extends Source> {
     this.add(main);
   }
 
-  renew({ sessions, readings, report }: JudgedSources<Own>): void {
+  renew({ sessions, readings, report, log }: JudgedSources<Own>): void {
     for (const session of sessions) this.add(session);
     for (const [session, forget] of this.followed) {
       if (session === this.main || sessions.includes(session)) continue;
@@ -46,9 +51,14 @@ export class ClusterRecorder<Own extends Source> {
     const facts = factsOf(readings, report);
     const text = JSON.stringify(facts);
     const atMs = readings.cluster?.pools[0]?.nowMs;
-    if (atMs === undefined || text === this.lastFacts) return;
+    if (atMs === undefined) return;
+    if (text !== this.lastFacts) this.write({ kind: "cluster", atMs, facts });
     this.lastFacts = text;
-    this.write({ kind: "cluster", atMs, facts });
+
+    const news = this.writtenLog === undefined ? logSince(log, atMs) : newsSince(this.writtenLog, log);
+    if (news === undefined) return;
+    this.writtenLog = log;
+    this.write({ kind: "journal", atMs, news });
   }
 
   /** Writes the last moment, since a report also changes while nothing is read. */
@@ -77,7 +87,7 @@ export class ClusterRecorder<Own extends Source> {
  */
 export function joinHistories(
   histories: readonly (readonly RecordedUpdate[])[],
-  { readings, report }: Omit<JudgedSources<Source>, "sessions">,
+  { readings, report, log }: Omit<JudgedSources<Source>, "sessions">,
 ): RecordingEntry[] {
   const timed = histories.flatMap((updates, pool) => {
     let atMs = timeOf(histories[0]?.[0] ?? NO_EVENTS) ?? 0;
@@ -96,12 +106,27 @@ export function joinHistories(
     gaps: [],
     background: { ...NO_BACKGROUND, accepted: facts.background?.accepted ?? [] },
   };
+  const lastMs = readings.cluster?.pools[0]?.nowMs ?? first.atMs;
   return [
     first.entry,
     { kind: "cluster", atMs: first.atMs, facts: earlier },
     ...rest.map(({ entry }) => entry),
-    { kind: "cluster", atMs: readings.cluster?.pools[0]?.nowMs ?? first.atMs, facts },
+    { kind: "cluster", atMs: lastMs, facts },
+    { kind: "journal", atMs: lastMs, news: logSince(log, first.atMs) },
   ];
+}
+
+/** A recording holds nothing that was over before it began. */
+function logSince({ entries, events, open, readAtMs, datacenters }: JournalLog, fromMs: number): LogNews {
+  const isLater = (entry: JournalEntry): boolean =>
+    ("toMs" in entry ? (entry.toMs ?? 0) : entry.fromMs) >= fromMs;
+  return {
+    entries: entries.filter(isLater),
+    events: events.filter(({ atMs }) => atMs >= fromMs),
+    open,
+    readAtMs,
+    datacenters,
+  };
 }
 
 const NO_EVENTS: RecordedUpdate = { kind: "events", events: [] };

@@ -9,7 +9,7 @@ import { COLUMN_LIST, type ColumnKind } from "../../view/pool/columns.ts";
 import { MEMBER_STATES } from "../../view/pool/poolView.ts";
 
 /** The version that we write; a reader refuses newer ones. */
-export const RECORDING_VERSION = 2;
+export const RECORDING_VERSION = 3;
 /** Limits for reading, so that no file can exhaust the memory. */
 export const LINE_LENGTH_MAX = 64 * 1_048_576;
 export const MEMBERS_MAX = 200_000;
@@ -316,8 +316,11 @@ export type EventLine = v.InferOutput<typeof eventLine>;
 /** `factsSchema` checks the facts. */
 const clusterLine = v.object({ kind: v.literal("cluster"), atMs: time, facts: v.unknown() });
 
+/** `newsSchema` checks the news. */
+const journalLine = v.object({ kind: v.literal("journal"), atMs: time, news: v.unknown() });
+
 /** The last line of a recording that was ended properly; `reason` says why it ended. */
 const endLine = v.object({ kind: v.literal("end"), atMs: time, reason: text });
 
-export const anyLine = v.variant("kind", [viewLine, deltaLine, eventLine, clusterLine, endLine]);
+export const anyLine = v.variant("kind", [viewLine, deltaLine, eventLine, clusterLine, journalLine, endLine]);
 export type AnyLine = v.InferOutput<typeof anyLine>;

@@ -31,6 +31,10 @@ export class PastEvents {
     this.kept = this.kept.slice(gone);
   }
 
+  get events(): readonly PoolEvent[] {
+    return this.kept;
+  }
+
   /** The newest events up to `atMs`; `fromMs` is where the recording begins. */
   until(atMs: number, fromMs: number): Past {
     const later = this.moments.findIndex((moment) => moment > atMs);

@@ -158,6 +158,7 @@ export class Player {
   }
 
   private take(entry: RecordingEntry): void {
+    if (entry.kind === "journal") return;
     this.fold.apply(entry);
     if (entry.kind === "events") this.latest.add(this.readMs, entry.events);
 

@@ -18,6 +18,7 @@ import {
 } from "./lineSchemas.ts";
 import { decodeSentence, LineDecoder } from "./decode.ts";
 import { withDetails } from "./details.ts";
+import { asLogNews, newsSchema } from "./journalSchema.ts";
 import { asRecordedFacts, detailsSchema, factsSchema, unchangedTexts } from "./reportSchemas.ts";
 import { MAIN_POOL, mapMessages, type RecordedUpdate, type RecordingEntry } from "./updateSink.ts";
 
@@ -34,8 +35,9 @@ const AS_READ = unchangedTexts(
 );
 const DETAILS = detailsSchema(AS_READ);
 const FACTS = factsSchema(AS_READ);
+const NEWS = newsSchema(AS_READ);
 
-type PoolLine = Exclude<AnyLine, { kind: "cluster" | "end" }>;
+type PoolLine = Exclude<AnyLine, { kind: "cluster" | "journal" | "end" }>;
 
 export class RecordingReader {
   header: HeaderLine | undefined;
@@ -97,6 +99,10 @@ export class RecordingReader {
     const line = this.check(anyLine, json);
     if (line === undefined) return undefined;
     if (line.kind === "end") return void (this.endReason = line.reason);
+    if (line.kind === "journal") {
+      const news = this.check(NEWS, line.news);
+      return news && { ...line, news: asLogNews(news) };
+    }
 
     const entry = line.kind === "cluster" ? this.readFacts(line) : this.readUpdate(line);
     if (entry !== undefined) this.entries += 1;

@@ -2,9 +2,11 @@
  * Reads a recording once and keeps what is needed to show any moment of it: the times of events, and full
  * views at checkpoints, within a memory limit. The file itself is never held in memory.
  */
+import type { JournalLog } from "../../incidents/past/journalLog.ts";
 import { ClusterFold, type ClusterMoment } from "./clusterFold.ts";
 import { EventTimes, LatestEvents, PastEvents } from "./pastEvents.ts";
 import { RecordingReader } from "./reader.ts";
+import { RecordedJournal } from "./recordedJournal.ts";
 import { SizeMeter } from "./history.ts";
 import { isOpening, MAIN_POOL, timeOf, type RecordingEntry } from "./updateSink.ts";
 
@@ -39,6 +41,7 @@ export class RecordingIndex {
   readonly checkpoints: Checkpoint[] = [];
   fromMs = 0;
   toMs = 0;
+  private readonly journal = new RecordedJournal();
   private readonly reader = new RecordingReader();
   private readonly latest = new LatestEvents();
   private fold: ClusterFold | undefined;
@@ -77,6 +80,20 @@ export class RecordingIndex {
     return this.reader.header?.redacted ?? false;
   }
 
+  /** The journal of all that was read. */
+  get log(): JournalLog {
+    return this.journal.logOf(this.fromMs, this.toMs, () => {
+      const viewsAt = (moment: ClusterMoment | undefined) =>
+        moment && new Map([[MAIN_POOL, moment.own], ...moment.others]);
+      const first = viewsAt(this.checkpoints[0]?.moment);
+      return [...(viewsAt(this.fold?.moment()) ?? [])].map(([pool, last]) => ({
+        first: first?.get(pool) ?? last,
+        last,
+        events: this.past.get(pool)?.events ?? [],
+      }));
+    });
+  }
+
   /** The last checkpoint that is not after `atMs`. */
   before(atMs: number): Checkpoint | undefined {
     let found = this.checkpoints[0];
@@ -85,6 +102,7 @@ export class RecordingIndex {
   }
 
   private handle(entry: RecordingEntry): void {
+    if (entry.kind === "journal") this.journal.add(entry.news);
     const isFirst = this.fold === undefined;
     if (entry.kind === "view") {
       this.fold ??= new ClusterFold({ own: entry.view, others: new Map() });

@@ -2,6 +2,7 @@
  * The messages between the extension and the thread of one recording. A thread either writes a file, or shows
  * one, or copies one. Structured-clone safe.
  */
+import type { JournalLog } from "../../incidents/past/journalLog.ts";
 import type { Playback } from "../../view/requests/playback.ts";
 import type { PoolView } from "../../view/pool/poolView.ts";
 import type { WorkerReply } from "../../view/requests/poolProtocol.ts";
@@ -25,7 +26,7 @@ export type RecordingCommand =
   /** The first entry is a view. */
   | { readonly kind: "update"; readonly entry: RecordingEntry }
   | { readonly kind: "stop"; readonly reason: string }
-  /** Answered by `reading`, then by `jump` and `playback`, or by `failed`. */
+  /** Answered by `reading`, then by `journal`, `jump` and `playback`, or by `failed`. */
   | { readonly kind: "open"; readonly path: string }
   | { readonly kind: "moveTo"; readonly atMs: number }
   /** Goes to the next event or the one before. */
@@ -48,6 +49,8 @@ export type RecordingReply =
   | { readonly kind: "jump"; readonly view: PoolView; readonly past: Past }
   /** The cluster's other pools at the moment that is shown. */
   | { readonly kind: "otherPools"; readonly pools: readonly PlayedPool[] }
+  /** That of the whole recording. */
+  | { readonly kind: "journal"; readonly log: JournalLog }
   /** How the view continues from the moment before. */
   | { readonly kind: "pool"; readonly reply: WorkerReply }
   | { readonly kind: "playback"; readonly playback: Playback }

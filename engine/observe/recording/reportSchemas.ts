@@ -57,7 +57,7 @@ const count = v.optional(number);
 const flag = v.optional(v.boolean());
 const fault = v.optional(v.picklist(["network", "tls", "unstated"]));
 
-function textsOf(treatment: TextTreatment) {
+export function textsOf(treatment: TextTreatment) {
   const text = (treat: (text: string) => string) => v.pipe(v.string(), v.transform(treat));
   const name = text(treatment.name);
   return {
@@ -330,10 +330,18 @@ function gapSchema(texts: Texts) {
   });
 }
 
+export function conditionSchema({ name, datacenter }: Texts) {
+  return v.variant("kind", [
+    v.object({ kind: v.literal("leftovers"), max: number }),
+    v.object({ kind: v.literal("name"), name }),
+    v.object({ kind: v.literal("link"), between: v.tuple([datacenter, datacenter]) }),
+  ]);
+}
+
 /** The field `facts` of a line of kind `cluster`. */
 export function factsSchema(treatment: TextTreatment) {
   const texts = textsOf(treatment);
-  const { name, names, datacenter, id, findingId } = texts;
+  const { name, names, id, findingId } = texts;
   const rows = v.array(v.pipe(v.number(), v.integer(), v.minValue(0)));
   const side = v.object({ name, selector: v.optional(name), members: rows });
   const finding = v.object({
@@ -343,11 +351,6 @@ export function factsSchema(treatment: TextTreatment) {
     sinceMs: number,
   });
   const meant = v.object({ finding: findingId, sides: names, members: v.optional(names) });
-  const condition = v.variant("kind", [
-    v.object({ kind: v.literal("leftovers"), max: number }),
-    v.object({ kind: v.literal("name"), name }),
-    v.object({ kind: v.literal("link"), between: v.tuple([datacenter, datacenter]) }),
-  ]);
 
   return v.object({
     pools: v.array(
@@ -356,7 +359,7 @@ export function factsSchema(treatment: TextTreatment) {
     gaps: v.array(gapSchema(texts)),
     background: v.optional(
       v.object({
-        accepted: v.array(condition),
+        accepted: v.array(conditionSchema(texts)),
         inWaves: names,
         samples: v.optional(names),
         merges: v.optional(v.array(mergeSchema(texts))),

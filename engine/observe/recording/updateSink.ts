@@ -3,6 +3,7 @@
  * recording.
  */
 import type { Message } from "../../base/message.ts";
+import type { LogNews } from "../../incidents/past/logNews.ts";
 import type { PoolSource } from "../client/poolSource.ts";
 import type { CensusQuestion, CensusView } from "../../view/pool/census.ts";
 import type { ViewDelta } from "../../view/pool/delta.ts";
@@ -19,10 +20,11 @@ export type RecordedUpdate =
 /** The number of the pool for which a recording was started. */
 export const MAIN_POOL = 0;
 
-/** What a recording holds: the updates of each pool of a cluster, by default of the main one, and facts about all. */
+/** What a recording holds: the updates of each pool of a cluster, by default of the main one, facts about all, and their journal. */
 export type RecordingEntry =
   | (RecordedUpdate & { readonly pool?: number })
-  | { readonly kind: "cluster"; readonly atMs: number; readonly facts: RecordedFacts };
+  | { readonly kind: "cluster"; readonly atMs: number; readonly facts: RecordedFacts }
+  | { readonly kind: "journal"; readonly atMs: number; readonly news: LogNews };
 
 /** A recording opens with the main pool's view, those of the other pools, and the first facts. They are one moment. */
 export function isOpening(entry: RecordingEntry): boolean {
@@ -38,7 +40,7 @@ export interface UpdateSink {
  * The time of an update, ms since 1970. For events it is that of the first, and undefined if there is none.
  */
 export function timeOf(entry: RecordingEntry): number | undefined {
-  if (entry.kind === "cluster") return entry.atMs;
+  if (entry.kind === "cluster" || entry.kind === "journal") return entry.atMs;
   if (entry.kind === "view") return entry.view.atMs;
   return entry.kind === "delta" ? entry.delta.atMs : entry.events[0]?.atMs;
 }

@@ -21,6 +21,7 @@ import {
   type ViewLine,
 } from "./lineSchemas.ts";
 import type { Redactor } from "./redact.ts";
+import { newsSchema } from "./journalSchema.ts";
 import { detailsOf } from "./details.ts";
 import { detailsSchema, factsSchema, unchangedTexts, type TextTreatment } from "./reportSchemas.ts";
 import { MAIN_POOL, timeOf, mapMessages, type RecordedUpdate, type RecordingEntry } from "./updateSink.ts";
@@ -83,7 +84,11 @@ export class RecordingWriter {
   ) {
     const { tool, startedAtMs, redactor } = options;
     const treatment = treatmentOf(redactor);
-    this.schemas = { details: detailsSchema(treatment), facts: factsSchema(treatment) };
+    this.schemas = {
+      details: detailsSchema(treatment),
+      facts: factsSchema(treatment),
+      news: newsSchema(treatment),
+    };
     this.lastMs = startedAtMs;
     this.put({
       lanekeeper: "recording",
@@ -119,6 +124,7 @@ export class RecordingWriter {
 
   private linesOf(entry: RecordingEntry): AnyLine[] {
     if (entry.kind === "cluster") return [{ ...entry, facts: v.parse(this.schemas.facts, entry.facts) }];
+    if (entry.kind === "journal") return [{ ...entry, news: v.parse(this.schemas.news, entry.news) }];
 
     const { pool = MAIN_POOL } = entry;
     const encoder = this.encoders.get(pool) ?? new LineEncoder();

@@ -12,7 +12,7 @@ import type { LocalSession } from "../watch/localSession.ts";
 import type { WatchedCluster } from "../watch/watchedCluster.ts";
 import { ClusterLabel } from "./clusterLabel.ts";
 import { Dispatcher } from "./dispatcher.ts";
-import { acceptanceAlert, fingerprintOf, type AcceptanceNotice } from "./alert.ts";
+import { acceptanceAlert, fingerprintOf, type AcceptanceNotice, type Alert } from "./alert.ts";
 import type { EventOrigin } from "./notifier.ts";
 import type { Undelivered } from "./outbox.ts";
 import type { Outputs } from "./outputs.ts";
@@ -40,6 +40,7 @@ export class ClusterAlerts {
     this.dispatcher = new Dispatcher(webhooks, options.clusterName, watched.state?.alerts, (receiver) =>
       watchdog.isSilenceTold(name, receiver),
     );
+    this.dispatcher.onDelivered = (receiver, alert) => this.noteDelivered(receiver.name, alert);
   }
 
   /** Updates the cluster's label from its new report. */
@@ -135,8 +136,26 @@ export class ClusterAlerts {
         kind: "undelivered",
         fromMs: Math.round(wallMs()),
         label,
+        incident: incident?.id,
+        receiver: receiver.name,
+        isEnd,
       });
     }
+  }
+
+  private noteDelivered(receiver: string, { incident, isEnd }: Alert): void {
+    if (incident === undefined) return;
+    const { journals } = this.watched.monitor.memory;
+    // After a restart, the cluster's main address may be another than the incident's.
+    const ids = [incident.watch, ...this.watched.given.map(({ pool }) => pool.id)];
+    journals.add(ids.find((id) => journals.isWatched(id)) ?? incident.watch, {
+      kind: "delivered",
+      fromMs: Math.round(wallMs()),
+      label: isEnd ? msg`The end was delivered to ${receiver}` : msg`An alert was delivered to ${receiver}`,
+      incident: incident.id,
+      receiver,
+      isEnd,
+    });
   }
 
   private openIn(cluster: Cluster): readonly Incident[] {

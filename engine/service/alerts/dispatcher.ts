@@ -13,6 +13,7 @@ import type { AlertStores, Undelivered } from "./outbox.ts";
 const LIST_AGAIN_MS = 60_000;
 
 export class Dispatcher {
+  onDelivered: (receiver: Receiver, alert: Alert) => void = () => undefined;
   private readonly startedAtMs = Date.now();
   private readonly notifiers: readonly Notifier[];
   /** All earlier alerts that any receiver has listed, and those of them that no cluster has taken over. */
@@ -33,6 +34,7 @@ export class Dispatcher {
           clusterName,
           store: stores?.storeOf(receiver),
           isSilenceTold: () => isSilenceTold?.(receiver) === true,
+          onDelivered: (alert) => this.onDelivered(receiver, alert),
         }),
     );
     for (const receiver of receivers)

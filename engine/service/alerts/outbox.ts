@@ -91,6 +91,8 @@ export interface OutboxOptions {
   /** Every text begins with it, or else with the pool's name. */
   readonly clusterName?: string | undefined;
   readonly store?: AlertStore | undefined;
+  /** Called when the receiver has accepted a message for the first time. */
+  readonly onDelivered?: ((alert: Alert) => void) | undefined;
 }
 
 export class AlertOutbox {
@@ -322,6 +324,7 @@ export class AlertOutbox {
       warn(`${this.receiver.name} has now accepted the alert for ${sent.pool}`);
     this.outage = undefined;
     entry.failure = undefined;
+    if (!entry.isAccepted) this.options.onDelivered?.(sent);
     entry.isAccepted = true;
 
     if (this.firing.includes(entry)) entry.dueAt = this.isAlertmanager ? now + REPEAT_MS : Infinity;

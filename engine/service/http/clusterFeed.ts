@@ -39,6 +39,7 @@ export class ClusterFeed {
       this.feed.ifChanged(shown.commands),
       this.feed.related(shown.judged.parts),
       this.feed.statuses(shown.statuses.map((status) => ({ ...status, pings }))),
+      this.feed.journal(shown.run.cluster.monitor.logOf(shown.judged)),
       ...this.nextOfPool(shown),
       result && ({ kind: "result", result } as const),
     ].filter((push) => push !== undefined);

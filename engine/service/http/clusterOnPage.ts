@@ -75,7 +75,7 @@ export class ClusterOnPage {
       return { what, fromMs, why, untilMs };
     });
 
-    const stored = storedDay(run.cluster, state, atMs);
+    const stored = storedDay(run.cluster.monitor.logOf(judged), state, atMs);
     const whileAccepted = accepted.flatMap(({ fromMs }) =>
       fromMs ? { fromMs, state: "accepted" as const } : [],
     );

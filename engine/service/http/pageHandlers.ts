@@ -1,6 +1,5 @@
 /** Answers the requests of a page in a browser. None changes a cluster. The page has no button for any other request. */
 import { t } from "../../base/message.ts";
-import { ok } from "../../base/result.ts";
 import { addressTowards } from "../../io/network/transport/addresses.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { portsSheet } from "../../remediate/firewall/allow/liveSheet.ts";
@@ -33,10 +32,6 @@ export function pageHandlers(
     [main, ...run.cluster.given].find(({ reader }) => reader && question in reader)?.reader;
 
   return {
-    history: () => {
-      const read = run.cluster.state?.historyToShow() ?? ok(null);
-      return read.ok ? Promise.resolve(read.value) : refuse(read.error);
-    },
     keyring: () => readerOf("keyring")?.keyring?.() ?? Promise.resolve(NO_KEYRING),
     wireMessages: (request) =>
       Promise.resolve(

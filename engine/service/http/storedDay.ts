@@ -1,36 +1,36 @@
 /** The only place where the first page reads a cluster's past. */
 import { textOf } from "../../base/message.ts";
-import { entriesSince } from "../../incidents/history.ts";
-import { hasEndedByAcceptance, type JournalEntry } from "../../incidents/journal.ts";
+import { endOf, hasEndedByAcceptance, type IncidentEntry } from "../../incidents/journal.ts";
+import type { JournalLog } from "../../incidents/past/journalLog.ts";
+import { readJournal } from "../../incidents/past/readJournal.ts";
 import { DAY_MS, type DayIncident, type StoredDay } from "../../../webview/feeds/day.ts";
 import { byState, type ClusterState } from "../../../webview/feeds/states.ts";
-import type { WatchedCluster } from "../watch/watchedCluster.ts";
 
 const OUTCOMES = { lasting: "ongoing", unread: "unread", recovering: "recovering", over: "over" } as const;
 
-/** What can't be read counts as not watched. `present` is the cluster's state, which tells how bad an open incident is. */
-export function storedDay(cluster: WatchedCluster, present: ClusterState, nowMs: number): StoredDay {
-  const read = cluster.state?.entriesOfLast(DAY_MS);
-  const entries = read?.ok
-    ? read.value
-    : entriesSince(nowMs - DAY_MS, nowMs, { values: [], fromMs: undefined }, []);
-  const phases = entries.flatMap((entry) => (entry.kind === "incident" ? phaseOf(entry, present) : []));
+/** `present` is the cluster's state, which tells how bad an open incident is. */
+export function storedDay(log: JournalLog, present: ClusterState, nowMs: number): StoredDay {
+  const { incidents, unwatched } = readJournal(log, { fromMs: nowMs - DAY_MS, toMs: nowMs });
+  const told = incidents.map(({ id, phases, severity }) => ({
+    id,
+    phases: phases.map((phase) => phaseOf(phase, severity === "minor" ? "warning" : present)),
+  }));
 
   return {
-    incidents: [...Map.groupBy(phases, ({ id }) => id).values()].flatMap((ofOne) => {
-      const [worst] = ofOne.toSorted(byState);
-      const last = ofOne.at(-1);
+    incidents: told.flatMap(({ id, phases }) => {
+      const [worst] = phases.toSorted(byState);
+      const last = phases.toSorted((a, b) => (a.toMs ?? nowMs) - (b.toMs ?? nowMs)).at(-1);
       return worst && last
-        ? { ...last, fromMs: ofOne[0]?.fromMs ?? 0, state: worst.state, label: worst.label }
+        ? { ...last, id, fromMs: phases[0]?.fromMs ?? 0, state: worst.state, label: worst.label }
         : [];
     }),
-    troubles: phases,
-    unwatched: entries.filter((entry) => entry.kind === "unwatched"),
+    troubles: told.flatMap(({ phases }) => phases),
+    unwatched,
   };
 }
 
-function phaseOf(entry: JournalEntry & { kind: "incident" }, present: ClusterState): DayIncident {
-  const { incident: id, label, isOutage, cause, state, fromMs, toMs } = entry;
+function phaseOf(entry: IncidentEntry, present: ClusterState): DayIncident {
+  const { incident: id, label, isOutage, cause, state, fromMs } = entry;
   const isAsPresent = state === "lasting" && ["merge", "critical"].includes(present);
   const trouble = isAsPresent ? present : "warning";
   const known = isOutage ? "outage" : trouble;
@@ -40,6 +40,6 @@ function phaseOf(entry: JournalEntry & { kind: "incident" }, present: ClusterSta
     label: textOf(label),
     outcome: hasEndedByAcceptance(entry) ? "accepted" : OUTCOMES[state],
     fromMs,
-    toMs,
+    toMs: endOf(entry),
   };
 }

@@ -1,21 +1,22 @@
 /** What one command remembers of its cluster. A watcher reads and writes the cluster's folder, and a single check only reads it. */
 import path from "node:path";
 import { listed, msg, t, type Message } from "../../base/message.ts";
-import { ok, type Result } from "../../base/result.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { HISTORY_MS, type ClusterHistory } from "../../incidents/history.ts";
+import { entryText, hasEndedByAcceptance, isOpen } from "../../incidents/journal.ts";
+import { SHOWN_SIZES } from "../../incidents/past/journalLog.ts";
+import { shortId } from "../../incidents/past/pastIncidents.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { WriterLock } from "../../io/files/writerLock.ts";
 import type { NamedAccess } from "../../io/network/access/clusterAccess.ts";
 import { acceptArgument } from "../../observe/monitor/decision.ts";
 import { activeDecisions } from "../../observe/monitor/decisions.ts";
+import type { LogStorage } from "../../observe/monitor/logKeeper.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import { RECENT_MS } from "../../view/cluster/recentSuspicions.ts";
 import { hasTwoSides } from "../../view/kinds/findingKinds.ts";
 import { isAnswering } from "../../view/members/poolFacts.ts";
-import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../view/pool/event.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { durationText } from "../../view/text/formatting.ts";
+import { durationText, momentText } from "../../view/text/formatting.ts";
 import { AlertFiles } from "./alertFiles.ts";
 import { HistoryFolder } from "./historyFolder.ts";
 import {
@@ -93,7 +94,7 @@ export class ClusterFolder {
       shared: ["answers"],
     });
     this.alerts = new AlertFiles(folder, () => this.isStored);
-    this.history = new HistoryFolder(folder, this.store);
+    this.history = new HistoryFolder(folder);
     this.taken = role === "check" ? this.describeMemory() : undefined;
   }
 
@@ -147,27 +148,39 @@ export class ClusterFolder {
     this.flush();
   }
 
-  /** Adds to the history, after the journals were stored. */
-  log(events: readonly PoolEvent[]): void {
-    if (this.isWriter()) this.history.add(events, Date.now());
+  /** Where the monitor logs the journal. A single check has no use for the past. */
+  get logs(): LogStorage | undefined {
+    if (!this.isWatcher) return undefined;
+    return {
+      read: () => {
+        const stored = this.history.read(SHOWN_SIZES);
+        if (!stored.ok) warnOnce(stored.error);
+        return stored.ok ? stored.value : undefined;
+      },
+      write: (_id, news, _latest, nowMs) => {
+        if (this.isWriter()) this.history.add(news, nowMs);
+      },
+    };
   }
 
-  /** For the Timeline. Null if nothing is stored of this cluster. */
-  historyToShow(): Result<ClusterHistory | null, string> {
-    return this.isStored ? this.history.read(HISTORY_MS, Date.now(), EVENTS_SHOWN_MAX) : ok(null);
-  }
-
-  /** For the first page. */
-  entriesOfLast(spanMs: number): Result<ClusterHistory["entries"], string> {
-    const read = this.history.read(spanMs, Date.now(), 0);
-    return read.ok ? ok(read.value.entries) : read;
+  /** For a single check: a line for each incident that the watcher has open. One look can't see all of them, such as flapping. */
+  get openIncidents(): Message[] {
+    const journals = this.isWatcher ? [] : Object.values(this.store.read("stories") ?? {});
+    return journals.flatMap(({ entries }) =>
+      entries.flatMap((entry) => {
+        if (entry.kind !== "incident" || !isOpen(entry) || hasEndedByAcceptance(entry)) return [];
+        const since = momentText(entry.fromMs, Date.now());
+        return msg`the watcher's incident ${shortId(entry.incident)}, since ${since}: ${entryText(entry)}`;
+      }),
+    );
   }
 
   /** The names of the members that a watcher has lately seen suspected or failed. */
   recentSuspects(): Set<string> {
-    const history = this.history.read(RECENT_MS, Date.now(), EVENTS_SHOWN_MAX);
-    const doubts = (history.ok ? history.value.events : []).filter(({ kind }) =>
-      ["memberSuspected", "memberRefuted", "memberFailed"].includes(kind),
+    const history = this.history.read({ entries: 1, events: SHOWN_SIZES.events });
+    const doubts = (history.ok ? history.value.events : []).filter(
+      ({ kind, atMs }) =>
+        atMs >= Date.now() - RECENT_MS && ["memberSuspected", "memberRefuted", "memberFailed"].includes(kind),
     );
     return new Set(doubts.map(({ member }) => member));
   }

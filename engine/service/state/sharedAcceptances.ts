@@ -31,6 +31,11 @@ export class SharedAcceptances {
     private readonly requests: readonly AttachRequest[],
   ) {}
 
+  /** The cluster's state folder, which may not exist yet. */
+  get folder(): string {
+    return this.store.folder;
+  }
+
   active(): Decision[] {
     const { store } = this;
     const all = activeDecisions(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());

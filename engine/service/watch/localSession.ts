@@ -9,7 +9,6 @@ import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import { isGiven, type PoolAddress } from "../../observe/cluster/session.ts";
 import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
-import type { PoolEvent } from "../../view/pool/event.ts";
 import { PoolMirror } from "../../view/pool/poolMirror.ts";
 import type { AttachRequest, PoolMemory, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
@@ -52,7 +51,6 @@ export class LocalSession implements MovableSession {
   source: WatchedSource | undefined;
   /** Called after each change of the view. */
   onChange = (): void => undefined;
-  onEvents: ((events: readonly PoolEvent[]) => void) | undefined;
   onEnd = (): void => undefined;
 
   readonly mirror = new PoolMirror(() => this.source?.snapshot());
@@ -162,8 +160,7 @@ export class LocalSession implements MovableSession {
     source.onChange(() => {
       if (this.hasEnded || source.source !== reader) return;
       source.takeDelta();
-      const events = source.takeEvents();
-      if (events.length > 0) this.onEvents?.(events);
+      source.takeEvents();
       this.onChange();
     });
     this.onChange();

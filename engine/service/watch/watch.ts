@@ -5,7 +5,7 @@
  */
 import type { Incident } from "../../incidents/incident.ts";
 import { poolStatus, type PoolStatus, type PoolTitle } from "../../incidents/poolStatus.ts";
-import { givenId, givenIn, isGiven } from "../../observe/cluster/session.ts";
+import { givenId, isGiven } from "../../observe/cluster/session.ts";
 import type { Memory } from "../../observe/monitor/memory.ts";
 import {
   Monitor,
@@ -105,14 +105,13 @@ export class Watch<Own extends MovableSession> {
     const report = monitor.shownReportOf(cluster);
     const shared = { incidents: monitor.incidentsOf(cluster), pings: monitor.pings.get(main.pool.id) };
 
-    return [main, ...parts].map((session) => {
-      const story = session === main ? monitor.memory.journals.entriesOf(givenIn(cluster).pool.id) : [];
-      return poolStatus(
-        { ...monitor.reader.titleOf(session, cluster), ...labelOf(session), ...shared, story },
+    return [main, ...parts].map((session) =>
+      poolStatus(
+        { ...monitor.reader.titleOf(session, cluster), ...labelOf(session), ...shared },
         whole,
         report,
-      );
-    });
+      ),
+    );
   }
 
   /** What is remembered of the pool, with the ID by which another server can prove to be of its cluster. */

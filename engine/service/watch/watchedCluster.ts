@@ -15,8 +15,7 @@ import { Memory } from "../../observe/monitor/memory.ts";
 import type { Monitor } from "../../observe/monitor/monitor.ts";
 import { storeInRam } from "../../observe/monitor/store.ts";
 import { isApiOf, showSamePool } from "../../view/cluster/sameCluster.ts";
-import { isAnswering, isTokenRefused } from "../../view/members/poolFacts.ts";
-import type { PoolEvent } from "../../view/pool/event.ts";
+import { isTokenRefused } from "../../view/members/poolFacts.ts";
 import type { Condition } from "../../view/report/background.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
@@ -73,7 +72,6 @@ export class WatchedCluster {
   /** The APIs for Raft that have failed, although they are at a server of the pool that `guest` reads. */
   private readonly failedRaftApis: { guest: LocalSession; pool: PoolAddress; problem: PoolProblem }[] = [];
   private started: readonly LocalSession[] = [];
-  private readonly unlogged: { session: LocalSession; events: readonly PoolEvent[] }[] = [];
   private phase: "opening" | "open" | "ended" = "opening";
   private timer: NodeJS.Timeout | undefined;
 
@@ -98,7 +96,8 @@ export class WatchedCluster {
     const accepted = (options.accepted ?? []).map(
       (condition) => ({ kind: "condition", condition, atMs }) as const,
     );
-    this.watch = new Watch(this.host(), new Memory(options.state?.store ?? storeInRam(), accepted), Date.now);
+    const memory = new Memory(options.state?.store ?? storeInRam(), accepted, options.state?.logs);
+    this.watch = new Watch(this.host(), memory, Date.now);
 
     const { otherClients, isOneLook } = options;
     const watch = access.targets.some(({ api }) => api === undefined) ? "besideGossip" : "alone";
@@ -124,13 +123,6 @@ export class WatchedCluster {
   save(clusters: readonly (readonly LocalSession[])[]): void {
     this.state?.save(clusters);
     this.monitor.save();
-
-    // The addresses of one pool have the same events.
-    const repeating = clusters.flatMap((all) => all.filter(({ view }) => view && isAnswering(view)).slice(1));
-    const shown = this.list().filter((session) => !repeating.includes(session));
-    this.state?.log(
-      this.unlogged.splice(0).flatMap(({ session, events }) => (shown.includes(session) ? events : [])),
-    );
   }
 
   /** The sessions that are shown as one with `named`: the rest of its federation and, for a guest, its APIs. */
@@ -199,8 +191,6 @@ export class WatchedCluster {
       : {};
     const session = new LocalSession(pool, request, attach, keepsTrying);
     session.onChange = () => this.renewSoon();
-    if (this.state?.isWatcher === true)
-      session.onEvents = (events) => this.unlogged.push({ session, events });
     this.started = [...this.started.filter(({ hasEnded }) => !hasEnded), session];
     return session;
   }

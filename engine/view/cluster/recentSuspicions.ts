@@ -4,14 +4,15 @@
  *
  *     db-2: suspected by web-1 at 09:12:03, failed 4 s later, came back after 5 s
  *
- * The input is the event logs of a cluster's pools. The result is for display only: it doesn't affect the cluster's
+ * The input is the journal's concluded events. The result is for display only: it doesn't affect the cluster's
  * health report or its alarms.
  */
 import { t } from "../../base/message.ts";
-import type { EventLog, PoolEvent } from "../pool/event.ts";
+import type { PoolEvent } from "../pool/event.ts";
 import { clockText, durationText } from "../text/formatting.ts";
-import { idsByName, shownName, type MemberId, type PoolView } from "../pool/poolView.ts";
-import { stateAt, type WholeCluster } from "./wholeCluster.ts";
+import { idsByName, shownName, type MemberId } from "../pool/poolView.ts";
+import { rowIn, type JournalEvent } from "./journalEvents.ts";
+import { stateAt, type MemberRef, type WholeCluster } from "./wholeCluster.ts";
 
 /** How long a suspicion stays on the screen after its outcome. */
 export const RECENT_MS = 600_000;
@@ -37,58 +38,60 @@ export interface RecentSuspicion extends Course {
   readonly isOverWan: boolean;
 }
 
-/** The latest suspicion of each member, the oldest first. `logOf` gives the events of a pool by its id. */
-export function recentSuspicions(
-  whole: WholeCluster,
-  logOf: (poolId: string) => EventLog | undefined,
-): RecentSuspicion[] {
+/** The latest suspicion of each member, the oldest first. */
+export function recentSuspicions(whole: WholeCluster, events: readonly JournalEvent[]): RecentSuspicion[] {
+  const { view, pools } = whole;
+  const nowMs = pools[0]?.nowMs ?? view.atMs;
   const byRow = new Map<MemberId, RecentSuspicion>();
 
-  // `whole.pools` has the LAN pools first, so a suspicion there wins over one in the WAN pool.
-  for (const { view, nowMs, isStale } of whole.pools) {
-    // Show an ongoing suspicion only while the pool's list is up to date, and a finished one for a while.
-    const courses = [...coursesIn(logOf(view.info.id)?.events ?? [], nowMs)].filter(
-      ([, { outcome, lastMs }]) => (outcome === "open" ? !isStale : nowMs - lastMs < RECENT_MS),
-    );
-    if (courses.length === 0) continue;
+  // A suspicion in a member's own pool wins over one in the WAN pool.
+  for (const isOverWan of [false, true]) {
+    const own = events.filter((event) => event.atMs <= nowMs && (event.isSecondhand === true) === isOverWan);
+    for (const { course, event } of coursesIn(own)) {
+      const row = rowIn(view, event);
+      if (row === undefined || byRow.has(row)) continue;
 
-    const ids = idsByName(view);
-    for (const [member, course] of courses) {
-      const id = ids.get(member);
-      const row = id === undefined ? undefined : whole.rowOf({ view, id });
-      if (id === undefined || row === undefined || byRow.has(row)) continue;
-      // After a reconnect, the log may lack the event that ended a suspicion, so check the member's current state.
-      if (course.outcome === "open" && stateAt({ view, id }) !== "suspect") continue;
-
-      // A WAN pool notices a dead server minutes after its LAN pool does. Skip that late suspicion.
       const home = whole.placeOf(row);
-      const isOverWan = view.info.plane === "wan" && home.view.info.plane === "lan";
+      const place = isOverWan ? whole.otherPlaces(home)[0] : home;
+      // The journal may lack the event that ended a suspicion, so an open one must show in a list that is up to date.
+      const isListed = pools.some(
+        (pool) => pool.view === place?.view && !pool.isStale && stateAt(place) === "suspect",
+      );
+      if (course.outcome === "open" ? !isListed : nowMs - course.lastMs >= RECENT_MS) continue;
       if (isOverWan && stateAt(home) !== "alive") continue;
 
-      const accuserId = course.accuser === undefined ? openAccuser(view, id) : ids.get(course.accuser);
-      const accuserRow = accuserId === undefined ? undefined : whole.rowOf({ view, id: accuserId });
-      const accuser = accuserRow === undefined ? course.accuser : shownName(whole.view, accuserRow);
-      byRow.set(row, { ...course, accuser, row, name: shownName(whole.view, row), isOverWan });
+      byRow.set(row, {
+        ...course,
+        accuser: accuserOf(course, place),
+        row,
+        name: shownName(view, row),
+        isOverWan,
+      });
     }
   }
   return [...byRow.values()].sort((a, b) => (a.fromMs ?? a.lastMs) - (b.fromMs ?? b.lastMs));
 }
 
-/** The member's accuser according to the view. Gossip may name one after a member list has already shown the suspicion. */
-function openAccuser({ accusations }: PoolView, id: MemberId): MemberId | undefined {
-  return accusations.find(({ accused }) => accused === id)?.accuser;
+/** Gossip may name the accuser after a member list has already shown the suspicion. The view then has it. */
+function accuserOf({ accuser }: Course, place: MemberRef | undefined): string | undefined {
+  if (place === undefined) return accuser;
+  const { view, id } = place;
+  const accuserId =
+    accuser === undefined
+      ? view.accusations.find(({ accused }) => accused === id)?.accuser
+      : idsByName(view).get(accuser);
+  return accuserId === undefined ? accuser : shownName(view, accuserId);
 }
 
-/** The latest suspicion of each member, by name. Events after `nowMs` are skipped, for a page that shows a past moment. */
-function coursesIn(events: readonly PoolEvent[], nowMs: number): Map<string, Course> {
-  const courses = new Map<string, Course>();
+/** The latest suspicion of each member, with the member's last event. */
+function coursesIn(events: readonly JournalEvent[]): Iterable<{ course: Course; event: JournalEvent }> {
+  const courses = new Map<string, { course: Course; event: JournalEvent }>();
   for (const event of events) {
-    if (event.atMs > nowMs) continue;
-    const course = courseAfter(courses.get(event.member), event);
+    const course = courseAfter(courses.get(event.member)?.course, event);
     if (course === undefined) courses.delete(event.member);
-    else courses.set(event.member, course);
+    else courses.set(event.member, { course, event });
   }
-  return courses;
+  return courses.values();
 }
 
 /** Advances a member's suspicion by one event. Undefined means that there is no suspicion to show. */

@@ -10,7 +10,6 @@
  * of each pool that lists it, since firewall rules and commands are made for one pool.
  */
 import { memoize } from "../../base/collections.ts";
-import { msg } from "../../base/message.ts";
 import { isWanPool } from "../../base/products.ts";
 import {
   COLUMN_LIST,
@@ -22,7 +21,6 @@ import {
 } from "../pool/columns.ts";
 import { ownDatacenter, shownDatacenter } from "../members/datacenters.ts";
 import { applyDelta } from "../pool/delta.ts";
-import { NO_EVENTS, stateAfter, type EventLog, type EventUpdate, type PoolEvent } from "../pool/event.ts";
 import type { Federated } from "../pool/otherDatacenters.ts";
 import { forwardedViews } from "./forwardedView.ts";
 import { withoutMeant, type MeantPool } from "../separation/declaredPools.ts";
@@ -33,7 +31,6 @@ import { fullName } from "../kinds/subject.ts";
 import {
   addressOf,
   allIds,
-  findMember,
   memberName,
   stateCode,
   stateOf,
@@ -81,9 +78,6 @@ export interface PoolFinding {
  * of date.
  */
 const RANKS = { ownLan: 0, wan: 1, otherLan: 2, forwarded: 3, silent: 4 } as const;
-
-/** A WAN pool can take this much longer than a LAN pool to notice a failure. */
-const WAN_LAG_MS = 180_000;
 
 export class WholeCluster {
   /** The cluster's main pool, from which the others were found. */
@@ -190,60 +184,6 @@ export class WholeCluster {
   /** For a finding of the combined view: the pool that it comes from, and the original finding there. */
   sourceOf(shown: FindingRow): PoolFinding {
     return this.findings.find((each) => each.shown === shown) ?? { view: this.own, finding: shown, shown };
-  }
-
-  /**
-   * Combines the pools' event logs, taking each member's events from the pool that decides its state. Changes of a
-   * server that only the WAN pool saw are added under its WAN name, such as srv-1.fra. `logs` is by pool id.
-   */
-  log(own: EventLog, logs: Readonly<Record<string, EventLog>>): EventLog {
-    if (this.pools.length === 1) return own;
-
-    const decidedElsewhere = [...this.places].filter(([, [place]]) => place?.view !== this.own);
-    const namesElsewhere = new Set(decidedElsewhere.map(([row]) => memberName(this.view, row)));
-    const events = own.events.filter(({ member }) => !namesElsewhere.has(member));
-    const before = own.before.filter(([member]) => !namesElsewhere.has(member));
-
-    for (const [poolId, log] of Object.entries(logs)) {
-      const names = new Map<string, string>();
-      for (const [row, [place]] of decidedElsewhere)
-        if (place?.view.info.id === poolId)
-          names.set(memberName(place.view, place.id), memberName(this.view, row));
-
-      for (const event of log.events.filter(({ atMs }) => atMs > own.fromMs)) {
-        const member = names.get(event.member);
-        if (member !== undefined) events.push({ ...event, member });
-      }
-      for (const [name, state] of log.before)
-        if (names.has(name)) before.push([names.get(name) ?? name, state]);
-    }
-
-    const wan = this.onlyInWan(events, logs);
-    const all = [...events, ...wan.events.filter(({ atMs }) => atMs > own.fromMs)];
-    return { ...own, events: all.sort((a, b) => a.atMs - b.atMs), before: [...before, ...wan.before] };
-  }
-
-  /**
-   * The WAN pool's state changes that the LAN pools haven't shown. `told` has the LAN pools' events. A WAN event is
-   * dropped as an echo if `told` has a change of the same server within `WAN_LAG_MS`.
-   */
-  private onlyInWan(told: readonly PoolEvent[], logs: Readonly<Record<string, EventLog>>): EventUpdate {
-    const view = this.pools.slice(1).find((pool) => pool.view.info.plane === "wan")?.view;
-    const log = view && logs[view.info.id];
-    if (view === undefined || log === undefined) return NO_EVENTS;
-
-    const changes = Map.groupBy(told.filter(stateAfter), ({ member }) => member);
-    const events = log.events.filter(stateAfter).filter(({ member, atMs }) => {
-      const row = this.rowOf({ view, id: findMember(view, member) ?? -1 });
-      if (row === undefined) return false;
-      return !changes
-        .get(memberName(this.view, row))
-        ?.some((other) => Math.abs(atMs - other.atMs) < WAN_LAG_MS);
-    });
-    return {
-      events: events.map((event) => ({ ...event, detail: msg`in the WAN pool` })),
-      before: log.before,
-    };
   }
 
   /** Builds the combined list, and fills `places` and `rows` on the way. */

@@ -103,6 +103,7 @@ export class EventRing {
   private fromMs: number;
   private dropped: number;
   private kept: PoolEvent[];
+  private taken = 0;
   /** State at `fromMs`, by name. */
   private readonly before: Map<string, MemberState>;
   private readonly mentioned: Set<string>;
@@ -149,6 +150,18 @@ export class EventRing {
     this.kept.push(...added);
     if (this.kept.length > 1.25 * this.eventsMax) this.drop(this.kept.length - this.eventsMax);
     return { events: added, before: first };
+  }
+
+  /** For the cluster's journal: the kept events that were added since the last call. */
+  takeNew(): PoolEvent[] {
+    const events = this.kept.slice(Math.max(0, this.taken - this.dropped));
+    this.taken = this.dropped + this.kept.length;
+    return events;
+  }
+
+  /** The member's state before the oldest kept event. */
+  stateBefore(member: string): MemberState {
+    return this.before.get(member) ?? "unknown";
   }
 
   log(): EventLog {

@@ -48,6 +48,19 @@ export function dateText(ms: number): string {
   return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`;
 }
 
+/** How far the reader's own time is ahead of UTC at that moment. */
+export function zoneOffsetMs(ms: number): number {
+  return -60_000 * localDate(ms).getTimezoneOffset();
+}
+
+/** The reader's time zone at that moment, such as `UTC+01:00`. */
+export function zoneText(ms: number): string {
+  const minutes = zoneOffsetMs(ms) / 60_000;
+  if (minutes === 0) return "UTC";
+  const parts = [Math.trunc(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
+  return `UTC${minutes < 0 ? "-" : "+"}${parts.map((part) => String(part).padStart(2, "0")).join(":")}`;
+}
+
 /** `14:02:11`, with the date in front if it is not the date of `nowMs`. */
 export function momentText(ms: number, nowMs: number): string {
   const day = dateText(ms);

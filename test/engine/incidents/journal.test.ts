@@ -2,10 +2,13 @@ import { describe, expect, it } from "vitest";
 import { msg, textOf } from "../../../engine/base/message.ts";
 import { clusterSummary } from "../../../engine/observe/recording/clusterSummary.ts";
 import { Redactor } from "../../../engine/observe/recording/redact.ts";
-import { NO_EVENTS } from "../../../engine/view/pool/event.ts";
-import { eventSentence } from "../../../engine/view/text/eventWords.ts";
-import { continueJournal, startJournal } from "../../../engine/incidents/journal.ts";
-import { historyText } from "../../../engine/incidents/history.ts";
+import {
+  continueJournal,
+  entryText,
+  startJournal,
+  type JournalEntry,
+} from "../../../engine/incidents/journal.ts";
+import { phaseText } from "../../../engine/incidents/past/pastWords.ts";
 import { backgroundOf } from "../../../engine/incidents/track.ts";
 import { endSentence } from "../../../engine/incidents/words.ts";
 import type { Acceptance } from "../../../engine/incidents/acceptances.ts";
@@ -19,7 +22,7 @@ const FRA = poolOf("lan", { fra: "fra-s1 fra-s2 fra-s3 mail" });
 const WAN = poolOf("wan", { fra: "fra-s1", ams: "ams-s1", nyc: "nyc-s1" });
 const LOST = withFinding(FRA, "quorumLost", /s[12]/, { sinceMs: 600_000 });
 const FAILED = {
-  atMs: 5,
+  atMs: 60_000,
   kind: "memberFailed",
   member: "fra-s1",
   by: "",
@@ -32,6 +35,10 @@ function ledBy(leader: string, more: { failure?: string } = {}): PoolView {
     ...FRA,
     servers: [{ cluster: "fra", size: 3, running: 3, leader, mayFail: 1, areFollowersRead: true, ...more }],
   };
+}
+
+function lineOf(entry: JournalEntry): string {
+  return textOf(entry.kind === "incident" ? phaseText(entry) : entryText(entry));
 }
 
 class Window {
@@ -52,7 +59,7 @@ class Window {
       );
       this.stories.save(["fra"], () => true, this.nowMs);
     }
-    return this.stories.entriesOf("fra").map((entry) => textOf(historyText(entry)));
+    return this.stories.entriesOf("fra").map(lineOf);
   }
 
   reloadAfter(seconds: number): void {
@@ -155,7 +162,7 @@ it("tells why a cluster couldn't be read at all", () => {
   let journal = startJournal("fra");
   for (let atMs = 0; atMs < 120_000; atMs += 5_000)
     ({ journal } = continueJournal(journal, makeReport({ isFailing: true, cause }), atMs));
-  expect(journal.entries.map((entry) => textOf(historyText(entry)))).toEqual([
+  expect(journal.entries.map(lineOf)).toEqual([
     "no answer (ongoing): clusters.yaml, line 15: write key-file.",
   ]);
 });
@@ -254,14 +261,6 @@ it("is forgotten with its pool", () => {
   expect(window.stored).toBe("{}");
 });
 
-it("has a server's failure in the WAN pool, although its LAN pool has it alive", () => {
-  const wan = poolOf("wan", { fra: "fra-s1:failed fra-s2 fra-s3" });
-  const logs = { [wan.info.id]: { ...NO_EVENTS, events: [{ ...FAILED, member: "fra-s1.fra" }] } };
-  expect(wholeOf(FRA, wan).log(NO_EVENTS, logs).events.map(eventSentence)).toEqual([
-    "fra-s1.fra: failed, in the WAN pool",
-  ]);
-});
-
 it("is saved with the report, and redacted with the agents' error texts", () => {
   const error =
     'rpc error: dial tcp 10.77.3.4:8300: certificate is valid for vault.acme.example, not "zebra" or mail';
@@ -274,11 +273,10 @@ it("is saved with the report, and redacted with the agents' error texts", () => 
 
   const view = ledBy("fra-s1", { failure: error.replace("zebra", "okapi") });
   const state = {
-    atMs: 0,
+    atMs: 70_000,
     views: [view],
     report: reportOn(view),
-    story: window.stories.entriesOf("fra"),
-    events: [FAILED],
+    log: { ...window.stories.logOf("fra"), events: [FAILED] },
   };
   const [plain, hidden] = [clusterSummary(state), clusterSummary(state, new Redactor(new Uint8Array(16)))];
 

@@ -3,6 +3,7 @@ import type {
   RecordingCommand,
   RecordingReply,
 } from "../../../engine/observe/recording/recordingProtocol.ts";
+import { EMPTY_LOG } from "../../../engine/incidents/past/journalLog.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import type { Playback } from "../../../engine/view/requests/playback.ts";
@@ -80,14 +81,16 @@ describe("a recording that runs", () => {
     const recording = record(main, start, () => {
       const [own = { view }, ...others] = sessions.map((each) => ({ view: each.view ?? view }));
       const readings = { cluster: new WholeCluster(own, others) };
-      return { sessions, readings, report: makeReport(readings) };
+      return { sessions, readings, report: makeReport(readings), log: EMPTY_LOG };
     });
 
     for (sessions of [[main], [main, wan], [main]]) {
       recording.renew();
       wan.handle({ kind: "events", events: [EVENT] });
     }
-    const entries = sent.flatMap((each) => (each.kind === "update" ? each.entry : []));
+    const entries = sent.flatMap((each) =>
+      each.kind === "update" && each.entry.kind !== "journal" ? each.entry : [],
+    );
     expect(
       entries.map((each) => `${each.kind} ${each.kind === "cluster" ? each.facts.pools.length : each.pool}`),
     ).toEqual([...["view 0", "cluster 1"], ...["view 1", "cluster 2", "events 1"], "cluster 1"]);

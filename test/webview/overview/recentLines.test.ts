@@ -2,22 +2,32 @@ import { expect, it } from "vitest";
 import type { Lead } from "../../../engine/incidents/lead.ts";
 import type { JournalEntry } from "../../../engine/incidents/journal.ts";
 import { recentSuspicions } from "../../../engine/view/cluster/recentSuspicions.ts";
-import { memberName } from "../../../engine/view/pool/poolView.ts";
 import { asInHeadline, mostUrgent, recentLines } from "../../../webview/overview/recentLines.ts";
 import { wholeOf } from "../../engine/view/judged.ts";
-import { eventsOf } from "../../engine/view/toldEvents.ts";
+import { eventsOf, pastWith, reportedBy } from "../../engine/view/toldEvents.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
-import { logOf } from "../timeline/sampleLog.ts";
-import { idsOf, poolOf } from "./scenes.ts";
+import { poolOf } from "./scenes.ts";
 
 const view = poolOf("lan", { a: "s1 c1 c2 c3 c4 c5:suspect old:failed" });
 
 /** `events` is as for `eventsOf`, in seconds before now. All members but `old` were alive before. */
-function linesAfter(events: string, story: readonly JournalEntry[] = []) {
-  const before = idsOf(view, /\d/).map((id) => [memberName(view, id), "alive"] as const);
-  const log = logOf(eventsOf(events), before);
-  const suspicions = recentSuspicions(wholeOf(view), () => log);
-  return recentLines({ view, log, story, suspicions }, SAMPLE_MS);
+function linesAfter(events: string, entries: readonly JournalEntry[] = []) {
+  const reported = reportedBy([view, eventsOf(events)]).map((event) => ({
+    ...event,
+    was: event.member === "old" ? ("failed" as const) : ("alive" as const),
+  }));
+  const past = pastWith(reported, entries);
+  return recentLines({ view, past, suspicions: recentSuspicions(wholeOf(view), past.events) }, SAMPLE_MS);
+}
+
+function textsAfter(inLan: string | undefined, inWan: string, states: string): string[] {
+  const wan = poolOf("wan", { a: states });
+  const whole = wholeOf(view, wan);
+  const past = pastWith(
+    reportedBy([view, inLan === undefined ? [] : eventsOf(inLan)], [wan, eventsOf(inWan)]),
+  );
+  const suspicions = recentSuspicions(whole, past.events);
+  return recentLines({ view: whole.view, past, suspicions }, SAMPLE_MS).map(({ text }) => text);
 }
 
 it.each([
@@ -35,13 +45,6 @@ it.each([
   expect(linesAfter(events).map(({ text, detail }) => (detail ? `${text} · ${detail}` : text))).toEqual(
     texts,
   );
-});
-
-it("tells of a failure from before a reload, at its time", () => {
-  const log = { ...logOf([], []), fromMs: SAMPLE_MS - 2_000 };
-  expect(recentLines({ view, log, story: [], suspicions: [] }, SAMPLE_MS)).toMatchObject([
-    { kind: "broken", text: "old failed", atMs: SAMPLE_MS - 6_000 },
-  ]);
 });
 
 it("puts like events on one line, and keeps others and later ones apart", () => {
@@ -74,24 +77,12 @@ it.each([
   ["-40 s1.a Suspected, -9 s1.a Failed", "s1 was suspected over the WAN"],
   ["-9 s1.a Failed", "s1 failed over the WAN"],
 ])("tells once of what only the WAN pool saw: %s", (events, text) => {
-  const wan = poolOf("wan", { a: "s1:failed" });
-  const whole = wholeOf(view, wan);
-  const logs = { [wan.info.id]: logOf(eventsOf(events), [["s1.a", "alive"]]) };
-  const suspicions = recentSuspicions(whole, (id) => logs[id]);
-
-  const log = whole.log(logOf([], []), logs);
-  expect(recentLines({ view: whole.view, log, story: [], suspicions }, SAMPLE_MS)).toMatchObject([{ text }]);
+  expect(textsAfter(undefined, events, "s1:failed")).toEqual([text]);
 });
 
 it("doesn't let a suspicion over the WAN hide a failure in the LAN pool", () => {
-  const wan = poolOf("wan", { a: "s1" });
-  const whole = wholeOf(view, wan);
-  const logs = { [wan.info.id]: logOf(eventsOf("-9 s1.a Suspected, -6 s1.a Refuted"), [["s1.a", "alive"]]) };
-  const suspicions = recentSuspicions(whole, (id) => logs[id]);
-
-  const log = whole.log(logOf(eventsOf("-12 s1 Failed, -7 s1 Joined"), [["s1", "alive"]]), logs);
-  const lines = recentLines({ view: whole.view, log, story: [], suspicions }, SAMPLE_MS);
-  expect(lines.map(({ text }) => text)).toContain("s1 was gone, and came back");
+  const texts = textsAfter("-12 s1 Failed, -7 s1 Joined", "-400 s1.a Suspected, -396 s1.a Refuted", "s1");
+  expect(texts).toEqual(["s1 was gone, and came back", "s1 was suspected over the WAN"]);
 });
 
 it("keeps an old incident that goes on, even if there is room for only one line", () => {

@@ -1,9 +1,10 @@
 /** One made-up Consul cluster in a series of states, each as the pushes that make a page show it. */
+import { EMPTY_LOG } from "../../../engine/incidents/past/journalLog.ts";
 import { NO_EVENTS } from "../../../engine/view/pool/event.ts";
 import type { PoolView } from "../../../engine/view/pool/poolView.ts";
 import { encodeView } from "../../../webview/channel.ts";
 import type { Push } from "../../../webview/protocol.ts";
-import { eventsOf } from "../../engine/view/toldEvents.ts";
+import { eventsOf, reportedBy } from "../../engine/view/toldEvents.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 import { numbered, poolOf, withFinding } from "./scenes.ts";
 
@@ -46,6 +47,10 @@ export function troublesIn(datacenters: readonly string[], clients: number, nowM
     }));
     return [
       { kind: "snapshot", view: own, log, roundTrips: [] },
+      {
+        kind: "journal",
+        log: { ...EMPTY_LOG, fromMs: log.fromMs, readAtMs: nowMs, events: reportedBy([own, log.events]) },
+      },
       { kind: "federation", ids: changed.map(({ id }) => id), changed },
     ];
   }

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { swimlanesOf, marksOf } from "../../../webview/timeline/swimlanes.ts";
+import { swimlanesOf } from "../../../engine/incidents/past/swimlanes.ts";
+import { marksOf } from "../../../webview/timeline/swimlanes.ts";
 import {
   layoutPicture,
   rowAt,

@@ -1,17 +1,20 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import {
+  spanAt,
+  swimlanesOf,
+  withUnwatched,
+  type Swimlane,
+} from "../../../engine/incidents/past/swimlanes.ts";
 import { EVENT_KINDS } from "../../../engine/view/pool/event.ts";
 import {
-  swimlanesOf,
+  flapsOf,
   swimlanesWithin,
   marksOf,
   neighbourMs,
-  spanAt,
   eventsText,
   markSentence,
   swimlaneSentence,
-  withUnwatched,
-  type Swimlane,
 } from "../../../webview/timeline/swimlanes.ts";
 import { confirmed, faulted, happened, logOf } from "./sampleLog.ts";
 import { clockText } from "../../../engine/view/text/formatting.ts";
@@ -33,7 +36,7 @@ it("draws a killed member as alive, suspect, failed and alive again", () => {
     ["failed", 130, 155],
     ["alive", 155, 200],
   ]);
-  expect(lane).toMatchObject({ flaps: [KILLED[5]], refutes: 0 });
+  expect(flapsOf(KILLED)).toEqual([KILLED[5]]);
 });
 
 it("draws what was not known as unknown, never as alive", () => {
@@ -55,7 +58,7 @@ it("draws a time in which nobody watched as unknown", () => {
 
 it("counts a flap only if a member failed and was back within a minute, as Serf does", () => {
   const flaps = (backMs: number, gone: "memberFailed" | "memberLeft"): number | undefined =>
-    swimlanesOf(logOf([happened(1_000, gone), happened(backMs, "memberJoined")]), 999_999)[0]?.flaps.length;
+    flapsOf([happened(1_000, gone), happened(backMs, "memberJoined")]).length;
   expect([flaps(60_999, "memberFailed"), flaps(61_000, "memberFailed"), flaps(2_000, "memberLeft")]).toEqual([
     1, 0, 0,
   ]);
@@ -63,7 +66,9 @@ it("counts a flap only if a member failed and was back within a minute, as Serf 
 
 it("counts a refuted suspicion", () => {
   const log = logOf([happened(10, "memberSuspected"), happened(12, "memberRefuted")], [["web-1", "alive"]]);
-  expect(swimlanesOf(log, 20)[0]).toMatchObject({ flaps: [], refutes: 1 });
+  expect(swimlanesOf(log, 20).map((each) => swimlaneSentence(each, 20))).toEqual([
+    expect.stringMatching(/\. refuted 1×\.$/),
+  ]);
 });
 
 it("marks a fault from when it was injected until it was undone, and one in force without an end", () => {

@@ -11,7 +11,7 @@
 
   let { report, whole }: { report: Report; whole: WholeCluster } = $props();
 
-  const numbers = $derived(numbersOf(whole, report, dashboard.log));
+  const numbers = $derived(numbersOf(whole, report, dashboard.recent.events));
   /** The position of the number whose checks are shown. */
   let opened = $state<number>();
 </script>

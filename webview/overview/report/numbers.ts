@@ -8,17 +8,16 @@
  *     Serf and the rest        Members   Merges    Network   Suspicions
  */
 import { hasRaft } from "../../../engine/base/products.ts";
+import { isSuspicion } from "../../../engine/incidents/past/concludedEvents.ts";
+import type { JournalEvent } from "../../../engine/view/cluster/journalEvents.ts";
 import { RECENT_MS } from "../../../engine/view/cluster/recentSuspicions.ts";
 import { leadershipOf, ownServers } from "../../../engine/view/cluster/survey.ts";
 import { type WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { isKind } from "../../../engine/view/kinds/problemKinds.ts";
 import type { Check } from "../../../engine/view/kinds/reportParts.ts";
-import type { EventLog } from "../../../engine/view/pool/event.ts";
 import {
   countStates,
-  idsWith,
   memberDatacenter,
-  memberName,
   stateCode,
   type MemberId,
 } from "../../../engine/view/pool/poolView.ts";
@@ -61,7 +60,12 @@ const LOOK_TONES: Partial<Record<Look, Tone>> = {
   unknown: "doubt",
 };
 
-export function numbersOf(whole: WholeCluster, report: Report, log: EventLog): ShownNumber[] {
+/** `events` are the journal's concluded ones. */
+export function numbersOf(
+  whole: WholeCluster,
+  report: Report,
+  events: readonly JournalEvent[],
+): ShownNumber[] {
   const has = (check: Check): boolean => report.rows.some((row) => row.check === check);
   const linked = linkedDatacenters(whole, report);
   const isFederated = linked.length > 1;
@@ -73,7 +77,7 @@ export function numbersOf(whole: WholeCluster, report: Report, log: EventLog): S
     ...(["rings", "merges", "network"] as const).map((check) => has(check) && ofCheck(check, report)),
   ].filter((count) => count !== false);
 
-  return [members(whole, report), ...ofProduct.slice(0, 2), suspicions(whole, log)];
+  return [members(whole, report), ...ofProduct.slice(0, 2), suspicions(whole, events)];
 }
 
 /** The worst tone of these checks, and of `more`. */
@@ -202,23 +206,16 @@ function ofCheck(check: Check, report: Report): ShownNumber {
   };
 }
 
-function suspicions({ view, pools, isOld }: WholeCluster, { events }: EventLog): ShownNumber {
+function suspicions({ view, pools, isOld }: WholeCluster, events: readonly JournalEvent[]): ShownNumber {
   const count = { title: t`Suspected in 10 min`, checks: [], tone: undefined };
   if (pools.every((pool) => pool.view.info.attach === "api"))
     return { ...count, value: UNKNOWN, detail: t`an API doesn't tell` };
   if (isOld) return { ...count, value: UNKNOWN, detail: t`not checked` };
 
   const nowMs = pools[0]?.nowMs ?? view.atMs;
-  const isRecent = (atMs: number): boolean => atMs > 0 && atMs <= nowMs && nowMs - atMs < RECENT_MS;
-  const suspected = events
-    .filter(({ kind }) => kind === "memberSuspected" || kind === "memberRefuted")
-    .filter(({ atMs }) => isRecent(atMs));
-  // Every failure begins with a suspicion. Its time outlasts a reload, and the events don't.
-  const failed = idsWith(view, view.columns.state, stateCode("failed"))
-    .filter((id) => isRecent(view.columns.stateSinceMs[id] ?? 0))
-    .map((id) => memberName(view, id));
+  const suspected = events.filter((event) => isSuspicion(event) && nowMs - event.atMs < RECENT_MS);
   const { suspect } = countStates(view);
-  const total = Math.max(suspect, new Set([...suspected.map(({ member }) => member), ...failed]).size);
+  const total = Math.max(suspect, new Set(suspected.map(({ member }) => member)).size);
   const open = suspect === 0 ? t`none now` : t`${wholeText(suspect)} now`;
   return {
     ...count,

@@ -39,7 +39,8 @@ export function recordCluster(
   const recorder = new ClusterRecorder(main, follow, (entry) => running.sink.handle(entry));
   const judged = () => {
     const cluster = run.clusterOf(main);
-    return { ...cluster, report: run.reportOf(cluster), sessions: [cluster.main, ...cluster.parts] };
+    const log = run.cluster.monitor.logOf(cluster);
+    return { ...cluster, log, report: run.reportOf(cluster), sessions: [cluster.main, ...cluster.parts] };
   };
   recorder.renew(judged());
 

@@ -48,11 +48,14 @@ it("a page isn't repeated after a kill and a new address, and an answer ends it"
   const { fra, pages, run, watch, kept } = await watchedCluster();
   const kill = await watch();
   fra.agent("fra-3").status = "failed";
-  await expect.poll(kept, PATIENCE).toContain('"isAccepted":true');
+  await expect.poll(kept, PATIENCE).toContain('"kind":"delivered"');
   expect(pages).toEqual([expect.stringMatching(/^prod: Server fra-3/)]);
   expect(kept()).not.toMatch(/token-of-fra|secret-of-the-webhook/);
 
   await kill();
+  expect((await run("check-pool")).err).toMatch(
+    /the watcher's incident \S+, since .*: Server down: fra-3 \(ongoing\)/,
+  );
   await watch(await fra.serve("fra-2"));
   const accepted = await run("accept prod fra-3 --for 4h --why 'disk swap'");
   expect(accepted.out).toMatch(/^Accepted: fra-3, by .*, until .*: disk swap\n$/);
@@ -61,10 +64,10 @@ it("a page isn't repeated after a kill and a new address, and an answer ends it"
   expect(pages[1]).toMatch(/^prod: Accepted/);
 
   const history = await run("history prod --since 1d --verbose");
-  expect(history.out).toMatch(/ Server down: fra-3 \(.+ accepted fra-3: disk swap\)\n.* fra-3:? failed/);
   expect(history.out).toMatch(
-    /\n1 incident in the last 24 h. Only \d+ (?:s|min) of that time were watched\.\n$/,
+    / Server down: fra-3 \(.+ accepted fra-3: disk swap\) +\[alert after \d+ s, ID \S+\]\n.* fra-3: failed/,
   );
+  expect(history.out).toMatch(/\n1 incident in the \d+ (?:s|min) since the journal began\./);
 });
 
 it("a single check knows the remembered ID, and prints the command that accepts a new one", async () => {

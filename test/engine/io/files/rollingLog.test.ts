@@ -16,20 +16,20 @@ function newLog(bytesMax = 1e6) {
 it("keeps seven whole days, and drops what is older", () => {
   const log = newLog().open();
   for (let day = 1; day <= 30; day += 1) log.add([day], day * DAY_MS);
-  expect(log.read(0)).toEqual({
+  expect(log.read()).toEqual({
     values: [22, 23, 24, 25, 26, 27, 28, 29, 30],
     fromMs: 22 * DAY_MS,
     unreadable: 0,
   });
-  expect(log.read(28.5 * DAY_MS).values).toEqual([28, 29, 30]);
+  expect(log.read(3).values).toEqual([28, 29, 30]);
 });
 
 it("still knows when it began after a quiet month", () => {
   const log = newLog().open();
-  expect(log.read(0).fromMs).toBeUndefined();
+  expect(log.read().fromMs).toBeUndefined();
   log.add([], DAY_MS);
   log.add([1], 30 * DAY_MS);
-  expect(log.read(23 * DAY_MS)).toMatchObject({ values: [1], fromMs: DAY_MS });
+  expect(log.read()).toMatchObject({ values: [1], fromMs: DAY_MS });
 });
 
 it("stays within its size, and tells from when on it is complete", () => {
@@ -38,10 +38,10 @@ it("stays within its size, and tells from when on it is complete", () => {
   for (let ms = 1; ms <= 1_000; ms += 1) log.add([ms], ms);
   expect(files().reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThanOrEqual(6_400);
 
-  const { values, fromMs = 0 } = log.read(0);
+  const { values, fromMs = 0 } = log.read();
   expect(fromMs).toBeGreaterThan(700);
   expect(values).toEqual(Array.from({ length: 1_001 - fromMs }, (_, at) => fromMs + at));
-  expect(log.read(0, 20).values.length).toBeLessThan(40);
+  expect(log.read(20).values.length).toBeLessThan(40);
 });
 
 it("loses only the half line that a killed process has left", () => {
@@ -52,5 +52,5 @@ it("loses only the half line that a killed process has left", () => {
   const log = open();
   log.add([], 2);
   log.add([3], 3);
-  expect(log.read(0)).toEqual({ values: [1, 3], fromMs: 1, unreadable: 1 });
+  expect(log.read()).toEqual({ values: [1, 3], fromMs: 1, unreadable: 1 });
 });

@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
-import { NO_EVENTS, type PoolEvent } from "../../../../engine/view/pool/event.ts";
 import { liveAmong } from "../../../../engine/view/report/places.ts";
 import { toCheckVerdict, toObserveCode } from "../../../../engine/view/report/verdicts.ts";
 import { findingsIn } from "../../../../engine/view/report/report.ts";
@@ -112,21 +111,6 @@ it("isn't well while its WAN pool doesn't answer, or its API has a finding", () 
   expect(findingOutcome(reportOn(EAST, { view: wan, isFailing: true }))).toBe("unknown");
   const api = withFinding(askedAt(EAST, "east-s1", "api"), "quorumLost", /^$/);
   expect(findingOutcome(reportOn(EAST, api))).toBe("trouble");
-});
-
-it("has the events of other datacenters' servers, and those of its own once", () => {
-  const failed = (member: string, atMs: number): PoolEvent => {
-    return { kind: "memberFailed", member, atMs, by: "", incarnation: 1, detail: "" };
-  };
-  const own = { ...NO_EVENTS, events: [failed("east-s1", 2)] };
-  const wan = { ...NO_EVENTS, events: [failed("west-s1.west", 1), failed("east-s1.east", 3)] };
-  expect(
-    wholeOf(EAST, WAN)
-      .log(own, { [WAN.info.id]: wan })
-      .events.map(({ member }) => member),
-  ).toEqual(["west-s1.west", "east-s1"]);
-  const whileSilent = wholeOf({ view: EAST, isFailing: true }, WAN).log(own, { [WAN.info.id]: wan });
-  expect(whileSilent.events.at(-1)).toEqual(failed("east-s1", 3));
 });
 
 it("keeps its column of names while no member is added, so that they aren't sorted again", () => {

@@ -2,6 +2,7 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { EMPTY_LOG } from "../../../../engine/incidents/past/journalLog.ts";
 import { ClusterRecorder } from "../../../../engine/observe/recording/clusterRecorder.ts";
 import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { allIds, memberRow, type PoolView } from "../../../../engine/view/pool/poolView.ts";
@@ -25,7 +26,7 @@ function recorded([own, ...others]: readonly [PoolView, ...PoolView[]], accepted
       ({ view }, handle) => (handle({ kind: "view", view }), () => undefined),
       (entry) => replayed.handle(entry),
     );
-    recorder.renew({ sessions, readings, report: makeReport(readings) });
+    recorder.renew({ sessions, readings, report: makeReport(readings), log: EMPTY_LOG });
     return { text: replayed.text, readings: replayed.readings(nowMs) };
   });
   return {

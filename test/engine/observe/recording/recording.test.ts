@@ -55,7 +55,7 @@ it("tells which event ends which fault, also in a recording that says so only in
 function read(lines: readonly string[]): { reader: RecordingReader; entries: RecordedUpdate[] } {
   const reader = new RecordingReader();
   const entries = lines.flatMap((line) => reader.push(line) ?? []);
-  return { reader, entries: entries.filter((entry) => entry.kind !== "cluster") };
+  return { reader, entries: entries.filter((entry) => entry.kind !== "cluster" && entry.kind !== "journal") };
 }
 
 function lastView(entries: readonly RecordedUpdate[]): PoolView | undefined {

@@ -3,8 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { HistoryFolder } from "../../../../engine/service/state/historyFolder.ts";
-import { historySentence } from "../../../../engine/incidents/history.ts";
+import { HistoryFolder, readWatchersLog } from "../../../../engine/service/state/historyFolder.ts";
+import { pastSentence } from "../../../../engine/incidents/past/pastWords.ts";
+import { gapsWithin, readJournal } from "../../../../engine/incidents/past/readJournal.ts";
+import { FolderStore } from "../../../../engine/io/files/stateFolder.ts";
 import { entryText } from "../../../../engine/incidents/journal.ts";
 import { storeInRam } from "../../../../engine/observe/monitor/store.ts";
 import { Journals } from "../../../../engine/observe/monitor/journals.ts";
@@ -24,8 +26,8 @@ class Watcher {
   readonly folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-history-"));
   private readonly store = storeInRam();
   private nowMs = 1_000 * MINUTE_MS;
-  private stories = new Journals(this.store);
-  history = new HistoryFolder(this.folder, this.store);
+  history = new HistoryFolder(this.folder);
+  private stories = this.open();
 
   constructor() {
     onTestFinished(() => rmSync(this.folder, { recursive: true }));
@@ -38,39 +40,54 @@ class Watcher {
     for (const endMs = this.nowMs + minutes * MINUTE_MS; this.nowMs < endMs; this.nowMs += 5_000) {
       this.stories.follow("fra", [], report, this.nowMs);
       this.stories.save(["fra"], () => true, this.nowMs);
-      this.history.add([], this.nowMs);
     }
   }
 
-  hearFailures(count: number): void {
+  hearEvents(count: number): void {
     const event: PoolEvent = {
       atMs: 0,
-      kind: "memberFailed",
-      member: "mail",
+      kind: "note",
+      member: "",
       by: "",
       incarnation: 1,
       detail: "",
     };
     const events = Array.from({ length: count }, () => ({ ...event, atMs: (this.nowMs += 1) }));
-    this.history.add(events, this.nowMs);
+    this.history.add({ entries: [], events }, this.nowMs);
   }
 
   stayDown(minutes: number): void {
     this.stories.flush();
     this.nowMs += minutes * MINUTE_MS;
-    this.stories = new Journals(this.store);
-    this.history = new HistoryFolder(this.folder, this.store);
+    this.history = new HistoryFolder(this.folder);
+    this.stories = this.open();
   }
 
-  lookBack(minutes: number, eventsMax = 0) {
-    const read = this.history.read(minutes * MINUTE_MS, this.nowMs, eventsMax);
-    if (!read.ok) throw new Error(read.error);
-    const lines = read.value.entries.map((entry) => textOf(entryText(entry)));
-    return { ...read.value, lines, sentence: textOf(historySentence(read.value)) };
+  lookBack(minutes: number, eventsMax = Infinity) {
+    const files = new FolderStore<Record<string, unknown>>(this.folder, {
+      mayWrite: () => true,
+      warn: console.warn,
+    });
+    files.write("stories", this.store.read("stories") ?? {});
+    const log = readWatchersLog(this.folder, { entries: Infinity, events: eventsMax });
+    if (!log.ok) throw new Error(log.error);
+    const past = readJournal(log.value, { fromMs: this.nowMs - minutes * MINUTE_MS, toMs: this.nowMs });
+    const lines = [...past.incidents.flatMap(({ phases }) => phases), ...gapsWithin(past)].map((entry) =>
+      textOf(entryText(entry)),
+    );
+    return { ...past, lines, sentence: textOf(pastSentence(past)) };
+  }
+
+  private open(): Journals {
+    const stored = this.history.read();
+    return new Journals(this.store, {
+      read: () => (stored.ok ? stored.value : undefined),
+      write: (_id, news, _latest, nowMs) => this.history.add(news, nowMs),
+    });
   }
 }
 
-it("keeps more incidents than a story does, each once, through restarts", () => {
+it("keeps more incidents than its latest entries have, each once, through restarts", () => {
   const watcher = new Watcher();
   for (let count = 0; count < 40; count += 1) {
     watcher.see("healthy", 3);
@@ -79,13 +96,13 @@ it("keeps more incidents than a story does, each once, through restarts", () => 
     watcher.stayDown(0);
   }
   const { lines, sentence } = watcher.lookBack(280);
-  expect(sentence).toBe("40 incidents in the last 5 h.");
+  expect(sentence).toBe("40 incidents in the last 5 h, with 40 outages.");
   expect(lines).toHaveLength(40);
 });
 
 it("calls no time healthy in which nobody watched: before the first watcher, between two, and after the last", () => {
   const watcher = new Watcher();
-  expect(watcher.lookBack(60).sentence).toBe("Nobody watched in the last 60 min.");
+  expect(watcher.lookBack(60).sentence).toBe("Not watched in the last 60 min.");
 
   watcher.see("healthy", 10);
   expect(watcher.lookBack(5).sentence).toBe("No incident in the last 5 min.");
@@ -93,8 +110,8 @@ it("calls no time healthy in which nobody watched: before the first watcher, bet
   watcher.see("healthy", 10);
   watcher.stayDown(5);
   expect(watcher.lookBack(60)).toMatchObject({
-    lines: ["Not watched for 15 min", "Not watched for 20 min", "Not watched for 5 min"],
-    sentence: "Nobody watched for 40 min of the last 60 min. The other 20 min had no incident.",
+    lines: ["Not watched for 20 min", "Not watched for 5 min"],
+    sentence: "No incident in the 45 min since the journal began. Only 20 min of that time were watched.",
   });
   expect(watcher.lookBack(25).lines).toEqual(["Not watched for 10 min", "Not watched for 5 min"]);
 });
@@ -113,12 +130,12 @@ it("shows an incident that began earlier and was open when its watcher stopped",
 it("says so if it leaves out events", () => {
   const watcher = new Watcher();
   watcher.see("healthy", 1);
-  watcher.hearFailures(50);
+  watcher.hearEvents(50);
   expect(watcher.lookBack(60, 50)).toMatchObject({ events: { length: 50 }, eventsFromMs: undefined });
 
   const { events, eventsFromMs } = watcher.lookBack(60, 10);
   expect(events).toHaveLength(10);
-  expect(eventsFromMs).toBe(events[0]?.atMs);
+  expect(eventsFromMs).toBe((events[0]?.atMs ?? 0) - 1);
 });
 
 it("goes on if it can't write, and catches up on the incidents", () => {

@@ -1,19 +1,20 @@
 import { expect, it } from "vitest";
-import { NO_EVENTS, type PoolEvent } from "../../../../engine/view/pool/event.ts";
+import { concludedEvents } from "../../../../engine/incidents/past/concludedEvents.ts";
+import type { PoolEvent } from "../../../../engine/view/pool/event.ts";
 import { recentSuspicions, suspicionText } from "../../../../engine/view/cluster/recentSuspicions.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { poolOf } from "../../../webview/overview/scenes.ts";
-import { eventsOf } from "../toldEvents.ts";
+import { eventsOf, logWith, reportedBy } from "../toldEvents.ts";
 
 const POOL = poolOf("lan", { a: "a-s1 a-c1 a-c2 a-c3:suspect" });
 
 function suspicionsAt(seconds: number, ...pools: (readonly [PoolView, PoolEvent[]])[]) {
   const [own, ...others] = pools.map(([view]) => ({ view, nowMs: view.atMs + 1_000 * seconds }));
-  return recentSuspicions(new WholeCluster(own ?? { view: POOL }, others), (id) => ({
-    ...NO_EVENTS,
-    events: pools.find(([{ info }]) => info.id === id)?.[1] ?? [],
-  }));
+  return recentSuspicions(
+    new WholeCluster(own ?? { view: POOL }, others),
+    concludedEvents(logWith(reportedBy(...pools))),
+  );
 }
 
 function toldAt(...asked: Parameters<typeof suspicionsAt>): string[] {

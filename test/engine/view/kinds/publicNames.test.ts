@@ -27,7 +27,7 @@ it("writes a released recording again with the same fields and kinds", () => {
   const kinds = new Set<string>();
   for (const line of readFileSync("test/fixtures/stored/v1/pool.lkrec", "utf8").split("\n")) {
     const update = reader.push(line);
-    if (update === undefined || update.kind === "events" || update.kind === "cluster") continue;
+    if (update?.kind !== "view" && update?.kind !== "delta") continue;
     const { findings = [] } = update.kind === "view" ? update.view : update.delta;
     for (const { kind } of findings) kinds.add(kind);
     const { info, edges, vantages, findings: stored } = JSON.parse(line) as Record<string, unknown>;

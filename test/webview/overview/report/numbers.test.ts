@@ -1,10 +1,11 @@
 import { expect, it } from "vitest";
-import { NO_EVENTS, type PoolEvent } from "../../../../engine/view/pool/event.ts";
+import type { PoolEvent } from "../../../../engine/view/pool/event.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import type { ServerSummary } from "../../../../engine/view/pool/raft.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { numbersOf } from "../../../../webview/overview/report/numbers.ts";
 import { wholeOf } from "../../../engine/view/judged.ts";
+import { eventsOf, pastWith } from "../../../engine/view/toldEvents.ts";
 import { SAMPLE_MS } from "../../samplePool.ts";
 import { askedAt, poolOf, withFinding } from "../scenes.ts";
 
@@ -17,7 +18,7 @@ function east(changes: Partial<ServerSummary> = {}): PoolView {
 
 function shown(pools: Parameters<typeof wholeOf>, events: readonly PoolEvent[] = []): string[] {
   const cluster = wholeOf(...pools);
-  return numbersOf(cluster, makeReport({ cluster }), { ...NO_EVENTS, events }).map(
+  return numbersOf(cluster, makeReport({ cluster }), pastWith(events).events).map(
     ({ title, value, detail, tone = "" }) => `${title}: ${value} ${detail} [${tone}]`,
   );
 }
@@ -66,10 +67,11 @@ it("counts nothing as current once the pool is silent", () => {
   ]);
 });
 
-it("counts a fresh failure as suspected, also if a reload has lost its events", () => {
+it("counts a fresh failure as suspected, also if its suspicion wasn't seen", () => {
   const view = poolOf("lan", { east: "east-s1 east-c1:failed east-c2:failed east-c3:failed" });
-  view.columns.stateSinceMs.set([0, SAMPLE_MS - 90_000, SAMPLE_MS - 700_000, 0]);
-  expect(shown([view])[3]).toContain("1 member · none now");
+  expect(shown([view], eventsOf("-700 east-c2 Failed, -90 east-c1 Failed"))[3]).toContain(
+    "1 member · none now",
+  );
 });
 
 it("counts each member that was suspected lately once, and none that an API can't see", () => {

@@ -1,0 +1,169 @@
+/** What a monitor writes into the journal, as its reader shows it. */
+import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import type { StoredLog } from "../../../../engine/incidents/past/journalLog.ts";
+import { phaseText } from "../../../../engine/incidents/past/pastWords.ts";
+import { readJournal } from "../../../../engine/incidents/past/readJournal.ts";
+import { backgroundOf } from "../../../../engine/incidents/track.ts";
+import type { Acceptance } from "../../../../engine/incidents/acceptances.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { Journals } from "../../../../engine/observe/monitor/journals.ts";
+import { storeInRam } from "../../../../engine/observe/monitor/store.ts";
+import { EventRing, type PoolEvent } from "../../../../engine/view/pool/event.ts";
+import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
+import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
+import { SAMPLE_MS } from "../../../webview/samplePool.ts";
+import { wholeOf } from "../../view/judged.ts";
+
+function fra(members = "s1 s2 s3 web-1"): PoolView {
+  const running = 3 - (members.match(/s\d:failed/g)?.length ?? 0);
+  const view = poolOf("lan", { fra: members });
+  view.columns.stateSinceMs.fill(0);
+  const leader = running < 2 ? "" : "s1";
+  return {
+    ...view,
+    servers: [{ cluster: "fra", size: 3, running, leader, mayFail: running - 2, areFollowersRead: true }],
+  };
+}
+
+class Watcher {
+  accepted: Acceptance[] = [];
+  private readonly store = storeInRam();
+  private stored: StoredLog | undefined;
+  private nowMs = SAMPLE_MS;
+  private journals = this.open();
+  private ring = new EventRing();
+
+  /** Shows this view for some seconds. Each of `events` is such as "web-1 Failed", and happens first. */
+  see(view: PoolView, seconds: number, ...events: string[]): void {
+    this.ring.begin(this.nowMs - 1, view);
+    const added = events.map((words): PoolEvent => {
+      const [member = "", kind] = words.split(" ");
+      return {
+        atMs: this.nowMs,
+        kind: `member${kind}` as PoolEvent["kind"],
+        member,
+        by: "",
+        incarnation: 1,
+        detail: "",
+      };
+    });
+    this.ring.add({ events: added, before: [] });
+
+    for (const endMs = this.nowMs + 1_000 * seconds; this.nowMs < endMs; this.nowMs += 1_000) {
+      const { accepted, journals, nowMs } = this;
+      const background = backgroundOf({ ...journals.trackingOf(["fra"]), accepted });
+      const findings = view.findings.map((finding) => ({ ...finding, sinceMs: endMs - 1_000 * seconds }));
+      const report = makeReport({ cluster: wholeOf({ view: { ...view, findings }, nowMs }), background });
+      journals.collect("fra", [{ view, events: this.ring }], report);
+      journals.follow("fra", [], report, nowMs, (each) => ({ ...each, accepted }));
+      journals.save(["fra"], () => true, nowMs);
+    }
+  }
+
+  restartAfter(seconds: number): void {
+    this.journals.flush();
+    this.nowMs += 1_000 * seconds;
+    this.journals = this.open();
+    this.ring = new EventRing();
+  }
+
+  get past() {
+    return readJournal(this.journals.logOf("fra"), { fromMs: SAMPLE_MS, toMs: this.nowMs });
+  }
+
+  /** Each incident, with its seconds. */
+  get lines(): string[] {
+    const second = (atMs: number | undefined) => (atMs === undefined ? "" : (atMs - SAMPLE_MS) / 1_000);
+    return this.past.incidents.map(
+      ({ fromMs, toMs, phases }) =>
+        `${second(fromMs)}-${second(toMs)} ${phases.map((each) => textOf(phaseText(each))).join("; ")}`,
+    );
+  }
+
+  private open(): Journals {
+    return new Journals(this.store, {
+      read: () => this.stored,
+      write: (_id, _news, latest) => void (this.stored = structuredClone(latest)),
+    });
+  }
+}
+
+it("begins a flap at its first suspicion, counts its failures, and takes the cause that is found later", () => {
+  const watcher = new Watcher();
+  watcher.see(fra(), 100);
+  for (const count of [1, 2, 3, 4]) {
+    const shown = (state: string): PoolView => {
+      const view = fra(`s1 s2 s3 web-1${state}`);
+      return count < 3 ? view : withFinding(view, "flapping", /web-1/);
+    };
+    watcher.see(shown(":suspect"), 4, "web-1 Suspected");
+    watcher.see(shown(":failed"), 7, "web-1 Failed");
+    watcher.see(shown(""), 14, "web-1 Joined");
+  }
+  watcher.see(withFinding(fra(), "slowMember", /web-1/), 20);
+  watcher.see(fra(), 120);
+  expect(watcher.lines).toEqual(["100-186 Slow member: web-1, 4 failures (recovered after 86 s)"]);
+});
+
+it("keeps a server's clock running while a second one fails and returns", () => {
+  const watcher = new Watcher();
+  const oneDown = withFinding(fra("s1 s2:failed s3 web-1"), "serversDown", /s2/);
+  watcher.see(fra(), 100);
+  watcher.see(fra("s1 s2:suspect s3 web-1"), 5, "s2 Suspected");
+  watcher.see(oneDown, 55, "s2 Failed");
+  watcher.see(withFinding(fra("s1 s2:failed s3:suspect web-1"), "serversDown", /s2/), 5, "s3 Suspected");
+  watcher.see(withFinding(fra("s1 s2:failed s3:failed web-1"), "quorumLost", /s[23]/), 45, "s3 Failed");
+  watcher.see(oneDown, 40, "s3 Joined");
+  watcher.see(fra(), 120, "s2 Joined");
+  expect(watcher.lines).toEqual([
+    "100-250 Server down: s2 (recovered after 3 min); Quorum lost in fra (recovered after 50 s)",
+  ]);
+});
+
+it("keeps a crash one incident through an acceptance, a restart, and the end of that acceptance", () => {
+  const watcher = new Watcher();
+  const down = withFinding(fra("s1 s2:failed s3 web-1"), "serversDown", /s2/);
+  watcher.see(fra(), 100);
+  watcher.see(down, 60, "s2 Failed");
+  watcher.accepted = [{ condition: { kind: "name", name: "s2" }, by: "kim", why: "disk swap" }];
+  watcher.see(down, 120);
+  watcher.restartAfter(5);
+  watcher.see(down, 55);
+  expect(watcher.lines).toEqual(["100- Server down: s2 (kim accepted s2: disk swap)"]);
+
+  watcher.accepted = [];
+  watcher.see(down, 60);
+  watcher.see(fra(), 120, "s2 Joined");
+  expect(watcher.lines).toEqual(["100-400 Server down: s2 (recovered after 5 min)"]);
+  expect(watcher.past.incidents[0]?.accepted).toMatchObject([{ acceptance: { by: "kim" } }]);
+});
+
+it("ends an accepted incident when its server is back", () => {
+  const watcher = new Watcher();
+  const down = withFinding(fra("s1 s2:failed s3 web-1"), "serversDown", /s2/);
+  watcher.see(fra(), 100);
+  watcher.see(down, 60, "s2 Failed");
+  watcher.accepted = [{ condition: { kind: "name", name: "s2" } }];
+  watcher.see(down, 140);
+  watcher.see(fra(), 120, "s2 Joined");
+  expect(watcher.lines).toEqual(["100-300 Server down: s2 (accepted)"]);
+});
+
+it("keeps suspicions through a restart, and finds the member that came back meanwhile", () => {
+  const watcher = new Watcher();
+  watcher.see(fra(), 100);
+  watcher.see(fra("s1 s2 s3 web-1:failed"), 60, "web-1 Suspected", "web-1 Failed");
+  watcher.restartAfter(40);
+  watcher.see(fra(), 30);
+  expect(watcher.past.suspected).toMatchObject([{ lane: { title: "web-1" }, suspicions: 1, failures: 1 }]);
+  expect(watcher.lines).toEqual(["100-200 web-1 failed (recovered within 2 min)"]);
+});
+
+it("finds a failure whose time is remembered, and takes no leftover for one", () => {
+  const watcher = new Watcher();
+  const view = fra("s1 s2 s3 web-1:failed web-2:failed");
+  view.columns.stateSinceMs[3] = SAMPLE_MS - 90_000;
+  watcher.see(view, 30);
+  expect(watcher.lines).toEqual(["-90- web-1 failed (ongoing)"]);
+});
