@@ -268,6 +268,11 @@ function splitWords(text: string): Word[] {
 function readTerm(text: string, problems: string[]): PlainTerm | undefined {
   const comparison = /^(rtt|inc)(>=|<=|>|<|:)(\d+(?:\.\d+)?)(ms|s|us)?$/.exec(text);
   if (comparison !== null) return numberTerm(comparison);
+  const [, compared] = /^(rtt|inc)[<>=:]/i.exec(text) ?? [];
+  if (compared !== undefined) {
+    problems.push(t`"${text}" is not a comparison; write ${compared.toLowerCase()}>50`);
+    return undefined;
+  }
   const colon = text.indexOf(":");
   // An IPv6 literal or an address with a port has a colon too, but no key.
   const key = /^[a-z]+$/i.test(text.slice(0, Math.max(0, colon))) ? text.slice(0, colon).toLowerCase() : "";
@@ -276,11 +281,7 @@ function readTerm(text: string, problems: string[]): PlainTerm | undefined {
   if (key === "") return { key: "name", values };
   const known = VALUE_KEYS.find((each) => each === key);
   if (known !== undefined) return { key: known, values };
-  problems.push(
-    key === "rtt" || key === "inc"
-      ? t`"${key}:${values.join("|")}" is not a comparison; write ${key}>50`
-      : t`"${key}" is not a key; keys are ${FILTER_KEYS.join(", ")}`,
-  );
+  problems.push(t`"${key}" is not a key; keys are ${FILTER_KEYS.join(", ")}`);
   return undefined;
 }
 

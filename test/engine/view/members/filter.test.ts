@@ -55,6 +55,8 @@ it.each([
   ["state:dead", '"dead" is not a state; states are unknown, alive, suspect, failed, leaving, left, reaped'],
   ["addr:10.2.0.1/16", '"10.2.0.1/16" has host bits set; did you mean 10.2.0.0/16?'],
   ["since:long", '"since:long" is not a time; write since:30s, 10m, 2h or 1d'],
+  ["rtt>abc", '"rtt>abc" is not a comparison; write rtt>50'],
+  ["inc=3", '"inc=3" is not a comparison; write inc>50'],
   ["rtt:slow", '"rtt:slow" is not a comparison; write rtt>50'],
 ])("says what is wrong with %s", (text, problem) => {
   expect(parseFilter(text).problems).toEqual([problem]);
