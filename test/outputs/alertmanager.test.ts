@@ -1,5 +1,6 @@
 /** What the screens show of a product that has random names, and forgets its dead. */
 import { expect, it } from "vitest";
+import { makeReport } from "../../engine/judge/makeReport.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { readMembersPage } from "../../engine/observe/client/rings/membersPage.ts";
 import { memberName, type PoolView } from "../../engine/view/pool/poolView.ts";
@@ -41,6 +42,13 @@ it("a forgotten peer is in the picture, the side bar and the numbers", () => {
   expect(cards.map(countsText)).toEqual(["2 members · 1 more missing"]);
   expect(rowFor(factsOf([view])).below?.()[0]).toMatchObject({ label: "10.1.0.3", description: "missing" });
   expect(members(wholeOf(view), reportOn(view))).toMatchObject({ value: "2", detail: "alive · 1 missing" });
+});
+
+it("accepting the dead one of two peers leaves no problem that can't be accepted", () => {
+  const cluster = wholeOf(viewAfter(2, 2, 2, 1, 1, 1));
+  const accepted = makeReport({ cluster }).problems.flatMap(({ toAccept = [] }) => toAccept);
+  expect(accepted).toEqual([{ kind: "name", name: expect.stringContaining("10.1.0.2") as string }]);
+  expect(makeReport({ cluster, background: { accepted, inWaves: [] } }).problems).toEqual([]);
 });
 
 it("a peer that is dropped from the list is in the last minutes", () => {

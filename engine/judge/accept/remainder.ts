@@ -67,8 +67,12 @@ export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], i
   const leftovers = accepted.flatMap(({ condition, reasons }) =>
     condition.kind === "leftovers" ? reasons : [],
   );
+  // The address of an accepted peer is known, so the one that is left isn't merely a way in.
+  const { peers } = survey;
+  const isLastPeer = peers !== undefined && reasons.some(({ kind }) => kind === "alone");
   return {
     ...survey,
+    ...(isLastPeer && { peers: { ...peers, named: peers.named + 1 } }),
     acceptedLeftovers: leftovers.flatMap(({ member }) => member?.name ?? []).sort(compareNames),
     // `--accept leftovers=20` is meant for clients that failed long ago, but here it covers a mass failure that may be
     // fresh. The headline mentions that.

@@ -157,9 +157,11 @@ function ofMember(
       names.includes(member.key) && names.every((name) => accepted.has(name)) && isAbsence(reason, survey)
     );
   });
+  // The Alertmanager that is left has no peers, because its last one is the accepted member.
+  const effects = covered.length > 0 ? reasons.filter(({ kind }) => kind === "alone") : [];
   return {
     state: member.isAlive && covered.length === 0 ? "back" : "applies",
-    reasons: covered,
+    reasons: [...covered, ...effects],
     member: member.key,
   };
 }
