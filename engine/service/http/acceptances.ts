@@ -36,9 +36,11 @@ export async function acceptInBrowser(
     });
   }
 
-  const why = escapeControlChars(hideSecrets(typed.trim()));
+  const why = escapeControlChars(typed.trim());
   if (by === undefined) throw new Error(t`Give your name.`);
   if (why === "") throw new Error(t`Give a reason.`);
+  if (hideSecrets(typed) !== typed)
+    throw new Error(t`Reword the reason, because the hidden part looks like a secret: ${hideSecrets(why)}`);
   if (forMs <= 0 || forMs > ACCEPTED_MS_MAX) throw new Error(t`A browser accepts for at most seven days.`);
 
   const offered = [...report.problems, ...report.notes, ...report.explained].flatMap(

@@ -71,6 +71,7 @@ typo: { adresses: [127.0.0.1] }`,
     });
   for (const wrong of [
     { why: " " },
+    { why: "token: rotating ACL" },
     { name: " " },
     { forMs: 169 * HOUR_MS },
     { conditions: ["fra-1"] },
