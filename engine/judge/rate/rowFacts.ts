@@ -183,7 +183,7 @@ function aliveAndFailed(
 
 /**
  * Combines the facts of several datacenters into one row, with a line for each. A single one goes without its name,
- * unless it `isRemote`. What wasn't checked in only some of them gets their names: "the votes (ams)".
+ * unless it `isRemote`. What wasn't checked in only some of them gets their names: "whether writes succeed (ams)".
  */
 function ofEach(
   all: readonly Leadership[],
@@ -235,7 +235,7 @@ function inOneLine(each: RowFacts): RowFacts {
 
 const REQUESTS = { what: msg`requests to the leader` };
 const WITHOUT_AUTOPILOT = msg`this needs Autopilot's API`;
-const VOTES = { what: msg`the votes` };
+const VOTES = { what: msg`how many servers can be lost` };
 
 /** The Servers row for one datacenter: `3 of 3 run; one may fail`. */
 function servers(each: Leadership, survey: Survey): RowFacts {
@@ -251,7 +251,10 @@ function servers(each: Leadership, survey: Survey): RowFacts {
   // know that of each one (`areFollowersRead`), or Autopilot says that none is behind.
   if (size === 1 || areFollowersRead || isNoneBehind === true)
     return row({ status: "ok", facts, beside }, size > 1 && mayFail === undefined && VOTES);
-  return row({ status: "unchecked", facts, beside }, { what: msg`the followers`, why: WITHOUT_AUTOPILOT });
+  return row(
+    { status: "unchecked", facts, beside },
+    { what: msg`whether all servers keep up`, why: WITHOUT_AUTOPILOT },
+  );
 }
 
 function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, survey: Survey): boolean {
@@ -291,10 +294,10 @@ function leader(each: Leadership, survey: Survey, how: Hints): RowFacts {
     proof === undefined && hasUntriedLeader(survey) && REQUESTS,
     proof === "reached" &&
       !isAutopilotRead &&
-      !isUnreadRegion(each, survey) && { what: msg`the leader's commits`, why: WITHOUT_AUTOPILOT },
+      !isUnreadRegion(each, survey) && { what: msg`whether writes succeed`, why: WITHOUT_AUTOPILOT },
     each.isProofOwn === true &&
       isLeaderOwnWitness(survey) && {
-        what: msg`others' requests to the leader`,
+        what: msg`whether other agents reach the leader`,
         how: msg`ask another agent`,
       },
   );

@@ -191,7 +191,7 @@ function aboutFailed({ names }: Problem, survey: Survey, isCleanUp: boolean, { l
     {
       text: msg`${start} ${count}{If it|For each that} is gone for good, run this ${where}:`,
       commands: names.slice(0, COMMANDS_MAX).map((name) => `${forceLeave} ${name}`),
-      offersForceLeave: count > COMMANDS_MAX,
+      offersForceLeave: true,
     },
   ];
 }

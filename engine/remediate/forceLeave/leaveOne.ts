@@ -130,7 +130,7 @@ function leaveMember(
     isWan || roster.testCluster !== undefined ? undefined : ifOldName(roster, member, facts, where);
   if (pruning !== undefined) return ok(pruning);
 
-  const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
+  const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member, facts);
 
   // A test cluster gets `lanekeeper cluster force-leave`, unless it runs inside the editor, where no terminal can reach
   // it. That one gets the ordinary command below, which the editor applies itself.
@@ -198,14 +198,16 @@ function inOwnDatacenter(roster: Roster, member: RosterMember): string {
 
 /**
  * A warning if the member is or may be a server, else "". A member that failed before Lanekeeper began to observe has no
- * address and no tags, so its role is unknown.
+ * address and no tags, so only Raft or the WAN pool can tell its role.
  */
-function costOf({ kind, members }: Roster, member: RosterMember): string {
+function costOf({ kind, members }: Roster, member: RosterMember, facts: LeaveFacts): string {
   const name = lineText(member.name, 128);
   if (!hasRaft(kind)) return "";
   const cost = t`A force-leave takes a server out of Raft, and doesn't restore a lost quorum.`;
-  if (member.ip === "")
-    return t`${name} may be a server. If it can come back, start it again instead. ${cost}`;
+  if (member.ip === "") {
+    const role = facts.isServer ? t`${name} is a server.` : t`${name} may be a server.`;
+    return t`${role} If it can come back, start it again instead. ${cost}`;
+  }
   if (!isServer(member)) return "";
   const servers = members.filter((each) => isServer(each) && clusterName(each) === clusterName(member));
   const alive = servers.filter(({ state }) => state === "alive").length;

@@ -158,7 +158,7 @@ export interface CheckRow extends Effect {
   /** The status to print. It is better than `status` if that is due to another row, as when a dead server at home is missing from the WAN pool too. */
   readonly mark: Mark;
   readonly omissions: readonly Omission[];
-  /** The whole row as one text, for JSON and pages: `3 of 3 run; not checked: the votes`. */
+  /** The whole row as one text, for JSON and pages: `3 of 3 run; not checked: how many servers can be lost`. */
   readonly facts: Message;
   /** The worst first. */
   readonly problems: readonly Problem[];

@@ -51,7 +51,7 @@ function failed(length: number, more: Partial<DownMember> = {}): DownMember[] {
 
 it("says that votes weren't checked, instead of how many servers may fail", () => {
   expect(printed(report({ servers: [{ ...PROVED, mayFail: undefined }] }))).toMatch(
-    /Servers +3 of 3 run$[^]*Not checked: the votes/m,
+    /Servers +3 of 3 run$[^]*Not checked: how many servers can be lost/m,
   );
 });
 

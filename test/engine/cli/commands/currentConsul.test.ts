@@ -24,7 +24,7 @@ describe("a secured Consul 2.0", () => {
   it("shows its whole list and its leader to a token that reads agent, node and operator", async () => {
     const { stdout, stderr } = await run("reading", "observe", "--once");
     expect(stdout).toMatch(
-      /^cli .* client +2\.0\.3 .*\nsrv .* server +2\.0\.3 [^]*Leader +srv$[^]*Not checked: others' requests/m,
+      /^cli .* client +2\.0\.3 .*\nsrv .* server +2\.0\.3 [^]*Leader +srv$[^]*Not checked: whether other agents reach/m,
     );
     expect(stderr).toBe("");
   });

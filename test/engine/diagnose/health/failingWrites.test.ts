@@ -201,8 +201,8 @@ it.each([
 });
 
 it.each([
-  [/consistent|autopilot/, 404, "Not checked: the followers, requests to the leader"],
-  [/autopilot/, 403, "the leader's commits"],
+  [/consistent|autopilot/, 404, "Not checked: whether all servers keep up, requests to the leader"],
+  [/autopilot/, 403, "whether writes succeed"],
   [/coordinate/, 500, "[ OK ] Servers"],
 ])("sees no problem if %s gets a %i", async (route, status, words) => {
   const watch = new Watch();

@@ -180,6 +180,7 @@ it("offers to force-leave the clients of any datacenter, but no server, and neve
   const isOffered = (...pools: Parameters<typeof read>): boolean =>
     read(...pools).step.some(({ offersForceLeave }) => offersForceLeave);
 
+  expect(isOffered(west)).toBe(true);
   expect(isOffered(EAST, west)).toBe(true);
   expect(isOffered(EAST, poolOf("lan", { west: "west-s1 west-s2:failed" }))).toBe(false);
   expect(isOffered(withFinding(EAST, "pools", /c2/, { certainty: "possible" }), west)).toBe(false);
