@@ -75,6 +75,8 @@ export type Push =
   | {
       readonly kind: "detached";
       readonly reason: string;
+      /** Set if the user has ended it: by stopping its test cluster, or by detaching. */
+      readonly stopped?: "cluster" | "observing";
       readonly isKeyWanted?: boolean;
       readonly mayNeedVia?: boolean;
     }

@@ -56,6 +56,8 @@ export class DashboardPanel {
   private needsSnapshot = true;
   /** Why the pool's updates have stopped, until the page is told. */
   private lack: Push | undefined;
+  /** How its last session has ended. */
+  private stopped: "cluster" | "observing" = "observing";
   /** The past moment of a live pool that the page shows; undefined while it shows the present. */
   private pastMs: number | undefined;
 
@@ -208,8 +210,9 @@ export class DashboardPanel {
     if (update.kind === "journal") return this.sendJournal();
     if (update.kind === "problem") return this.sendLack(problemPush(update.problem));
     if (update.kind === "ended") {
-      const usual = update.hasStopped ? t`The test cluster has stopped.` : t`You detached from this pool.`;
-      return this.sendLack({ kind: "detached", reason: update.reason ?? usual });
+      if (update.reason !== undefined) return this.sendLack({ kind: "detached", reason: update.reason });
+      this.stopped = update.hasStopped ? "cluster" : "observing";
+      return this.sendLack(stoppedPush(this.stopped));
     }
 
     if (update.kind === "view" && this.pastMs === undefined) this.sendSnapshot();
@@ -292,7 +295,8 @@ export class DashboardPanel {
     const { session, needsSnapshot } = this;
     this.needsSnapshot = false;
     const latest = session?.view;
-    if (session === undefined || latest === undefined) return needsSnapshot ? [whyNoView(session)] : [];
+    if (session === undefined || latest === undefined)
+      return needsSnapshot ? [session ? whyNoView(session) : stoppedPush(this.stopped)] : [];
     return this.feed.pool(session, () => this.viewOf(session) ?? latest, this.pastMs);
   }
 
@@ -349,12 +353,12 @@ function recordedPools(mirrors: readonly PoolMirror[]): Push {
   return new FederationFeed().next(views, 0, pastOf) ?? { kind: "federation", ids: [], changed: [] };
 }
 
-function whyNoView(session: PoolSession | undefined): Push {
-  if (session === undefined)
-    return {
-      kind: "detached",
-      reason: t`This pool isn't being observed. Observe it again from the Pools view.`,
-    };
+function stoppedPush(stopped: "cluster" | "observing"): Push {
+  const reason = stopped === "cluster" ? t`The test cluster is stopped.` : t`This pool isn't being observed.`;
+  return { kind: "detached", reason, stopped };
+}
+
+function whyNoView(session: PoolSession): Push {
   if (session.problem !== undefined) return problemPush(session.problem);
   return { kind: "waiting", waitsFor: t`an answer from ${seedText(session.pool)}` };
 }

@@ -440,6 +440,30 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     await look(page, "stale");
   });
 
+  it("says that a test cluster is stopped, and raises no alarm for it", async () => {
+    const stopped = { kind: "detached", reason: "The test cluster is stopped.", stopped: "cluster" } as const;
+    const page = await open("a", [snapshot(small), stopped], "dark");
+    await page.locator(".banner").getByRole("button", { name: "Start Again" }).waitFor();
+    expect(await page.locator("body").innerText()).not.toMatch(/Can't tell|No member answers|What to Do|⚠/);
+    await look(page, "stopped");
+  });
+
+  it("cuts off no tile, and has the advice and the checks beside the picture where there is room", async () => {
+    const view = poolOf("lan", { fra: "fra-s1 fra-c1:failed fra-c2:suspect fra-c3:left fra-c4 fra-c5" }, now);
+    const page = await open("a", [snapshot(withFinding(view, "udpBlocked", /c4/))], "light");
+    await page.locator(".tile").first().waitFor();
+    for (const width of [400, 720, 1_090, 1_440]) {
+      await page.setViewportSize({ width, height: 800 });
+      const cut = await page
+        .locator(".tile, .tile > span")
+        .evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).length);
+      expect(cut, String(width)).toBe(0);
+    }
+    await page.getByRole("region", { name: "What to Do" }).waitFor();
+    await page.getByRole("region", { name: "What Was Checked" }).getByText("Members").waitFor();
+    await look(page, "wide");
+  });
+
   it("fits every page into a narrow window, with the tabs on one line", async () => {
     const page = await open("a", [samplePush(merged)], "dark");
     await page.setViewportSize(NARROW);

@@ -104,7 +104,8 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.run("Lanekeeper: Stop Test Cluster");
     await workbench.row("loopbackstopped · test cluster").waitFor();
     expect(await workbench.page.locator(".sidebar .codicon-pass-filled").count()).toBe(0);
-    await dashboard.getByRole("button", { name: "Observe Again" }).click();
+    await dashboard.getByRole("heading", { name: "The test cluster is stopped" }).waitFor();
+    await dashboard.getByRole("button", { name: "Start Again" }).click();
     await workbench.row("loopback33 alive").waitFor();
     await workbench.run("View: Close All Editors");
   });

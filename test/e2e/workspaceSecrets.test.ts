@@ -48,7 +48,7 @@ it.skipIf(isSkipped)("sends each workspace's token only from there", { timeout: 
     }
     const dashboard = await workbench.webview(`.head h1:has-text('${cluster}')`);
     await workbench.run("Lanekeeper: Detach from Pool");
-    await dashboard.getByText("Stopped observing").first().waitFor();
+    await dashboard.getByText("isn't being observed").first().waitFor();
     await workbench.run("View: Close All Editors");
   };
 

@@ -17,7 +17,7 @@ import type { ClusterState } from "./states.ts";
 
 export interface ShownRow extends ClusterRow {
   readonly state: ClusterState;
-  /** Only the first page gets it. */
+  /** Only the first page and the cluster's own get it. */
   readonly card?: ClusterCard | undefined;
 }
 
@@ -110,16 +110,14 @@ export function sketchOf(report: Report): Sketch {
 }
 
 function boxOf(card: Card, link: GroupLink | undefined): SketchBox {
-  const { title, servers, marks, isLastKnown, forgotten } = card;
-  const dots = servers.length > 0 ? card.dots.filter(({ isServer }) => isServer) : card.dots;
+  const { title, ids, servers, marks, isLastKnown, forgotten } = card;
+  const named = servers.length > 0 ? card.dots.filter(({ isServer }) => isServer) : card.dots;
+  const dots = [...named, ...forgotten.map((peer) => ({ ...peer, isServer: false }))];
   const { size, clients } = datacenterParts({
     ...card,
-    countMarks: (ids) => markCounts(marksAt(marks, ids)),
+    countMarks: (some) => markCounts(marksAt(marks, some)),
   });
-  const missing = forgotten.length > 0 ? t`${forgotten.length} missing` : "";
-  const counts = [clients === "" && servers.length === 0 ? size : clients, missing]
-    .filter(Boolean)
-    .join(", ");
+  const counts = servers.length > 0 && ids.length > servers.length && clients !== "" ? clients : size;
 
   return {
     title,
@@ -128,7 +126,7 @@ function boxOf(card: Card, link: GroupLink | undefined): SketchBox {
       dots.length > DOTS_MAX
         ? []
         : dots.map(({ name, look, word, isServer }) => ({ name, look, word, isServer })),
-    counts: isLastKnown ? t`last known` : counts,
+    counts: isLastKnown ? t`last known` : [counts, ...markCounts(forgotten)].join(", "),
     link: link && { kind: link.kind, label: link.label },
   };
 }

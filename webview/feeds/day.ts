@@ -35,7 +35,7 @@ export interface Day {
   readonly fromMs: number;
   /** Neighbouring slots with one state. */
   readonly runs: readonly { readonly state: SlotState; readonly slots: number }[];
-  /** The open ones and the latest. */
+  /** Of many, the most urgent. */
   readonly incidents: readonly DayIncident[];
   readonly incidentCount: number;
   /** Set if the watch began within these hours. */
@@ -77,7 +77,7 @@ export function dayOf(stored: StoredDay, state: ClusterState, nowMs: number): Da
   return {
     fromMs,
     runs,
-    incidents: stored.incidents.toSorted(byUrgency).slice(0, INCIDENTS_MAX),
+    incidents: mostUrgent(stored.incidents, INCIDENTS_MAX),
     incidentCount: stored.incidents.length,
     watchedFromMs,
     unwatchedMs: unwatchedIn(watchedFromMs ?? fromMs, nowMs),
@@ -86,6 +86,15 @@ export function dayOf(stored: StoredDay, state: ClusterState, nowMs: number): Da
 
 export function isOpenIncident({ outcome }: DayIncident): boolean {
   return outcome === "ongoing" || outcome === "unread";
+}
+
+/** If not all fit, last night's outage counts for more than a later warning. */
+export function mostUrgent<Each extends DayIncident>(incidents: readonly Each[], max: number): Each[] {
+  return incidents
+    .toSorted(byUrgency)
+    .sort((a, b) => Number(isOpenIncident(b)) - Number(isOpenIncident(a)) || byState(a, b))
+    .slice(0, max)
+    .sort(byUrgency);
 }
 
 /** The open ones, the worst first, and then the others, the latest first. */

@@ -57,6 +57,8 @@
     const shownMs = playback?.atMs ?? pool.pastMs;
     if (shownMs !== undefined) return { text: t`as of ${dateText(shownMs)} ${clockText(shownMs)}` };
 
+    if (pool.stopped !== undefined) return { text: t`stopped` };
+
     const ageMs = Math.max(0, dashboard.nowMs - pool.clockAheadMs - status.answeredAtMs);
     const age = t`last answer ${durationText(ageMs)} ago`;
     if (hasProblem(status, "silent")) return { text: `⚠ ${age}`, look: "warning" };
@@ -91,14 +93,14 @@
   {#if view !== undefined}
     <div class="head-end">
       <span class={["age", contact.look]}>{contact.text}</span>
-      {#if isJoined}
+      {#if isJoined && pool.isLive}
         <Button
           label={t`Leave`}
           look="tool"
           title={t`Leave the pool, and go on observing as a guest`}
           onclick={() => dashboard.send("poolCommand", { command: "leave" })}
         />
-      {:else if mayJoin && playback === undefined}
+      {:else if mayJoin && !isJoined && pool.isLive}
         <Button
           label={t`Join as Observer…`}
           look="tool"

@@ -6,6 +6,7 @@
   import { IS_BROWSER } from "../vscodeApi.ts";
 
   const { pool, filter } = dashboard;
+  const isInBanner = $derived(pool.stopped !== undefined && dashboard.page === "overview");
 </script>
 
 {#if pool.playback !== undefined && pool.playback.report !== ""}
@@ -28,12 +29,12 @@
     <Button label={t`Dismiss`} look="link" onclick={() => (dashboard.error = "")} />
   </p>
 {/if}
-{#if !IS_BROWSER && pool.lack?.kind === "detached" && pool.view !== undefined}
+{#if !IS_BROWSER && pool.lack?.kind === "detached" && pool.view !== undefined && !isInBanner}
   <p class="message" role="status">
-    {t`Stopped observing: ${pool.lack.reason} Showing the last known state.`}
+    {t`${pool.lack.reason} Showing the last known state.`}
     {#if pool.playback === undefined}
       <Button
-        label={t`Observe Again`}
+        label={pool.stopped?.again ?? t`Observe Again`}
         look="link"
         onclick={() => dashboard.send("poolCommand", { command: "observe" })}
       />

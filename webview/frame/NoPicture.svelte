@@ -10,7 +10,7 @@
   /** After this time, ms, the page says what it waits for. */
   const PATIENCE_MS = 2_000;
   let isLate = $state(false);
-  const { lack, playback } = $derived(dashboard.pool);
+  const { lack, playback, stopped } = $derived(dashboard.pool);
 
   onMount(() => {
     const timer = setTimeout(() => (isLate = true), PATIENCE_MS);
@@ -31,14 +31,14 @@
     </p>
     <Button label={t`Load Again`} look="primary" onclick={() => dashboard.loadAgain()} />
   {:else if lack?.kind === "detached"}
-    <p role="status">⚠ {lack.reason}</p>
+    <p role="status">{stopped ? "" : "⚠"} {lack.reason}</p>
     <p class="offers-row">
       {#if playback === undefined && !IS_BROWSER}
         {#if lack.isKeyWanted === true}
           <Button label={t`Set Gossip Key…`} look="primary" onclick={() => command("setKey")} />
         {/if}
         <Button
-          label={t`Observe Again`}
+          label={stopped?.again ?? t`Observe Again`}
           look={lack.isKeyWanted === true ? "secondary" : "primary"}
           onclick={() => command("observe")}
         />

@@ -9,6 +9,7 @@ import type { Tone } from "../../engine/view/report/report.ts";
  * - `known`: trouble that is old, or that the user has accepted.
  * - `merge`: two pools have joined by mistake.
  * - `separated`: two such pools no longer gossip with each other.
+ * - `stopped`: the user has stopped the test cluster, or observing.
  */
 export const KIND_SIGNS = {
   well: "✓",
@@ -19,6 +20,7 @@ export const KIND_SIGNS = {
   merge: "⇄",
   question: "?",
   separated: "∥",
+  stopped: "■",
 } as const;
 
 export type SignKind = keyof typeof KIND_SIGNS;

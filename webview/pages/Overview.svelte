@@ -22,6 +22,8 @@
   import PictureTable from "../overview/picture/PictureTable.svelte";
   import Selected from "../overview/picture/Selected.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { IS_BROWSER } from "../vscodeApi.ts";
+  import OwnDay from "../wall/OwnDay.svelte";
 
   let { view }: { view: PoolView } = $props();
 
@@ -52,37 +54,40 @@
 <div class="overview-page">
   <Banner {report} {whole} {nowMs} />
   <Numbers {report} {whole} />
-  {#if whole.view.count > 0}
-    <section class="picture" aria-label={t`Members and links`}>
-      <Later>
-        {#if dashboard.picture.isTable}
-          <PictureTable {picture} {nowMs} />
-        {:else if picture.cards.length > BOXES_MAX}
-          <Matrix {picture} {nowMs} />
-        {:else}
-          <Drawing {picture} {nowMs} />
-        {/if}
-      </Later>
-      <div class="picture-foot">
+  <div class="overview-main">
+    {#if whole.view.count > 0}
+      <section class="picture" aria-label={t`Members and links`}>
         <Later>
-          {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+          {#if dashboard.picture.isTable}
+            <PictureTable {picture} {nowMs} />
+          {:else if picture.cards.length > BOXES_MAX}
+            <Matrix {picture} {nowMs} />
+          {:else}
+            <Drawing {picture} {nowMs} />
+          {/if}
         </Later>
-        {#if picture.hidden > 0}
-          <span class="quiet">
-            {t`${picture.hidden} more groups aren't drawn. See Members.`}
-          </span>
-        {/if}
-        <Button
-          label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
-          look="link"
-          onclick={() => dashboard.picture.toggle()}
-        />
-      </div>
-    </section>
-    <Later><Selected {picture} {onrules} /></Later>
-  {/if}
-  <Later><Recent view={whole.view} {nowMs} /></Later>
-  <Background {report} />
-  <Answered {whole} />
-  {#if result !== undefined}<Result {result} />{/if}
+        <div class="picture-foot">
+          <Later>
+            {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+          </Later>
+          {#if picture.hidden > 0}
+            <span class="quiet">
+              {t`${picture.hidden} more groups aren't drawn. See Members.`}
+            </span>
+          {/if}
+          <Button
+            label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
+            look="link"
+            onclick={() => dashboard.picture.toggle()}
+          />
+        </div>
+      </section>
+      <Later><Selected {picture} {onrules} /></Later>
+    {/if}
+    <Later><Recent view={whole.view} {nowMs} /></Later>
+    <Background {report} />
+    <Answered {whole} />
+    {#if IS_BROWSER}<OwnDay />{/if}
+    {#if result !== undefined}<Result {result} />{/if}
+  </div>
 </div>

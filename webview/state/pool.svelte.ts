@@ -65,6 +65,13 @@ export class PoolState {
     return this.leastDelayMs ?? 0;
   }
 
+  /** Set while there is no current view because the user has ended it, which is no trouble. */
+  get stopped(): { readonly reason: string; readonly again: string } | undefined {
+    const { lack } = this;
+    if (lack?.kind !== "detached" || lack.stopped === undefined) return undefined;
+    return { reason: lack.reason, again: lack.stopped === "cluster" ? t`Start Again` : t`Observe Again` };
+  }
+
   get isLive(): boolean {
     return this.playback === undefined && this.pastMs === undefined;
   }

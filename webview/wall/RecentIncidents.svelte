@@ -4,7 +4,7 @@
   import { clusterLink } from "../browser/links.ts";
   import Button from "../controls/Button.svelte";
   import type { ShownRow } from "../feeds/cards.ts";
-  import { byUrgency, DAY_MS, dayStart, isOpenIncident } from "../feeds/day.ts";
+  import { byUrgency, DAY_MS, dayStart, isOpenIncident, mostUrgent } from "../feeds/day.ts";
   import { t } from "../l10n.ts";
   import Hours from "./Hours.svelte";
   import { STATE_LOOKS } from "./looks.ts";
@@ -21,7 +21,7 @@
       .sort(byUrgency),
   );
   const count = $derived(rows.reduce((sum, { card }) => sum + (card?.day.incidentCount ?? 0), 0));
-  const shown = $derived(areAllShown ? incidents : incidents.slice(0, SHOWN_MAX));
+  const shown = $derived(areAllShown ? incidents : mostUrgent(incidents, SHOWN_MAX));
   const startMs = $derived(dayStart(nowMs));
   const percentOf = (ms: number): number => Math.max(0, Math.round((1_000 * (ms - startMs)) / DAY_MS) / 10);
 </script>
@@ -49,7 +49,7 @@
       <li class={[`is-${state}`, { "is-open": isOpen }]}>
         <span class="incident-state"><StateSign {state} />{STATE_LOOKS[state].word}</span>
         <span class="incident-time">{shortTime(fromMs, nowMs)}</span>
-        <strong>{name}</strong>
+        <strong class="incident-cluster">{name}</strong>
         <a href={clusterLink(name, { incident: id })}>{escapeControlChars(label)}</a>
         <span class="incident-outcome">
           {outcomeText(isOffline && isOpen ? { ...incident, outcome: "unread" } : incident, nowMs)}

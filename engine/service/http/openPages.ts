@@ -51,7 +51,9 @@ export class OpenPages implements Pages {
 
   updates(name: PageName): PostedPush[] {
     const isFirstPage = name.cluster === undefined;
-    const all = this.currentRows().map((row) => (isFirstPage ? { ...row, card: this.cardOf(row) } : row));
+    const all = this.currentRows().map((row) =>
+      isFirstPage || row.name === name.cluster ? { ...row, card: this.cardOf(row) } : row,
+    );
     const rows: Push = { kind: "clusters", rows: all, alerts: this.alertStatus(), atMs: wallMs() };
     if (isFirstPage) return [rows];
 
@@ -108,7 +110,8 @@ export class OpenPages implements Pages {
     if (served?.run === undefined) return undefined;
 
     const known = this.shown.get(served);
-    const shown = known?.run === served.run && isFresh(known) ? known : new ClusterOnPage(served.run);
+    const shown =
+      known?.run === served.run && isFresh(known) ? known : new ClusterOnPage(served.run, known?.steady);
     this.shown.set(served, shown);
     return shown;
   }

@@ -45,15 +45,16 @@ it("draws a long gap, and counts a short one too", () => {
   );
 });
 
-it("lets no storm of incidents push out one that is open", () => {
+it("lets no storm of incidents push out one that is open, or an outage", () => {
   const over = Array.from({ length: 30 }, (_, at): DayIncident => ({
     id: `${at}`,
-    state: "outage",
+    state: at === 29 ? "outage" : "warning",
     label: "",
     outcome: "over",
     ...ago(at + 2, at + 1),
   }));
   const open: DayIncident = { id: "open", state: "warning", label: "", outcome: "ongoing", ...ago(900) };
   const { incidents, incidentCount } = dayOf({ ...CALM, incidents: [...over, open] }, "warning", NOW_MS);
-  expect([incidents[0]?.id, incidents[1]?.id, incidentCount]).toEqual(["open", "0", 31]);
+  expect([0, 1, -1].map((at) => incidents.at(at)?.id)).toEqual(["open", "0", "29"]);
+  expect(incidentCount).toBe(31);
 });

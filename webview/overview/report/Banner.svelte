@@ -3,6 +3,7 @@
    * The top of the Overview page: what is wrong, since when, why, and what to click. Only a long caution changes its height. The whole
    * advice and the further problems open in a drawer. `banner.ts` chooses the parts.
    */
+  import { MediaQuery } from "svelte/reactivity";
   import { durationText, escapeControlChars, momentText } from "../../../engine/view/text/formatting.ts";
   import { liveAmong } from "../../../engine/view/report/places.ts";
   import { toneOf, type Report } from "../../../engine/view/report/report.ts";
@@ -10,11 +11,14 @@
   import Button from "../../controls/Button.svelte";
   import Drawer from "../../controls/Drawer.svelte";
   import Sentence from "../../controls/Sentence.svelte";
+  import { clusterStateOf } from "../../feeds/cards.ts";
+  import { SteadyReport } from "../../feeds/steady.ts";
   import { t, textOf } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS, TONE_KINDS } from "../signs.ts";
   import { IS_BROWSER } from "../../vscodeApi.ts";
   import { furtherProblems, leadIn, mainButtonOf, secondLine, withoutCommand } from "./banner.ts";
+  import Beside from "./Beside.svelte";
   import { kindOf } from "./checkMarks.ts";
   import MainButtons from "./MainButtons.svelte";
   import NextStep from "./NextStep.svelte";
@@ -22,20 +26,28 @@
 
   let { report, whole, nowMs }: { report: Report; whole: WholeCluster; nowMs: number } = $props();
 
-  const kind = $derived(kindOf(report));
-  const headline = $derived(escapeControlChars(textOf(report.headline)));
+  /** From this width on, the advice and the checks stand beside the picture. */
+  const wide = new MediaQuery("min-width: 1240px");
+
+  const steady = new SteadyReport();
+  /** The report whose headline and reason are shown. */
+  const worded = $derived(dashboard.pool.isLive ? steady.next(report, Date.now()) : report);
+  const { stopped } = $derived(dashboard.pool);
+  const kind = $derived(stopped ? "stopped" : kindOf(report));
+  const isCritical = $derived(!stopped && clusterStateOf(report) === "critical");
+  const headline = $derived(
+    stopped?.reason.replace(/\.$/, "") ?? escapeControlChars(textOf(worded.headline)),
+  );
   /** Without its process, the page hears nothing of the cluster, and must not blame the members for that. */
   const { isOffline } = $derived(dashboard.service);
-  const why: ReturnType<typeof secondLine> = $derived(
-    isOffline
-      ? [
-          {
-            text: t`Lanekeeper has stopped or can't be reached, so this is the last known state.`,
-            isReason: true,
-          },
-        ]
-      : secondLine(report),
-  );
+  const isOld = $derived(isOffline || stopped !== undefined);
+  const why: ReturnType<typeof secondLine> = $derived.by(() => {
+    if (!isOld) return secondLine(worded);
+    const text = stopped
+      ? t`This is its last known state.`
+      : t`Lanekeeper has stopped or can't be reached, so this is the last known state.`;
+    return [{ text, isReason: true }];
+  });
   const [advice = "", cautions = ""] = $derived(
     [false, true].map((isCaution) =>
       why
@@ -52,27 +64,27 @@
   const time = $derived.by(() => {
     // `lead` is the trouble that the headline is about. Its `goodSinceMs` is set once it has begun to recover.
     const { lead, leadSinceMs: sinceMs, pool } = dashboard;
-    if (sinceMs === undefined || !pool.isLive) return "";
+    if (sinceMs === undefined || !pool.isLive || stopped) return "";
 
     const goodSinceMs = lead?.goodSinceMs;
     const start = momentText(Math.min(sinceMs, goodSinceMs ?? sinceMs), nowMs);
     return goodSinceMs === undefined
-      ? t`Seen since ${start} (${durationText(nowMs - sinceMs)}).`
+      ? t`Seen since ${start}.`
       : t`Began at ${start}, and lasted ${durationText(goodSinceMs - sinceMs)}.`;
   });
 
   type Opened = "step" | "further" | undefined;
   let opened = $state<Opened>();
   const hasStep = $derived(
-    !isOffline && leadIn(report) !== undefined && (report.step.length > 0 || main === "question"),
+    !isOld && leadIn(report) !== undefined && (report.step.length > 0 || main === "question"),
   );
   /** A browser has no button for these, so it leads to the advice, which has the command. */
   const NEEDS_EDITOR = ["question", "merge", "finding", "setKey"];
   const isStepMain = $derived(main === "step" || (IS_BROWSER && hasStep && NEEDS_EDITOR.includes(main)));
-  const hasFurther = $derived(!isOffline && further.length + notes.length > 0);
+  const hasFurther = $derived(!isOld && further.length + notes.length > 0);
   // A drawer whose news is over must not spring open with the next news.
   $effect(() => {
-    if (opened === "step" ? !hasStep : !hasFurther) opened = undefined;
+    if (opened === "step" ? !hasStep || wide.current : !hasFurther) opened = undefined;
   });
 
   function toggles(part: Opened) {
@@ -80,8 +92,13 @@
   }
 </script>
 
+{#snippet step()}<NextStep {report} {whole} {main} />{/snippet}
+
 <div class="with-drawer">
-  <section class="banner kind-{kind}" aria-label={t`State of the cluster`}>
+  <section
+    class={["banner", `kind-${kind}`, { "is-critical": isCritical }]}
+    aria-label={t`State of the cluster`}
+  >
     <div class="headline kind-{kind}">
       <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[kind]}</span>
       <h2 title={headline}><Sentence text={headline} /></h2>
@@ -100,7 +117,9 @@
       {/if}
     </p>
     <p class="banner-links">
-      {#if hasStep && !isStepMain}<Button label={t`What to Do`} look="link" {...toggles("step")} />{/if}
+      {#if hasStep && !isStepMain && !wide.current}
+        <Button label={t`What to Do`} look="link" {...toggles("step")} />
+      {/if}
       {#if hasFurther}
         <Button
           label={
@@ -115,20 +134,26 @@
       {/if}
     </p>
     <div class="banner-buttons">
-      {#if isStepMain}
-        <Button label={t`What to Do`} look="tool" class="is-primary" {...toggles("step")} />
-      {:else}
+      {#if stopped}
+        <Button
+          label={stopped.again}
+          look="tool"
+          class="is-primary"
+          onclick={() => dashboard.send("poolCommand", { command: "observe" })}
+        />
+      {:else if !isStepMain}
         <MainButtons {main} {report} {whole} />
+      {:else if !wide.current}
+        <Button label={t`What to Do`} look="tool" class="is-primary" {...toggles("step")} />
       {/if}
     </div>
   </section>
   {#if opened === "step"}
-    <Drawer label={t`What to do`} onclose={() => (opened = undefined)}>
-      <NextStep {report} {whole} {main} />
-    </Drawer>
+    <Drawer label={t`What to do`} onclose={() => (opened = undefined)}>{@render step()}</Drawer>
   {:else if opened === "further"}
     <Drawer label={t`Further problems`} onclose={() => (opened = undefined)}>
       <Problems problems={[...further, ...notes]} />
     </Drawer>
   {/if}
 </div>
+{#if wide.current}<Beside {report} {whole} step={hasStep ? step : undefined} />{/if}

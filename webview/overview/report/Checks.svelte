@@ -13,12 +13,10 @@
   import { connectionNotes } from "../hints.ts";
   import { KIND_SIGNS, type SignKind } from "../signs.ts";
   import CheckButtons from "./CheckButtons.svelte";
-  import { checkMarks } from "./checkMarks.ts";
+  import { checkMarks, STATUS_WORDS } from "./checkMarks.ts";
   import Problems from "./Problems.svelte";
 
   let { report, whole, first }: { report: Report; whole: WholeCluster; first: readonly Check[] } = $props();
-
-  const STATUS_WORDS = { error: t`failed`, warning: t`warning`, unchecked: t`not checked`, ok: t`passed` };
 
   const marks = $derived(
     checkMarks(whole, report).sort(

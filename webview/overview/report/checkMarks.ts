@@ -21,6 +21,13 @@ import { TONE_KINDS, type SignKind } from "../signs.ts";
 
 export type CheckAction = "checkHealth" | "addGossip" | "addApi" | "setKey";
 
+export const STATUS_WORDS = {
+  error: t`failed`,
+  warning: t`warning`,
+  unchecked: t`not checked`,
+  ok: t`passed`,
+};
+
 interface CheckMark extends CheckRow {
   readonly title: string;
   readonly kind: SignKind;

@@ -15,7 +15,7 @@ export async function openStage(workbench: Workbench, script: string): Promise<F
   const frame = await workbench.webview(".age");
   await frame.getByText("3 alive").first().waitFor();
   await workbench.run("Lanekeeper: Delete Test Cluster");
-  await frame.getByText("Stopped observing:").waitFor();
+  await frame.locator(".banner.kind-stopped").waitFor();
   const options = { bundle: true, format: "iife", write: false, logLevel: "error" } as const;
   const { outputFiles } = await build({ ...options, entryPoints: [script] });
   await frame.evaluate(outputFiles[0]?.text ?? "");
