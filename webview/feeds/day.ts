@@ -38,6 +38,8 @@ export interface Day {
   /** Of many, the most urgent. */
   readonly incidents: readonly DayIncident[];
   readonly incidentCount: number;
+  /** False if all of these hours lack a record, as for a test cluster. */
+  readonly isStored: boolean;
   /** Set if the watch began within these hours. */
   readonly watchedFromMs: number | undefined;
   /** How long it wasn't watched after that. */
@@ -79,6 +81,7 @@ export function dayOf(stored: StoredDay, state: ClusterState, nowMs: number): Da
     runs,
     incidents: mostUrgent(stored.incidents, INCIDENTS_MAX),
     incidentCount: stored.incidents.length,
+    isStored: (watchedFromMs ?? 0) < nowMs,
     watchedFromMs,
     unwatchedMs: unwatchedIn(watchedFromMs ?? fromMs, nowMs),
   };

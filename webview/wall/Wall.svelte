@@ -99,7 +99,7 @@
         <p role="status">{t`${shown.length} of ${rows.length} clusters match the filter.`}</p>
       {/if}
       <ol
-        class={isDense ? "clusters is-dense" : `clusters is-cards columns-${columns}`}
+        class={["clusters", isDense ? "is-dense" : ["is-cards", `columns-${columns}`]]}
         style:--first={columns && columns - ((rows.length - 1) % columns)}
         aria-label={t`Clusters`}
       >

@@ -31,7 +31,7 @@
 </script>
 
 <header class="wall-head">
-  <strong>Lanekeeper</strong>
+  <strong>{t`Lanekeeper`}</strong>
   <p class="wall-alerts" title={alerts.route}>
     {#if state !== undefined}<StateSign {state} />{/if}
     <span>

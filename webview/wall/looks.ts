@@ -84,7 +84,7 @@ export const STATE_LOOKS: Readonly<Record<ClusterState, StateLook>> = {
   },
 };
 
-/** The sign as the `href` of a tab's icon. */
+/** The sign as the `href` of a tab's icon. It is markup, so it stays English. */
 export function iconOf(state: ClusterState): string {
   const { outline, mark, colour } = STATE_LOOKS[state];
   const paths = `<path d="${outline}" fill="${colour}"/><path d="${mark}" fill="none" stroke="#fff" stroke-width="3" stroke-linecap="round"/>`;

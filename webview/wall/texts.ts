@@ -38,8 +38,10 @@ export function weekday(ms: number): string {
 }
 
 /** `2 incidents · not watched for 52 min`. "No incident" is never said of time that wasn't watched. */
-export function dayText({ incidentCount, watchedFromMs, unwatchedMs }: Day, nowMs: number): string {
+export function dayText({ incidentCount, isStored, watchedFromMs, unwatchedMs }: Day, nowMs: number): string {
   const count = incidentCount === 0 ? t`No incident` : t`${incidentCount}{1 incident|# incidents}`;
+  if (!isStored) return incidentCount === 0 ? t`No past is stored` : count;
+
   const span =
     watchedFromMs === undefined ? t`${count} in 24 h` : t`${count} since ${shortTime(watchedFromMs, nowMs)}`;
   return unwatchedMs === 0 ? span : t`${span} · not watched for ${durationText(unwatchedMs)}`;

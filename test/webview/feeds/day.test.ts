@@ -37,6 +37,11 @@ it("paints no time green before the first watch, and claims nothing of it", () =
   );
 });
 
+it("doesn't say that there was no incident if nothing is stored", () => {
+  const unwatched = [{ fromMs: NOW_MS - DAY_MS, toMs: NOW_MS }];
+  expect(dayText(dayOf({ ...CALM, unwatched }, "warning", NOW_MS), NOW_MS)).toBe("No past is stored");
+});
+
 it("draws a long gap, and counts a short one too", () => {
   const unwatched = [ago(190, 135), ago(50, 48)];
   expect(barOf({ unwatched })).toBe("41 healthy, 2 unwatched, 5 healthy");
