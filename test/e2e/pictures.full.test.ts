@@ -1,7 +1,7 @@
 /**
  * Takes the manual's pictures in the real editor and saves them in .vscode-test/screenshots as `readme-*.png`. Look at them,
  * then put them into extension/media with `pngquant --speed 1 --nofs 160`. Make Roboto or a similar font the default first.
- * `team.png` is the top of `service-trouble-1200.png`, which `service.full.test.ts` takes.
+ * `team.png` is the first page of `lanekeeper dashboard --all` at 1280 × 800 px, with six clusters, of which one has an outage.
  */
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";

@@ -291,6 +291,8 @@ function allHealthy(rows: readonly CheckRow[], { kind, clusters, remote, federat
  * ring.
  */
 function allNamed(survey: Survey): Message {
+  // The other peer is accepted.
+  if (survey.alive === 1) return msg`One peer of ${placeOf(survey)} runs`;
   return survey.hasProbes || survey.rings === "read"
     ? msg`All ${survey.alive} peers of ${placeOf(survey)} are healthy`
     : msg`All ${survey.alive} peers of ${placeOf(survey)} list each other; their gossip wasn't tested`;

@@ -22,7 +22,7 @@ import {
 } from "../../../webview/feeds/cards.ts";
 import { dayOf } from "../../../webview/feeds/day.ts";
 import type { ClusterState } from "../../../webview/feeds/states.ts";
-import { SteadyReport } from "../../../webview/feeds/steady.ts";
+import { SteadyHeadline } from "../../../webview/feeds/steady.ts";
 import type { AcceptedBy, Push } from "../../../webview/protocol.ts";
 import { problemText } from "../advice/problemText.ts";
 import type { WatchRun, JudgedCluster } from "../watchRun.ts";
@@ -37,7 +37,7 @@ export class ClusterOnPage {
   /** `steady` is that of the moment before. */
   constructor(
     readonly run: WatchRun,
-    readonly steady = new SteadyReport(),
+    readonly steady = new SteadyHeadline(),
   ) {
     // Addresses that have parted, or are the sides of a merge, are two clusters. The second has a merge's incident.
     const toneOf = ({ report }: JudgedCluster) => ({ tone: overallTone(report) });
@@ -65,8 +65,9 @@ export class ClusterOnPage {
     const lead = leadOf(judged.report, incidents, atMs);
     const entries = monitor.memory.journals.entriesOf(givenIn(judged).pool.id);
     const sinceMs = lead === undefined ? undefined : startOf(lead, entries, atMs);
-    const report = this.steady.next(monitor.shownReportOf(judged), atMs);
-    return { ...clusterRow(name, report, sinceMs), state: clusterStateOf(report) };
+    const report = monitor.shownReportOf(judged);
+    const headline = this.steady.next(report, atMs);
+    return { ...clusterRow(name, report, sinceMs), headline, state: clusterStateOf(report) };
   }
 
   card(state: ClusterState): ClusterCard {

@@ -12,7 +12,7 @@
   import Drawer from "../../controls/Drawer.svelte";
   import Sentence from "../../controls/Sentence.svelte";
   import { clusterStateOf } from "../../feeds/cards.ts";
-  import { SteadyReport } from "../../feeds/steady.ts";
+  import { SteadyHeadline } from "../../feeds/steady.ts";
   import { t, textOf } from "../../l10n.ts";
   import { dashboard } from "../../state/dashboard.svelte.ts";
   import { KIND_SIGNS, TONE_KINDS } from "../signs.ts";
@@ -29,20 +29,17 @@
   /** From this width on, the advice and the checks stand beside the picture. */
   const wide = new MediaQuery("min-width: 1240px");
 
-  const steady = new SteadyReport();
-  /** The report whose headline and reason are shown. */
-  const worded = $derived(dashboard.pool.isLive ? steady.next(report, Date.now()) : report);
+  const steady = new SteadyHeadline();
+  const worded = $derived(dashboard.pool.isLive ? steady.next(report, Date.now()) : textOf(report.headline));
   const { stopped } = $derived(dashboard.pool);
   const kind = $derived(stopped ? "stopped" : kindOf(report));
   const isCritical = $derived(!stopped && clusterStateOf(report) === "critical");
-  const headline = $derived(
-    stopped?.reason.replace(/\.$/, "") ?? escapeControlChars(textOf(worded.headline)),
-  );
+  const headline = $derived(stopped?.reason.replace(/\.$/, "") ?? escapeControlChars(worded));
   /** Without its process, the page hears nothing of the cluster, and must not blame the members for that. */
   const { isOffline } = $derived(dashboard.service);
   const isOld = $derived(isOffline || stopped !== undefined);
   const why: ReturnType<typeof secondLine> = $derived.by(() => {
-    if (!isOld) return secondLine(worded);
+    if (!isOld) return secondLine(report);
     const text = stopped
       ? t`This is its last known state.`
       : t`Lanekeeper has stopped or can't be reached, so this is the last known state.`;
