@@ -28,6 +28,7 @@ const PROGRAMS = [
   "history",
   "service",
   "rest",
+  "wall",
   "text",
   "health",
   "pace",
