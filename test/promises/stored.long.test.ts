@@ -24,7 +24,7 @@ afterAll(async () => {
 
 const stored = (name: string): string => readFileSync(path.join(STORED, name), "utf8");
 const NEWER =
-  /a newer Lanekeeper wrote it, in format (?:2, and this one reads format 1|3, and this one reads format 2); it is left as it is/g;
+  /a newer Lanekeeper wrote it, in format (?:2, and this one reads format 1|4, and this one reads format 3); it is left as it is/g;
 
 describe("opens whole", () => {
   it("a recording", async () => {

@@ -28,6 +28,9 @@
 
   type Member = Pick<JournalEvent, "member" | "datacenter">;
 
+  /** A watcher stores its last reading this often. */
+  const WATCHER_MS = 15_000;
+
   let zoom = $state.raw<Zoom>(LIVE);
   const { filter, moment, pool } = dashboard;
   const { playback } = $derived(pool);
@@ -49,7 +52,11 @@
   const events = $derived(past.events.filter((event) => isMatching(event) && isWithin(event.atMs, shown)));
   const { certificates } = $derived(dashboard.report.backgroundLines);
 
-  onMount(() => dashboard.askWatcher());
+  onMount(() => {
+    dashboard.askWatcher();
+    const timer = setInterval(() => dashboard.askWatcher(), WATCHER_MS);
+    return () => clearInterval(timer);
+  });
 
   /** The filter selects members; events about the whole pool are always shown. */
   function isMatching(event: JournalEvent): boolean {

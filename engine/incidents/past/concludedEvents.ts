@@ -80,7 +80,8 @@ export function concludedEvents(log: JournalLog): JournalEvent[] {
 /** An event that changes no state, such as a finding. Of a server that is down, the WAN pool has nothing to add. */
 function remarkOn(member: Member, { isSecondhand, ...event }: JournalEvent): JournalEvent[] {
   const isRepeat = event.kind === "memberUpdated" || (member.own.state ?? "alive") !== "alive";
-  return isSecondhand === true && isRepeat ? [] : [renamed(event, member, undefined, false)];
+  const isOfBlock = event.kind !== "mixFound" && isParted(event, member);
+  return isOfBlock || (isSecondhand === true && isRepeat) ? [] : [renamed(event, member, undefined, false)];
 }
 
 /** Whether a suspicion begins with this concluded event. A refutation or a failure proves one that wasn't seen. */

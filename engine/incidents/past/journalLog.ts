@@ -1,7 +1,7 @@
 /** A cluster's journal as plain data. A watcher's folder, VS Code, a page and a recording all hold it in this form. */
 import type { JournalEvent } from "../../view/cluster/journalEvents.ts";
 import { EVENTS_SHOWN_MAX } from "../../view/pool/event.ts";
-import { entryText, type JournalEntry } from "../journal.ts";
+import { entryText, isOpen, type JournalEntry } from "../journal.ts";
 
 /** How long a journal is kept. */
 export const JOURNAL_MS = 7 * 86_400_000;
@@ -75,6 +75,11 @@ export function hasStopped({ readAtMs }: JournalLog, nowMs: number): boolean {
   return readAtMs !== undefined && nowMs - readAtMs > STOPPED_MS;
 }
 
+/** Once its watcher has stopped, nothing tells whether an incident goes on. */
+export function asUnread<Entry extends JournalEntry>(entry: Entry): Entry {
+  return isOpen(entry) ? { ...entry, state: "unread" } : entry;
+}
+
 /** The times up to `nowMs` in which the cluster wasn't read: before the journal begins, between watchers, and since the last. */
 export function gapsIn(log: JournalLog, nowMs: number): TimeWindow[] {
   const { fromMs, readAtMs } = log;
@@ -113,7 +118,8 @@ export function withOtherLog(own: JournalLog, other: JournalLog, nowMs: number):
     datacenters: [...new Set([...own.datacenters, ...other.datacenters])],
     entries: [
       ...shared.map((gap) => ({ kind: "unwatched" as const, ...gap })),
-      ...[...other.entries, ...other.open].filter(isTaken),
+      ...other.entries.filter(isTaken),
+      ...other.open.filter(isTaken).map((entry) => (hasStopped(other, nowMs) ? asUnread(entry) : entry)),
       ...own.entries.filter(isWatched),
     ],
     open: own.open.filter(isWatched),

@@ -133,7 +133,11 @@ function joined(earlier: IncidentEntry, later: IncidentEntry): IncidentEntry {
   const byConclusion = [earlier, later].sort((a, b) => (a.concludedAtMs ?? 0) - (b.concludedAtMs ?? 0));
   const [first = earlier, last = later] = byConclusion;
   const { concludedAtMs } = first;
-  return { ...(byConclusion.find(knowsEnd) ?? last), fromMs: earlier.fromMs, concludedAtMs };
+  return {
+    ...(byConclusion.find(knowsEnd) ?? (last.state === "unread" && first.state === "lasting" ? first : last)),
+    fromMs: earlier.fromMs,
+    concludedAtMs,
+  };
 }
 
 type Failure = MemberAbsence & { readonly lane: Swimlane };
@@ -169,7 +173,10 @@ function minorEntries(lanes: readonly Swimlane[], told: readonly PastIncident[])
 function tellsOf(incident: PastIncident, failure: Failure): boolean {
   if (!reachesInto(failure, { fromMs: incident.fromMs, toMs: incident.toMs ?? Infinity })) return false;
   const { lane } = failure;
-  if (incident.members.length >= MEMBERS_MAX) return isAbout({ ...incident, members: [lane.title] }, lane);
+  const { members, severity, datacenters } = incident;
+  // Behind a cut, the WAN pool gives up every server.
+  if (members.length === 0 && severity === "outage" && datacenters.includes(lane.datacenter)) return true;
+  if (members.length >= MEMBERS_MAX) return isAbout({ ...incident, members: [lane.title] }, lane);
   return isAbout(incident, lane) || incident.phases.some(({ label }) => mentions(label, lane.title));
 }
 

@@ -5,9 +5,10 @@
 import type { JournalEvent } from "../../view/cluster/journalEvents.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
-import { endOf, isOpen, type IncidentEntry, type JournalEntry, type NoteEntry } from "../journal.ts";
+import { endOf, type IncidentEntry, type JournalEntry, type NoteEntry } from "../journal.ts";
 import { concludedEvents, isSuspicion } from "./concludedEvents.ts";
 import {
+  asUnread,
   entriesIn,
   gapsIn,
   hasStopped,
@@ -67,7 +68,7 @@ export function readJournal(log: JournalLog, range: TimeWindow): ClusterPast {
     ...range,
     beginsAtMs: beginsAtMs > range.fromMs ? beginsAtMs : undefined,
     unwatched: gapsIn(log, range.toMs).flatMap((gap) => overlapOf(gap, range) ?? []),
-    incidents: isStopped ? incidents.map(asUnread) : incidents,
+    incidents: isStopped ? incidents.map(withUnreadPhases) : incidents,
     notes: notesIn(entries).filter(({ fromMs }) => isWithin(fromMs, range)),
     events: all.filter(({ atMs }) => isWithin(atMs, range)),
     eventsFromMs: eventsFromMs > Math.max(range.fromMs, beginsAtMs) ? eventsFromMs : undefined,
@@ -85,12 +86,9 @@ export function gapsWithin({
   return unwatched.slice(beginsAtMs === undefined ? 0 : 1).map((gap) => ({ kind: "unwatched", ...gap }));
 }
 
-/** Since its watcher has stopped, nothing tells whether it goes on. */
-function asUnread(incident: PastIncident): PastIncident {
-  const unread = (phase: IncidentEntry): IncidentEntry =>
-    isOpen(phase) ? { ...phase, state: "unread" } : phase;
+function withUnreadPhases(incident: PastIncident): PastIncident {
   const [first, ...later] = incident.phases;
-  return { ...incident, phases: [unread(first), ...later.map(unread)] };
+  return { ...incident, phases: [asUnread(first), ...later.map(asUnread)] };
 }
 
 function notesIn(entries: readonly JournalEntry[]): NoteEntry[] {

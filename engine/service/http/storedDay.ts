@@ -3,6 +3,7 @@ import { textOf } from "../../base/message.ts";
 import { endOf, hasEndedByAcceptance, type IncidentEntry } from "../../incidents/journal.ts";
 import type { JournalLog } from "../../incidents/past/journalLog.ts";
 import { readJournal } from "../../incidents/past/readJournal.ts";
+import { NEWS_MS } from "../../view/report/background.ts";
 import { DAY_MS, type DayIncident, type StoredDay } from "../../../webview/feeds/day.ts";
 import { byState, type ClusterState } from "../../../webview/feeds/states.ts";
 
@@ -11,10 +12,14 @@ const OUTCOMES = { lasting: "ongoing", unread: "unread", recovering: "recovering
 /** `present` is the cluster's state, which tells how bad an open incident is. */
 export function storedDay(log: JournalLog, present: ClusterState, nowMs: number): StoredDay {
   const { incidents, unwatched } = readJournal(log, { fromMs: nowMs - DAY_MS, toMs: nowMs });
-  const told = incidents.map(({ id, phases, severity }) => ({
-    id,
-    phases: phases.map((phase) => phaseOf(phase, severity === "minor" ? "warning" : present)),
-  }));
+  // As in the report, a failed client is news only for a while, and then a leftover.
+  const told = incidents
+    .filter(({ severity, fromMs }) => severity !== "minor" || fromMs >= nowMs - DAY_MS)
+    .map(({ id, phases, severity }) => ({
+      id,
+      newsMs: severity === "minor" ? NEWS_MS : Infinity,
+      phases: phases.map((phase) => phaseOf(phase, severity === "minor" ? "warning" : present)),
+    }));
 
   return {
     incidents: told.flatMap(({ id, phases }) => {
@@ -24,7 +29,9 @@ export function storedDay(log: JournalLog, present: ClusterState, nowMs: number)
         ? { ...last, id, fromMs: phases[0]?.fromMs ?? 0, state: worst.state, label: worst.label }
         : [];
     }),
-    troubles: told.flatMap(({ phases }) => phases),
+    troubles: told.flatMap(({ phases, newsMs }) =>
+      phases.map((phase) => ({ ...phase, toMs: Math.min(phase.toMs ?? nowMs, phase.fromMs + newsMs) })),
+    ),
     unwatched,
   };
 }

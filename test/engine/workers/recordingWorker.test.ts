@@ -117,7 +117,7 @@ describe("a recording that is looked at", () => {
   it("tells its picture first, then moves as it is told", () => {
     write(file);
     const { shown, replies } = opened(file);
-    expect(replies.map(({ kind }) => kind)).toEqual(["reading", "jump", "playback"]);
+    expect(replies.map(({ kind }) => kind)).toEqual(["reading", "journal", "jump", "playback"]);
     shown.step(1);
     expect(playback(replies)?.playback).toMatchObject({ atMs: START_MS + 5_000, speed: 0 });
     shown.moveTo(START_MS + 10_000);

@@ -80,7 +80,7 @@ describe("one side's word about the other is no failure", () => {
 
   it("behind a block, nor is the force-leave after it", () => {
     const events = eventsOf(
-      "-590 web-1 Suspected, -580 web-1 Failed, -500 web-2 Failed, -200 web-1 Left, -100 web-1 Reaped",
+      "-590 web-1 Suspected, -585 web-1 Updated, -580 web-1 Failed, -500 web-2 Failed, -200 web-1 Left, -100 web-1 Reaped",
     );
     expect(changesIn(pastWith(reportedBy([FRA, events]), [parted]))).toEqual(["web-2 Failed"]);
   });
@@ -115,6 +115,23 @@ it("lists a failure that an incident tells of only once", () => {
   const events = reportedBy([FRA, eventsOf("-900 s1 Failed, -600 s1 Joined")]);
   expect(linesOf(pastWith(events, [incident("1", -900, -600)]))).toEqual([
     "Server down: s1 (recovered after 5 min)",
+  ]);
+});
+
+it("lists no failures of the servers behind a cut", () => {
+  const cut = incident("1", -900, -600, {
+    isOutage: true,
+    label: "ams unreachable",
+    members: [],
+    datacenters: ["ams"],
+  });
+  const events = reportedBy(
+    [FRA, eventsOf("-800 web-1 Failed")],
+    [WAN, eventsOf("-850 a2.ams Failed, -590 a2.ams Joined")],
+  );
+  expect(linesOf(pastWith(events, [cut]))).toEqual([
+    "ams unreachable (recovered after 5 min)",
+    "web-1 failed (ongoing)",
   ]);
 });
 
