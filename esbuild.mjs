@@ -53,12 +53,12 @@ const sveltePlugin = {
 };
 
 /** Leaves an entry point of the engine out of another bundle, which then imports the built file. */
-const importBuilt = (name) => ({
-  name: `import-built-${name}`,
+const importBuilt = (source, built) => ({
+  name: "import-built",
   setup(bundle) {
-    bundle.onResolve({ filter: new RegExp(`/${name}\\.ts$`) }, ({ path: file, resolveDir }) =>
-      path.resolve(resolveDir, file) === path.resolve(ENGINE[name])
-        ? { path: `./${name}.mjs`, external: true }
+    bundle.onResolve({ filter: new RegExp(`/${path.basename(source)}$`) }, ({ path: file, resolveDir }) =>
+      path.resolve(resolveDir, file) === path.resolve(source)
+        ? { path: `./${built}`, external: true }
         : undefined,
     );
   },
@@ -127,16 +127,35 @@ const node = {
 const esm = { format: "esm", outExtension: { ".js": ".mjs" } };
 const cjs = { format: "cjs", outExtension: { ".js": ".cjs" } };
 
-/** The engine's entry points. They share chunks, and each loads only those that it imports. */
-const ENGINE = {
-  cli: "engine/cli/cli.ts",
+/** What the extension loads of the engine. These share chunks, and each loads only those that it imports. */
+const FOR_EDITOR = {
   tools: "engine/tools.ts",
   poolWorker: "engine/workers/poolWorker.ts",
   clusterWorker: "engine/workers/clusterWorker.ts",
   lintWorker: "engine/workers/lintWorker.ts",
   recordingWorker: "engine/workers/recordingWorker.ts",
-  experimentWorker: "engine/workers/experimentWorker.ts",
-  progressWorker: "engine/workers/progressWorker.ts",
+};
+
+const CLI = "engine/cli/cli.ts";
+
+/**
+ * The command line is one file, because a check that opened its 130 chunks took a fifth longer. esbuild turns each `import()`
+ * into a function, so a command still runs only its own modules. CommonJS keeps Node's own modules just as lazy.
+ */
+const commandLine = {
+  ...node,
+  ...cjs,
+  entryPoints: [CLI],
+  define: { "import.meta.url": "importMetaUrl" },
+  banner: { js: '"use strict"; const importMetaUrl = require("node:url").pathToFileURL(__filename).href;' },
+  plugins: [withoutAjv],
+};
+
+const commandLineWorkers = {
+  ...node,
+  ...esm,
+  entryPoints: ["engine/workers/experimentWorker.ts", "engine/workers/progressWorker.ts"],
+  plugins: [defineRequire],
 };
 
 /** A Node that is too old for the engine must still parse the file that says so. */
@@ -145,25 +164,29 @@ const launcher = {
   ...cjs,
   entryPoints: ["engine/cli/lanekeeper.ts"],
   target: "node12.22",
-  plugins: [importBuilt("cli")],
+  // An `import()` would first search the whole file for its exports.
+  supported: { "dynamic-import": false },
+  plugins: [importBuilt(CLI, "cli.cjs")],
 };
 
 const BUNDLES = [
   {
     ...node,
     ...esm,
-    entryPoints: ENGINE,
+    entryPoints: FOR_EDITOR,
     splitting: true,
     chunkNames: "chunk-[hash]",
-    plugins: [withoutAjv, requireHttp, defineRequire],
+    plugins: [requireHttp, defineRequire],
   },
+  commandLine,
+  commandLineWorkers,
   launcher,
   {
     ...node,
     ...cjs,
     entryPoints: { extension: "extension/main.ts" },
     external: ["vscode"],
-    plugins: [importBuilt("tools")],
+    plugins: [importBuilt(FOR_EDITOR.tools, "tools.mjs")],
   },
   {
     ...shared,

@@ -21,8 +21,8 @@ import { fileURLToPath } from "node:url";
 import picomatch from "picomatch";
 
 const EDITOR_ONLY = [
-  "dist/{extension.cjs,tools.mjs,{pool,cluster,lint,recording}Worker.mjs}",
-  "extension/{types.d.ts,media/{icon,demo,federation,team}.png,media/*.svg}",
+  "dist/{extension.cjs,tools.mjs,chunk-*,{pool,cluster,lint,recording}Worker.mjs}",
+  "extension/{types.d.ts,media/{icon,demo,federation}.png,media/*.svg}",
   "extension/l10n/*",
   "syntaxes/*",
   "package.nls*.json",

@@ -2,10 +2,11 @@
  * Runs commands of the built command line one after the other in this process, which saves starting Node for each.
  * Its parent sends `{ folder, words }` and gets `{ exit, out, errors }`: what was printed on both outputs, and on stderr.
  */
+import { createRequire } from "node:module";
+import path from "node:path";
 import process from "node:process";
-import { pathToFileURL } from "node:url";
 
-const { runCommand } = await import(pathToFileURL("dist/cli.mjs").href);
+const { runCommand } = createRequire(import.meta.url)(path.resolve("dist/cli.cjs"));
 // A command that crashes has an exit code that no case expects.
 process.on("uncaughtException", (error) =>
   process.send({ exit: -1, out: String(error), errors: String(error) }),

@@ -10,7 +10,7 @@
 # and neither Docker nor hadolint has read this file.
 ARG BASE=node:26-slim
 FROM ${BASE}
-COPY lanekeeper.cjs *.mjs /opt/lanekeeper/dist/
+COPY lanekeeper.cjs cli.cjs experimentWorker.mjs progressWorker.mjs /opt/lanekeeper/dist/
 COPY webview /opt/lanekeeper/dist/webview
 RUN ln -s /opt/lanekeeper/dist/lanekeeper.cjs /usr/local/bin/lanekeeper && install -d -m 700 -o 65532 -g 65532 /state
 ENV XDG_CONFIG_HOME=/etc XDG_STATE_HOME=/state
