@@ -59,7 +59,7 @@ import { KnownRaft } from "./raft/knownRaft.ts";
 import { Origins } from "./origins/origins.ts";
 import { copyOf, type RingSummary } from "./rings/ringSummary.ts";
 import { Contact } from "./connection/contact.ts";
-import { Reporters } from "./members/reporters.ts";
+import { doReportersAgree, Reporters } from "./members/reporters.ts";
 
 interface OwnProbe extends Pick<Probe, "over" | "outcome" | "rttMs"> {
   /** How long ago the request was sent, ms. */
@@ -550,7 +550,9 @@ export class Observer {
     const isReturned = this.findings.returns.answered(reporter, before, after, nowMs, (id) =>
       this.reporters.reportersListing(id),
     );
-    const isListNew = after.states.some((state, id) => (state === 0) !== ((before.states[id] ?? 0) === 0));
+    // In a large pool, nearly every answer is some member's first.
+    const earlier = before.states.length > 0 ? [before] : this.reporters.list();
+    const isListNew = this.reporters.answeredAtMs === 0 || !doReportersAgree([...earlier, after]);
     // The detectors depend on who lists whom, and on how long an address claim has lasted.
     if (isReturned || !this.findings.claims.isEmpty || isListNew) this.findings.touch();
 

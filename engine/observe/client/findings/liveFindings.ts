@@ -29,6 +29,7 @@ import { NO_RINGS, type RingCopy } from "../../../view/pool/ringCopy.ts";
 import type { FindingRow, MemberId, MergeSides, NamedHost, PoolView } from "../../../view/pool/poolView.ts";
 import { LiveSignals } from "./liveSignals.ts";
 import { ShownFindings } from "./shownFindings.ts";
+import { doReportersAgree } from "../members/reporters.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 import { RingCopies } from "../rings/ringCopies.ts";
 import { RingTracker, storeOf, type RingSummary } from "../rings/ringSummary.ts";
@@ -273,10 +274,11 @@ export class LiveFindings {
       nodeDifferences: this.nodeDifferences,
       returns: this.returns.list(this.nameOf, nowMs),
     };
-    this.isTimed = reporters.length > 1 || evidence.raft.length > 1 || evidence.returns.length > 0;
     this.voters = votersSoFar(list, evidence.raft);
 
     const { all, findings, servers } = examine(evidence);
+    const isInDoubt = reporters.length > 1 && (findings.length > 0 || !doReportersAgree(reporters));
+    this.isTimed = isInDoubt || evidence.raft.length > 1 || evidence.returns.length > 0;
     this.signals.outages = outagesAfter(this.signals.outages, findings, servers);
     this.signals.noteNonVoters(servers);
     this.signals.handleCuts(findings.filter(isWanCut));

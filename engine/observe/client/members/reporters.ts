@@ -54,6 +54,18 @@ class ReporterState {
   }
 }
 
+/** Whether two answers list the same members, in whatever state. */
+function listSameMembers(a: Uint8Array, b: Uint8Array): boolean {
+  for (let id = 0; id < Math.max(a.length, b.length); id += 1) if (!a[id] !== !b[id]) return false;
+  return true;
+}
+
+/** Whether the last answers of all reporters do. Then it doesn't matter who has given which, or when. */
+export function doReportersAgree(reporters: readonly Pick<Reporter, "states">[]): boolean {
+  const [first, ...others] = reporters.filter(({ states }) => states.length > 0);
+  return first === undefined || others.every(({ states }) => listSameMembers(first.states, states));
+}
+
 export class Reporters {
   private readonly byAddress = new Map<string, ReporterState>();
 
