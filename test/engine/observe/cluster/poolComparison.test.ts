@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { NamedPool } from "../../../../engine/diagnose/evidence/evidence.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { NameComparison } from "../../../../engine/observe/cluster/nameComparison.ts";
 import { PoolComparison } from "../../../../engine/observe/cluster/poolComparison.ts";
 import { twoHalves } from "../../../../engine/observe/cluster/twoHalves.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
@@ -137,4 +138,20 @@ it("doubts that two groups of Alertmanagers in one subnet are two clusters, alth
   );
   const doubt = { kind: "notJoined", certainty: "possible" };
   expect(new PoolComparison(twoHalves).update(halves, 0)).toMatchObject([[doubt], [doubt]]);
+});
+
+it("among many names, only two that list each other are one pool, until they part", () => {
+  const [c, d] = [member("c", "10.3.0.4"), member("d", "10.4.0.4")];
+  const pools = { a: listOf("a", A, B), b: listOf("b", B, A), c: listOf("c", c, d), d: listOf("d", d) };
+  const names = new NameComparison();
+  const merged = (nowMs: number): string[] =>
+    Object.keys(pools).filter((name) => names.findingsOf(name, nowMs).length > 0);
+  for (const name of ["a", "b", "c", "d"] as const) names.add(name, () => pools[name]);
+  expect(merged(0)).toEqual(["a", "b"]);
+
+  pools.d = listOf("d", d, c);
+  expect(merged(1_000)).toEqual(["a", "b", "c", "d"]);
+
+  Object.assign(pools, { a: listOf("a", A), b: listOf("b", B) });
+  expect(merged(2_000)).toEqual(["c", "d"]);
 });
