@@ -23,7 +23,7 @@ import { pingRun } from "../../engine/observe/check/checkRun.ts";
 import { PendingAnswer } from "../../engine/observe/client/guest/pendingAnswer.ts";
 import { readMemberList } from "../../engine/observe/client/members/memberList.ts";
 import { PoolCheck, type CheckOptions } from "../../engine/observe/check/poolCheck.ts";
-import type { SentRequest, Peer, Request } from "../../engine/observe/check/requests.ts";
+import type { SentRequest, Peer, Request } from "../../engine/observe/check/sentRequest.ts";
 import { Results } from "../../engine/observe/check/results.ts";
 import { validCidrs } from "../../engine/observe/client/connection/ranges.ts";
 import { Endpoint, GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";

@@ -18,7 +18,7 @@ import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { evidenceOf } from "./evidence.ts";
 import { gap, isSilent, notChecked, unexplained, UNPINGED, unprovedLinks } from "./gaps.ts";
 import { countPeers } from "./namedSeeds.ts";
-import type { Peer, Request } from "./requests.ts";
+import type { Peer, Request } from "./sentRequest.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
 export interface PingCount {

@@ -8,7 +8,7 @@ import { type LiveMemberList } from "../client/members/memberList.ts";
 import { storeOf } from "../client/rings/ringSummary.ts";
 import { missingSignals, refusalSignals } from "./namedSeeds.ts";
 import { ringsRead } from "./ringSides.ts";
-import type { SentRequest } from "./requests.ts";
+import type { SentRequest } from "./sentRequest.ts";
 import type { Results } from "./results.ts";
 
 export function evidenceOf(results: Results): Evidence {

@@ -13,7 +13,7 @@ import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { isTransient } from "../client/connection/problems.ts";
 import type { KnownMember } from "../client/members/memberList.ts";
 import { excusedSeeds, refusingAddresses } from "./namedSeeds.ts";
-import type { SentRequest, Peer } from "./requests.ts";
+import type { SentRequest, Peer } from "./sentRequest.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
 /** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */

@@ -11,7 +11,7 @@ import { isWanSelf } from "../../diagnose/evidence/member.ts";
 import { isActive } from "../../view/members/memberStates.ts";
 import { LinkPlan, toTrialPing, type LinkPing } from "../client/guest/linkPlan.ts";
 import type { KnownMember } from "../client/members/memberList.ts";
-import type { Request } from "./requests.ts";
+import type { Request } from "./sentRequest.ts";
 import type { Results, Steps } from "./results.ts";
 
 /** `trials` gets one for each link, as soon as it is known, so that a check that is stopped has them too. */

@@ -8,11 +8,11 @@
 import type { Instant } from "../../base/time.ts";
 import type { PacketMessage } from "../../protocol/wire/messages.ts";
 import type { LiveMemberList } from "../client/members/memberList.ts";
-import type { Request, SentRequest } from "./requests.ts";
+import type { Request, SentRequest } from "./sentRequest.ts";
 
 export const STEADY_PER_SECOND = 50;
 export const STEADY_PER_MEMBER_SECOND = 4;
-export const QUICK_PER_SECOND = 500;
+const QUICK_PER_SECOND = 500;
 const MEMBER_INTERVAL_MS = 1_000 / STEADY_PER_MEMBER_SECOND;
 /** With this many open requests, the pace is steady. More at once could overflow a thin link or our own socket. */
 const OPEN_MAX = 16;
@@ -21,7 +21,7 @@ const GOSSIP_MS = 1_000;
 /** Restarts and changed tags raise an incarnation too, but by less. */
 const REFUTATIONS_MAX = 10;
 
-export class Pace {
+export class CheckPace {
   /** By address. */
   private readonly members = new Map<string, { sentAt: Instant; open: number }>();
   private open = 0;

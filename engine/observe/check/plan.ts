@@ -5,7 +5,7 @@ import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import { isActive } from "../../view/members/memberStates.ts";
 import { doListsDiffer, type KnownMember } from "../client/members/memberList.ts";
 import { tryLinks } from "./linkSteps.ts";
-import type { SentRequest, Peer, Request } from "./requests.ts";
+import type { SentRequest, Peer, Request } from "./sentRequest.ts";
 import { lostInstances } from "./ringSides.ts";
 import type { Results, Steps } from "./results.ts";
 

@@ -15,9 +15,10 @@ import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guest/g
 import { RaftAnswers, withShared, type RaftReport } from "../client/raft/raftAnswers.ts";
 import { ServerPoll } from "../client/raft/serverPoll.ts";
 import { firstLook, linkRun, pingRun, type CheckEnd, type FirstLook, type PingRun } from "./checkRun.ts";
-import { Pace, STEADY_PER_MEMBER_SECOND, STEADY_PER_SECOND } from "./pace.ts";
+import { CheckPace, STEADY_PER_MEMBER_SECOND, STEADY_PER_SECOND } from "./pace.ts";
 import { CHECKED_MAX, planCheck } from "./plan.ts";
-import { Requests, type Peer } from "./requests.ts";
+import { Requests } from "./requests.ts";
+import type { Peer } from "./sentRequest.ts";
 import { Results, type CheckTarget } from "./results.ts";
 
 export interface CheckOptions extends CheckTarget {
@@ -75,7 +76,7 @@ export class PoolCheck implements Machine<"stop", PingRun> {
     const suspects = new Set(options.suspects);
     this.options = { ...options, suspects };
     this.transport = new GuestTransport(security, seeds, confirmed, isRing);
-    this.requests = new Requests(this.transport, security, random, new Pace(isQuick, suspects));
+    this.requests = new Requests(this.transport, security, random, new CheckPace(isQuick, suspects));
     const endpoints = seeds.map((seed) => this.transport.admit(seed));
     const peers = endpoints.flatMap((endpoint) =>
       endpoint instanceof Endpoint ? [{ name: "", endpoint }] : [],

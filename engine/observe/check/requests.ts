@@ -8,13 +8,13 @@ import { MESSAGE_TYPE } from "../../protocol/wire/messages.ts";
 import { openPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
 import { decodePushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { decodeStreamMessage } from "../../protocol/wire/streamMessage.ts";
-import type { PoolProblem } from "../../view/pool/poolView.ts";
 import { ReadingAllowance } from "../client/guest/budget.ts";
 import type { Endpoint, GuestTransport } from "../client/guest/guestTransport.ts";
 import { isAboutKey, wireProblem } from "../client/connection/problems.ts";
 import { noState, PendingAnswer } from "../client/guest/pendingAnswer.ts";
-import { readMemberList, type DecodedTags, type LiveMemberList } from "../client/members/memberList.ts";
-import type { Pace } from "./pace.ts";
+import { readMemberList, type DecodedTags } from "../client/members/memberList.ts";
+import type { CheckPace } from "./pace.ts";
+import type { Request, SentRequest } from "./sentRequest.ts";
 import { Stopwatch } from "./stopwatch.ts";
 
 /** How many members at the head of the queue may be passed by one that can be asked sooner. */
@@ -27,35 +27,6 @@ const LIST_TIMEOUT_MS = 10_000;
 const UNKNOWN_KEY = -1;
 /** Stands for a usable answer that wasn't encrypted. */
 const NO_KEY = -2;
-
-/** A member that may be contacted. The name is "" for an address that the user gave. */
-export interface Peer {
-  readonly name: string;
-  readonly endpoint: Endpoint;
-}
-
-export type Request =
-  | { readonly kind: "tcp" | "udp" | "paddedUdp"; readonly to: Peer }
-  /**
-   * With `againAt`, the list was read before, and the request waits until then. With `isOfInstance`, `to` is an
-   * instance of a ring that no list has.
-   */
-  | { readonly kind: "list"; readonly to: Peer; readonly againAt?: Instant; readonly isOfInstance?: true }
-  /** Asks `to` to ping `target` over UDP. */
-  | { readonly kind: "indirect"; readonly to: Peer; readonly target: Peer };
-
-/** A request that was sent, and what came back so far. */
-export interface SentRequest {
-  readonly request: Request;
-  readonly sentAt: Instant;
-  /** `notReached` is the nack to an indirect ping. `answered` includes answers that we can't use. */
-  result: "silent" | "refused" | "answered" | "notReached";
-  rttMs?: number;
-  list?: LiveMemberList;
-  /** The position of the answer's gossip key among the user's keys, `UNKNOWN_KEY` or `NO_KEY`. */
-  key?: number;
-  problem?: PoolProblem;
-}
 
 interface OpenRequest {
   readonly exchange: SentRequest;
@@ -92,7 +63,7 @@ export class Requests {
     private readonly transport: GuestTransport,
     private readonly security: PacketSecurity,
     private readonly random: Random,
-    private readonly pace: Pace,
+    private readonly pace: CheckPace,
   ) {
     this.keys = [...(security.keyring?.all ?? [])];
   }

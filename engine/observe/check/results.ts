@@ -20,7 +20,7 @@ import {
   type KnownMember,
   type LiveMemberList,
 } from "../client/members/memberList.ts";
-import type { SentRequest, Peer, Request } from "./requests.ts";
+import type { SentRequest, Peer, Request } from "./sentRequest.ts";
 import { isOtherSide, withForgotten } from "./ringSides.ts";
 
 export interface Seed extends Address {

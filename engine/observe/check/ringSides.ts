@@ -10,7 +10,7 @@ import {
 import { isTransient } from "../client/connection/problems.ts";
 import type { LiveMemberList } from "../client/members/memberList.ts";
 import { copyOf } from "../client/rings/ringSummary.ts";
-import type { SentRequest } from "./requests.ts";
+import type { SentRequest } from "./sentRequest.ts";
 
 /** The instances at whose address no list has a member, with the gossip port of the member whose ring has them. */
 export function lostInstances(lists: readonly LiveMemberList[]): Pick<RingEntry, "name" | "ip" | "port">[] {

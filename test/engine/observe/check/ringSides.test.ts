@@ -5,7 +5,7 @@ import { SeededRandom } from "../../../../engine/base/random.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { pingRun } from "../../../../engine/observe/check/checkRun.ts";
 import { planCheck } from "../../../../engine/observe/check/plan.ts";
-import type { SentRequest, Peer, Request } from "../../../../engine/observe/check/requests.ts";
+import type { SentRequest, Peer, Request } from "../../../../engine/observe/check/sentRequest.ts";
 import { Results } from "../../../../engine/observe/check/results.ts";
 import { streamProblem } from "../../../../engine/observe/client/connection/problems.ts";
 import { Endpoint, GuestTransport } from "../../../../engine/observe/client/guest/guestTransport.ts";
