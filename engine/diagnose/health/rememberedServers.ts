@@ -28,10 +28,12 @@ export function rememberedServers(
     members.filter((member) => withoutDatacenter(member.name, [datacenter]) === name && isGone(member.state));
 
   const missing = list.servers.flatMap(({ name, ip, isLongGone }): HealthMember[] => {
-    const isListed = all.some((member) => [name, nameInPool(name)].includes(member.name));
-    // An agent that has just started lists no other server, so one that has only just vanished isn't named yet.
-    if (isListed || !isLongGone) return goneAs(name);
+    const listed = all.find((member) => [name, nameInPool(name)].includes(member.name));
     const agent = { ...running.agent, nodeId: "" };
+    // Consul's catalog still has a server that the asked agent has forgotten, but doesn't say that it is one.
+    if (listed && isGone(listed.state) && goneAs(name).length === 0) return [{ ...listed, ip, agent }];
+    // An agent that has just started lists no other server, so one that has only just vanished isn't named yet.
+    if (listed || !isLongGone) return goneAs(name);
     return [{ ...memberByName(nameInPool(name)), ip, state: "reaped", agent }];
   });
   return { size: list.size, missing, retired: list.retired.flatMap(goneAs) };
