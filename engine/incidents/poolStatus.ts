@@ -7,7 +7,8 @@
  * followed over time), and the further inputs of its report. A cluster may have several observed pools;
  * its "main pool" is the one from which the others were found.
  */
-import { textOf } from "../base/message.ts";
+import { textOf, type Message } from "../base/message.ts";
+import { acceptedNote } from "../view/report/acceptedNote.ts";
 import type { Background } from "../view/report/background.ts";
 import type { Incident } from "./incident.ts";
 import { CERTAINTIES } from "../view/kinds/kindRow.ts";
@@ -69,6 +70,8 @@ export interface PoolStatus {
    * `known`) or `recovering` are left out, unless one of them is the report's first.
    */
   readonly problems: readonly BriefProblem[];
+  /** Such as `Accepted: srv-3. Don't stop another server`. Absent if nothing is. */
+  readonly accepted?: Message;
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
   readonly alive: number;
@@ -111,6 +114,7 @@ export const RANGES_NAMED_MAX = 3;
 export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, report: Report): PoolStatus {
   const { view, pools = [] } = cluster ?? {};
   const { problems } = report;
+  const accepted = acceptedNote(report);
   const { alive = 0, suspect = 0, failed = 0 } = cluster === undefined ? {} : countShown(cluster, report);
 
   return {
@@ -132,6 +136,7 @@ export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, 
         sentence,
         certainty: finding?.certainty,
       })),
+    ...(accepted !== "" && { accepted }),
     answeredAtMs: Math.max(0, ...pools.map((pool) => lastAnswerMs(pool.view))),
     alive,
     suspect: view?.info.attach === "api" ? undefined : suspect,

@@ -101,11 +101,15 @@ function isAlike(a: BriefProblem, b: BriefProblem): boolean {
 }
 
 /** `fra: 12 alive`, or `2 pools: no member down`. Counts aren't added up, because a server is in a LAN and a WAN pool. */
-function aliveText([first, ...others]: readonly PoolStatus[]): string {
+function aliveText(pools: readonly PoolStatus[]): string {
+  const [first, another] = pools;
   if (first === undefined) return t`No pool is observed`;
-  return others.length === 0
+
+  const accepting = pools.find(({ accepted }) => accepted !== undefined);
+  if (accepting !== undefined) return t`${accepting.name} · ${accepting.accepted ?? ""}`;
+  return another === undefined
     ? t`${first.name}: ${first.alive} alive`
-    : t`${others.length + 1} pools: no member down`;
+    : t`${pools.length} pools: no member down`;
 }
 
 /** Joins the texts into a short, sorted list without duplicates. Two observed pools may report the same problem. */

@@ -95,6 +95,13 @@ it("puts an outage before a merge elsewhere, and a server that is gone before a 
   });
 });
 
+it("says what is accepted, also among several pools", () => {
+  const title = { address: "", environment: "unknown" } as const;
+  const [a, b] = ["a", "b"].map((id) => statusAt({ ...title, id, name: id }, withStates(), false, SAMPLE_MS));
+  const pools = a && b ? [a, { ...b, accepted: "Accepted: srv-3" }] : [];
+  expect(barSummary(pools, true).text).toBe("b · Accepted: srv-3");
+});
+
 it("is calm only about pools that have answered, and adds up no members of several", () => {
   // Gossip doesn't show the leader.
   expect(bar({ "dc1 LAN": withStates() })).toMatchObject({ text: "dc1 LAN: 500 alive", tone: "doubt" });
