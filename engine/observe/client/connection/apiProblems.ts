@@ -490,7 +490,7 @@ const CHECK_RPC_PORT = msg`Check host and port: Serf's RPC listens on 7373 (-rpc
 const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the agent.`;
 const CHECK_SLOW = msg`Ask another agent if this one is busy; else check the route and the firewall between this machine and the agent.`;
 const GIVE_CLIENT = msg`Give a client certificate and its key, signed by a CA that it trusts.`;
-const NEW_TOKEN = msg`It was deleted or belongs to another cluster: give a token that exists. A server that has just restarted also says this, until it has caught up.`;
+const NEW_TOKEN = msg`The token was deleted or belongs to another cluster: give one that exists. A server that has just restarted also says this, until it has caught up.`;
 const FEWER_REQUESTS = msg`See \`limits\` in its configuration, or ask another agent.`;
 const GIVE_AUTH_KEY = msg`Give the agent's rpc_auth key.`;
 
