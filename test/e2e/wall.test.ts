@@ -1,5 +1,5 @@
 /** The first page and the addresses of `lanekeeper dashboard`, in a real browser. The clusters are stand-ins. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
@@ -39,7 +39,7 @@ async function serve(network: number) {
     await Promise.all([browser.close(), killed(running.child)]);
     rmSync(folder, { recursive: true });
   });
-  return { browser, staging, url: running.url, login: `#login=${running.secret}` };
+  return { browser, file, staging, url: running.url, login: `#login=${running.secret}` };
 }
 
 async function newTab(browser: Browser, options: BrowserContextOptions = {}): Promise<Page> {
@@ -134,7 +134,7 @@ it.skipIf(isSkipped)(
 );
 
 it.skipIf(isSkipped)("has an address for each place, and Back returns from it", async () => {
-  const { browser, url, login } = await serve(3);
+  const { browser, file, url, login } = await serve(3);
   const tab = await newTab(browser);
   const selected = (name: string) => tab.getByRole("tab", { name, selected: true }).waitFor();
   await tab.goto(url + login);
@@ -171,6 +171,12 @@ it.skipIf(isSkipped)("has an address for each place, and Back returns from it", 
 
   await tab.goto(`${url}?cluster=gone&tab=members`);
   await tab.getByText("No cluster here is named “gone”.").waitFor();
+
+  await card(tab, "prod").click();
+  await selected("Overview");
+  writeFileSync(file, readFileSync(file, "utf8").replace("prod:", "prod-eu:"));
+  await tab.getByText("No cluster here is named “prod”.").waitFor();
+  await card(tab, "prod-eu").waitFor();
 });
 
 it.skipIf(isSkipped)("loads its code once, tries a failed load again, and lists many clusters", async () => {
