@@ -13,10 +13,10 @@ import type { GroupLink } from "../overview/picture/links.ts";
 import { pictureOf, type Card } from "../overview/picture/picture.ts";
 import { TONE_KINDS, type SignKind } from "../overview/signs.ts";
 import type { Day } from "./day.ts";
-import type { ClusterState } from "./states.ts";
+import type { CardState } from "./states.ts";
 
 export interface ShownRow extends ClusterRow {
-  readonly state: ClusterState;
+  readonly state: CardState;
   /** Only the first page and the cluster's own get it. */
   readonly card?: ClusterCard | undefined;
 }
@@ -64,7 +64,7 @@ const BOXES_MAX = 3;
 const OTHER_LINKS_MAX = 2;
 const DOTS_MAX = 9;
 
-const TONE_STATES: Readonly<Record<Tone, ClusterState>> = {
+const TONE_STATES: Readonly<Record<Tone, CardState>> = {
   outage: "outage",
   merge: "merge",
   silent: "unknown",
@@ -75,7 +75,7 @@ const TONE_STATES: Readonly<Record<Tone, ClusterState>> = {
   well: "healthy",
 };
 
-export function clusterStateOf(report: Report): ClusterState {
+export function clusterStateOf(report: Report): CardState {
   const tone = overallTone(report);
   if (tone === "trouble" && report.problems.some(isCritical)) return "critical";
   return tone === "known" && report.accepted.some(coversProblems) ? "accepted" : TONE_STATES[tone];

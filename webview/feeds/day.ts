@@ -1,5 +1,5 @@
 /** A cluster's last 24 hours on the first page: a bar of half hours, and its incidents. Pure. */
-import { byState, type ClusterState } from "./states.ts";
+import { byState, type CardState } from "./states.ts";
 
 export const SLOT_MS = 1_800_000;
 export const SLOTS = 48;
@@ -15,7 +15,7 @@ interface Period {
 export interface DayIncident extends Period {
   readonly id: string;
   /** At its worst. */
-  readonly state: ClusterState;
+  readonly state: CardState;
   readonly label: string;
   readonly outcome: "ongoing" | "unread" | "recovering" | "accepted" | "over";
 }
@@ -24,11 +24,11 @@ export interface DayIncident extends Period {
 export interface StoredDay {
   readonly incidents: readonly DayIncident[];
   /** The times in which the cluster wasn't healthy. They may overlap. */
-  readonly troubles: readonly (Period & { readonly state: ClusterState })[];
+  readonly troubles: readonly (Period & { readonly state: CardState })[];
   readonly unwatched: readonly Period[];
 }
 
-export type SlotState = ClusterState | "unwatched";
+export type SlotState = CardState | "unwatched";
 
 export interface Day {
   /** When the first slot begins. The last one has the present. */
@@ -52,7 +52,7 @@ export function dayStart(nowMs: number): number {
 }
 
 /** `state` is the present one, which the last slot shows even if it is no incident. */
-export function dayOf(stored: StoredDay, state: ClusterState, nowMs: number): Day {
+export function dayOf(stored: StoredDay, state: CardState, nowMs: number): Day {
   const fromMs = dayStart(nowMs);
   const overlap = (period: Period, startMs: number, endMs: number): number =>
     Math.min(period.toMs ?? nowMs, endMs) - Math.max(period.fromMs, startMs);

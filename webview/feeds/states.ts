@@ -13,8 +13,8 @@ export const CLUSTER_STATES = [
   "leftovers",
   "healthy",
 ] as const;
-export type ClusterState = (typeof CLUSTER_STATES)[number];
+export type CardState = (typeof CLUSTER_STATES)[number];
 
-export function byState(a: { readonly state: ClusterState }, b: { readonly state: ClusterState }): number {
+export function byState(a: { readonly state: CardState }, b: { readonly state: CardState }): number {
   return CLUSTER_STATES.indexOf(a.state) - CLUSTER_STATES.indexOf(b.state);
 }

@@ -1,9 +1,9 @@
 <script lang="ts">
   /** Shows a state in the browser's tab, where it is seen while another tab is in front. */
-  import type { ClusterState } from "../feeds/states.ts";
+  import type { CardState } from "../feeds/states.ts";
   import { iconOf } from "./looks.ts";
 
-  let { state, title }: { state: ClusterState; title: string } = $props();
+  let { state, title }: { state: CardState; title: string } = $props();
 
   const icon = $derived(iconOf(state));
   $effect(() => document.getElementById("icon")?.setAttribute("href", icon));

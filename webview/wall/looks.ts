@@ -1,6 +1,6 @@
 /** The word and the sign of each state of a cluster. No two share a word, or an outline with its mark. */
 import { t } from "../l10n.ts";
-import type { ClusterState } from "../feeds/states.ts";
+import type { CardState } from "../feeds/states.ts";
 
 interface StateLook {
   readonly word: string;
@@ -18,7 +18,7 @@ const SQUARE = "M5 2h14a3 3 0 0 1 3 3v14a3 3 0 0 1-3 3H5a3 3 0 0 1-3-3V5a3 3 0 0
 const HEXAGON = "M6 1.6h12L24 12l-6 10.4H6L0 12z";
 const GREY = "#808080";
 
-export const STATE_LOOKS: Readonly<Record<ClusterState, StateLook>> = {
+export const STATE_LOOKS: Readonly<Record<CardState, StateLook>> = {
   outage: {
     word: t`Outage`,
     count: (clusters) => t`${clusters}{1 outage|# outages}`,
@@ -85,7 +85,7 @@ export const STATE_LOOKS: Readonly<Record<ClusterState, StateLook>> = {
 };
 
 /** The sign as the `href` of a tab's icon. It is markup, so it stays English. */
-export function iconOf(state: ClusterState): string {
+export function iconOf(state: CardState): string {
   const { outline, mark, colour } = STATE_LOOKS[state];
   const paths = `<path d="${outline}" fill="${colour}"/><path d="${mark}" fill="none" stroke="#fff" stroke-width="3" stroke-linecap="round"/>`;
   return `data:image/svg+xml,${encodeURIComponent(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 24 24">${paths}</svg>`)}`;

@@ -2,12 +2,12 @@
 import { clockText, dateText, durationText } from "../../engine/view/text/formatting.ts";
 import type { ShownRow } from "../feeds/cards.ts";
 import { DAY_MS, type Day, type DayIncident } from "../feeds/day.ts";
-import { CLUSTER_STATES, type ClusterState } from "../feeds/states.ts";
+import { CLUSTER_STATES, type CardState } from "../feeds/states.ts";
 import { listed, t } from "../l10n.ts";
 import { STATE_LOOKS } from "./looks.ts";
 
 /** The parts of the heading, the worst first: `1 outage`, `3 healthy`. It is an all-clear only if every cluster is. */
-export function headingParts(rows: readonly ShownRow[]): { state: ClusterState; text: string }[] {
+export function headingParts(rows: readonly ShownRow[]): { state: CardState; text: string }[] {
   if (rows.length > 1 && rows.every(({ state }) => state === "healthy"))
     return [{ state: "healthy", text: t`All ${rows.length} clusters are healthy` }];
 

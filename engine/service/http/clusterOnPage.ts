@@ -21,7 +21,7 @@ import {
   type ShownRow,
 } from "../../../webview/feeds/cards.ts";
 import { dayOf } from "../../../webview/feeds/day.ts";
-import type { ClusterState } from "../../../webview/feeds/states.ts";
+import type { CardState } from "../../../webview/feeds/states.ts";
 import { SteadyHeadline } from "../../../webview/feeds/steady.ts";
 import type { AcceptedBy, Push } from "../../../webview/protocol.ts";
 import { problemText } from "../advice/problemText.ts";
@@ -70,32 +70,25 @@ export class ClusterOnPage {
     return { ...clusterRow(name, report, sinceMs), headline, state: clusterStateOf(report) };
   }
 
-  card(state: ClusterState): ClusterCard {
+  card(state: CardState): ClusterCard {
     const { run, judged, atMs } = this;
     const report = run.cluster.monitor.shownReportOf(judged);
     const own = judged.whole?.own;
     const decisions = run.cluster.monitor.memory.decisions.active(atMs);
     const accepted = report.accepted.filter(coversProblems).map(({ condition }) => {
       const what = conditionText(condition);
-      const { atMs: fromMs, why, untilMs } = decisions.find((each) => acceptArgument(each) === what) ?? {};
-      return { what, fromMs, why, untilMs };
+      const { why, untilMs } = decisions.find((each) => acceptArgument(each) === what) ?? {};
+      return { text: why ? t`${what} is accepted (${why})` : t`${what} is accepted`, untilMs };
     });
 
-    const stored = storedDay(run.cluster.monitor.logOf(judged), state, atMs);
-    const whileAccepted = accepted.flatMap(({ fromMs }) =>
-      fromMs ? { fromMs, state: "accepted" as const } : [],
-    );
     return {
       product: own === undefined ? "" : productName(own, report),
       sketch: sketchOf(report),
       notes: [
-        ...accepted.map(({ what, why, untilMs }) => ({
-          text: why ? t`${what} is accepted (${why})` : t`${what} is accepted`,
-          untilMs,
-        })),
+        ...accepted,
         ...report.notes.filter(isAdvanceWarning).map(({ sentence }) => ({ text: textOf(sentence) })),
       ],
-      day: dayOf({ ...stored, troubles: [...stored.troubles, ...whileAccepted] }, state, atMs),
+      day: dayOf(storedDay(run.cluster.monitor.logOf(judged), state, atMs), state, atMs),
     };
   }
 

@@ -5,12 +5,12 @@ import type { JournalLog } from "../../incidents/past/journalLog.ts";
 import { readJournal } from "../../incidents/past/readJournal.ts";
 import { NEWS_MS } from "../../view/report/background.ts";
 import { DAY_MS, type DayIncident, type StoredDay } from "../../../webview/feeds/day.ts";
-import { byState, type ClusterState } from "../../../webview/feeds/states.ts";
+import { byState, type CardState } from "../../../webview/feeds/states.ts";
 
 const OUTCOMES = { lasting: "ongoing", unread: "unread", recovering: "recovering", over: "over" } as const;
 
 /** `present` is the cluster's state, which tells how bad an open incident is. */
-export function storedDay(log: JournalLog, present: ClusterState, nowMs: number): StoredDay {
+export function storedDay(log: JournalLog, present: CardState, nowMs: number): StoredDay {
   const { incidents, unwatched } = readJournal(log, { fromMs: nowMs - DAY_MS, toMs: nowMs });
   // As in the report, a failed client is news only for a while, and then a leftover.
   const told = incidents
@@ -36,7 +36,7 @@ export function storedDay(log: JournalLog, present: ClusterState, nowMs: number)
   };
 }
 
-function phaseOf(entry: IncidentEntry, present: ClusterState): DayIncident {
+function phaseOf(entry: IncidentEntry, present: CardState): DayIncident {
   const { incident: id, label, isOutage, cause, state, fromMs } = entry;
   const isAsPresent = state === "lasting" && ["merge", "critical"].includes(present);
   const trouble = isAsPresent ? present : "warning";

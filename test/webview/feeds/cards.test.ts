@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import { unreadRow } from "../../../engine/incidents/clusterRows.ts";
 import { clusterStateOf, sketchOf } from "../../../webview/feeds/cards.ts";
-import { CLUSTER_STATES, type ClusterState } from "../../../webview/feeds/states.ts";
+import { CLUSTER_STATES, type CardState } from "../../../webview/feeds/states.ts";
 import { STATE_LOOKS } from "../../../webview/wall/looks.ts";
 import { headingParts, wallTitle } from "../../../webview/wall/texts.ts";
 import { reportOn } from "../../engine/view/judged.ts";
 import { askedAt, poolOf } from "../overview/scenes.ts";
 
-function rowsOf(...states: ClusterState[]) {
+function rowsOf(...states: CardState[]) {
   return states.map((state, at) => ({ ...unreadRow(`c${at + 1}`, ""), state }));
 }
 
@@ -35,7 +35,7 @@ it("gives each state a word and a sign of its own", () => {
 });
 
 it("calls all clusters healthy only if each was read and found so", () => {
-  const heading = (...states: ClusterState[]) => headingParts(rowsOf(...states)).map(({ text }) => text);
+  const heading = (...states: CardState[]) => headingParts(rowsOf(...states)).map(({ text }) => text);
   expect(heading("healthy", "healthy")).toEqual(["All 2 clusters are healthy"]);
   expect(heading("healthy", "accepted")).toEqual(["1 accepted", "1 healthy"]);
   expect(heading("healthy", "unknown", "outage", "outage")).toEqual([
