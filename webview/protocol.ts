@@ -20,7 +20,7 @@ import { RULE_SCOPES, type RulesView } from "../engine/view/separation/firewallR
 import { AGENT_ACTIONS, type TestMembers } from "../engine/view/testCluster/testMembers.ts";
 import type { PoolView } from "../engine/view/pool/poolView.ts";
 import type { WireAnswer } from "../engine/view/requests/wireMessages.ts";
-import type { ShownRow } from "./feeds/cards.ts";
+import type { ShownRow } from "./feeds/shownRow.ts";
 import type { PackedCoordinates, PackedLists, PackedTexts } from "./packing.ts";
 import { TRAFFIC, type ClosedPath } from "../engine/view/kinds/closedPath.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
 import { expect, it, onTestFinished } from "vitest";
-import type { ShownRow } from "../../webview/feeds/cards.ts";
+import type { ShownRow } from "../../webview/feeds/shownRow.ts";
 import { killed } from "../promises/user.ts";
 import { skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

@@ -2,7 +2,7 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { PASS_HEADER, passFor } from "../../webview/browser/contract.ts";
-import type { ShownRow } from "../../webview/feeds/cards.ts";
+import type { ShownRow } from "../../webview/feeds/shownRow.ts";
 import type { FromExtension, PostedPush, RequestName } from "../../webview/protocol.ts";
 import { printed } from "../promises/user.ts";
 

@@ -1,6 +1,5 @@
 /** What the first page shows of a cluster. The service makes it, so that a page of 200 clusters needs no member list. */
 import { PRODUCTS } from "../../engine/base/products.ts";
-import type { ClusterRow } from "../../engine/incidents/clusterRows.ts";
 import { isCritical } from "../../engine/incidents/severity.ts";
 import { datacenterParts } from "../../engine/view/members/datacenters.ts";
 import { isRingView, productIn } from "../../engine/view/members/ringRoles.ts";
@@ -8,55 +7,11 @@ import type { PoolView } from "../../engine/view/pool/poolView.ts";
 import { markCounts, marksAt } from "../../engine/view/report/memberMarks.ts";
 import { coversProblems, overallTone, type Report, type Tone } from "../../engine/view/report/report.ts";
 import { t } from "../l10n.ts";
-import type { Dot } from "../overview/picture/dots.ts";
 import type { GroupLink } from "../overview/picture/links.ts";
 import { pictureOf, type Card } from "../overview/picture/picture.ts";
-import { TONE_KINDS, type SignKind } from "../overview/signs.ts";
-import type { Day } from "./day.ts";
+import { TONE_KINDS } from "../overview/signs.ts";
+import type { Sketch, SketchBox } from "./shownRow.ts";
 import type { CardState } from "./states.ts";
-
-export interface ShownRow extends ClusterRow {
-  readonly state: CardState;
-  /** Only the first page and the cluster's own get it. */
-  readonly card?: ClusterCard | undefined;
-}
-
-export interface ClusterCard {
-  /** Such as `Consul`; "" until the cluster has answered. */
-  readonly product: string;
-  readonly sketch: Sketch;
-  /** What is accepted, and what is about to expire. */
-  readonly notes: readonly CardNote[];
-  readonly day: Day;
-}
-
-export interface CardNote {
-  readonly text: string;
-  /** For an acceptance. The page adds it in the reader's time zone. */
-  readonly untilMs?: number | undefined;
-}
-
-/** The Overview's picture in small. */
-export interface Sketch {
-  readonly boxes: readonly SketchBox[];
-  /** How many more there are. */
-  readonly hidden: number;
-  /** The links in trouble that aren't between neighbouring boxes, such as `fra ↔ nyc: broken`. */
-  readonly otherLinks: readonly SketchLink[];
-}
-
-interface SketchBox {
-  readonly title: string;
-  readonly kind: SignKind;
-  /** The servers, or else the members if they are few. */
-  readonly dots: readonly Pick<Dot, "name" | "look" | "word" | "isServer">[];
-  /** Such as `142 clients, 1 failed`. */
-  readonly counts: string;
-  /** To the box before it. */
-  readonly link: SketchLink | undefined;
-}
-
-type SketchLink = Pick<GroupLink, "kind" | "label">;
 
 const NO_SKETCH: Sketch = { boxes: [], hidden: 0, otherLinks: [] };
 

@@ -1,6 +1,6 @@
 /** What only `lanekeeper dashboard` tells a page. In VS Code it stays empty. */
 import type { Hints } from "../../engine/view/report/inputs.ts";
-import type { ShownRow } from "../feeds/cards.ts";
+import type { ShownRow } from "../feeds/shownRow.ts";
 import type { AcceptedBy, AlertStatus, PostedPush } from "../protocol.ts";
 
 /** A request that fails says so sooner. This is for a page that sent none, as while its machine slept. */

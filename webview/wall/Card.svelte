@@ -3,7 +3,7 @@
   import { durationText, escapeControlChars } from "../../engine/view/text/formatting.ts";
   import { clusterLink } from "../browser/links.ts";
   import Sentence from "../controls/Sentence.svelte";
-  import type { ShownRow } from "../feeds/cards.ts";
+  import type { ShownRow } from "../feeds/shownRow.ts";
   import { t } from "../l10n.ts";
   import DayBar from "./DayBar.svelte";
   import { STATE_LOOKS } from "./looks.ts";

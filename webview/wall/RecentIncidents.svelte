@@ -3,7 +3,7 @@
   import { escapeControlChars } from "../../engine/view/text/formatting.ts";
   import { clusterLink } from "../browser/links.ts";
   import Button from "../controls/Button.svelte";
-  import type { ShownRow } from "../feeds/cards.ts";
+  import type { ShownRow } from "../feeds/shownRow.ts";
   import { byUrgency, DAY_MS, dayStart, isOpenIncident, mostUrgent } from "../feeds/day.ts";
   import { t } from "../l10n.ts";
   import Hours from "./Hours.svelte";

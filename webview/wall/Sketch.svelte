@@ -1,7 +1,7 @@
 <script lang="ts">
   /** A card's small picture: a box for each datacenter, with its servers, and the links between the boxes. */
   import { escapeControlChars } from "../../engine/view/text/formatting.ts";
-  import type { Sketch } from "../feeds/cards.ts";
+  import type { Sketch } from "../feeds/shownRow.ts";
   import { t } from "../l10n.ts";
   import Glyph from "../overview/picture/Glyph.svelte";
   import { KIND_SIGNS } from "../overview/signs.ts";

@@ -5,7 +5,7 @@
   import { linkedCluster } from "../browser/links.ts";
   import Offline from "../browser/Offline.svelte";
   import ServiceTroubles from "../browser/ServiceTroubles.svelte";
-  import type { ShownRow } from "../feeds/cards.ts";
+  import type { ShownRow } from "../feeds/shownRow.ts";
   import { byState } from "../feeds/states.ts";
   import { actionForKey } from "../frame/shortcuts.ts";
   import { t } from "../l10n.ts";

@@ -1,6 +1,6 @@
 /** The sentences of the first page. Pure. */
 import { clockText, dateText, durationText } from "../../engine/view/text/formatting.ts";
-import type { ShownRow } from "../feeds/cards.ts";
+import type { ShownRow } from "../feeds/shownRow.ts";
 import { DAY_MS, type Day, type DayIncident } from "../feeds/day.ts";
 import { CLUSTER_STATES, type CardState } from "../feeds/states.ts";
 import { listed, t } from "../l10n.ts";

@@ -13,13 +13,8 @@ import { federationName } from "../../view/cluster/clusterDatacenters.ts";
 import type { PoolInfo, PoolView } from "../../view/pool/poolView.ts";
 import { conditionText } from "../../view/report/background.ts";
 import { coversProblems, isAdvanceWarning, overallTone } from "../../view/report/report.ts";
-import {
-  clusterStateOf,
-  productName,
-  sketchOf,
-  type ClusterCard,
-  type ShownRow,
-} from "../../../webview/feeds/cards.ts";
+import { clusterStateOf, productName, sketchOf } from "../../../webview/feeds/cards.ts";
+import type { ClusterCard, ShownRow } from "../../../webview/feeds/shownRow.ts";
 import { dayOf } from "../../../webview/feeds/day.ts";
 import type { CardState } from "../../../webview/feeds/states.ts";
 import { SteadyHeadline } from "../../../webview/feeds/steady.ts";

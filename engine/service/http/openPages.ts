@@ -4,7 +4,7 @@ import { unreadRow, worstFirst } from "../../incidents/clusterRows.ts";
 import { wallMs } from "../../io/clock.ts";
 import type { PageName } from "../../../webview/browser/contract.ts";
 import { answerRequest, encodePush } from "../../../webview/channel.ts";
-import type { ClusterCard, ShownRow } from "../../../webview/feeds/cards.ts";
+import type { ClusterCard, ShownRow } from "../../../webview/feeds/shownRow.ts";
 import { byState } from "../../../webview/feeds/states.ts";
 import type { AlertStatus, FromExtension, PostedPush, Push } from "../../../webview/protocol.ts";
 import { shortNames, whereAlertsGo } from "../alerts/receivers.ts";

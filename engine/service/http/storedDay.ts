@@ -2,7 +2,7 @@
 import { textOf } from "../../base/message.ts";
 import { endOf, hasEndedByAcceptance, type IncidentEntry } from "../../incidents/journal.ts";
 import type { JournalLog } from "../../incidents/past/journalLog.ts";
-import { readJournal } from "../../incidents/past/readJournal.ts";
+import { bandOf, readJournal } from "../../incidents/past/readJournal.ts";
 import { NEWS_MS } from "../../view/report/background.ts";
 import { DAY_MS, type DayIncident, type StoredDay } from "../../../webview/feeds/day.ts";
 import { byState, type CardState } from "../../../webview/feeds/states.ts";
@@ -11,7 +11,11 @@ const OUTCOMES = { lasting: "ongoing", unread: "unread", recovering: "recovering
 
 /** `present` is the cluster's state, which tells how bad an open incident is. */
 export function storedDay(log: JournalLog, present: CardState, nowMs: number): StoredDay {
-  const { incidents, unwatched } = readJournal(log, { fromMs: nowMs - DAY_MS, toMs: nowMs });
+  const past = readJournal(log, { fromMs: nowMs - DAY_MS, toMs: nowMs });
+  const { incidents, unwatched } = past;
+  const accepted = bandOf(past).flatMap(({ kind, ...span }) =>
+    kind === "accepted" ? { ...span, state: kind } : [],
+  );
   // As in the report, a failed client is news only for a while, and then a leftover.
   const told = incidents
     .filter(({ severity, fromMs }) => severity !== "minor" || fromMs >= nowMs - DAY_MS)
@@ -29,9 +33,12 @@ export function storedDay(log: JournalLog, present: CardState, nowMs: number): S
         ? { ...last, id, fromMs: phases[0]?.fromMs ?? 0, state: worst.state, label: worst.label }
         : [];
     }),
-    troubles: told.flatMap(({ phases, newsMs }) =>
-      phases.map((phase) => ({ ...phase, toMs: Math.min(phase.toMs ?? nowMs, phase.fromMs + newsMs) })),
-    ),
+    troubles: [
+      ...told.flatMap(({ phases, newsMs }) =>
+        phases.map((phase) => ({ ...phase, toMs: Math.min(phase.toMs ?? nowMs, phase.fromMs + newsMs) })),
+      ),
+      ...accepted,
+    ],
     unwatched,
   };
 }
