@@ -5,6 +5,8 @@
  */
 import { buildSync } from "esbuild";
 import { spawnSync } from "node:child_process";
+import { existsSync, symlinkSync } from "node:fs";
+import path from "node:path";
 import { goOffline } from "./buildScripts/offline.mjs";
 
 if (!process.argv[2]?.startsWith("test/buildScripts/")) goOffline();
@@ -27,6 +29,14 @@ buildSync({
     js: 'import { createRequire as makeRequire } from "node:module"; const require = makeRequire(import.meta.url);',
   },
 });
+
+// `lanekeeper dashboard` reads its page from beside its own bundle. Another script may make this link at the same time.
+const page = path.join(path.dirname(outfile), "webview");
+try {
+  if (existsSync("dist/webview")) symlinkSync(path.resolve("dist/webview"), page, "junction");
+} catch (error) {
+  if (error.code !== "EEXIST") throw error;
+}
 
 process.exitCode =
   spawnSync(process.execPath, ["--expose-gc", outfile, ...words], { stdio: "inherit" }).status ?? 1;
