@@ -170,7 +170,7 @@ export function startJournal(watch: string, earlier: readonly ClusterJournal[] =
     ),
     // Another release may have stored other kinds.
     earlierSigns: earlier
-      .flatMap(({ tracking }) => tracking.pending)
+      .flatMap(({ tracking, earlierSigns = [] }) => [...earlierSigns, ...tracking.pending])
       .filter(({ kind }) => isProblemKind(kind)),
     accepted: earlier.flatMap(({ accepted = [] }) => accepted),
     entries: earlier.flatMap(({ entries }) => entries),
