@@ -53,6 +53,8 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
     void vscode.commands.executeCommand(CLUSTER_COMMANDS.demo);
 
   leaveAll = async () => {
+    // The journal gets what was read in the last moment.
+    services.statuses.renew();
     await Promise.all([recordings.running.stopAll(), sessions.detachAll(), clusters.stopAll()]);
   };
   return createApi(services);

@@ -144,6 +144,7 @@ type Failure = MemberAbsence & { readonly lane: Swimlane };
 
 function minorEntries(lanes: readonly Swimlane[], told: readonly PastIncident[]): IncidentEntry[] {
   const failures = lanes
+    .filter(({ spans }) => spans.some(({ state }) => state === "failed"))
     .flatMap((lane) => absencesIn(lane).flatMap((each) => (each.hasFailed ? { ...each, lane } : [])))
     .sort((a, b) => a.fromMs - b.fromMs);
 
