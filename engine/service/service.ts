@@ -37,7 +37,7 @@ export async function runService(
     address,
     login,
     new OpenPages(served.clusters, context.outputs.watchdog, stopped),
-    await readBrowserPage(),
+    readBrowserPage,
   );
   if (!server.ok) {
     await Promise.all(served.clusters.map((cluster) => cluster.end()));

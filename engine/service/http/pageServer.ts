@@ -24,6 +24,7 @@ const IDLE_MS_MAX = 75_000;
 const CONNECTIONS_MAX = 500;
 
 const HEADERS = {
+  "content-security-policy": "default-src 'none'; frame-ancestors 'none'",
   "referrer-policy": "same-origin",
   "x-content-type-options": "nosniff",
   "cache-control": "no-store",
@@ -65,14 +66,16 @@ export async function servePages(
   address: PageAddress,
   login: Login,
   pages: Pages,
-  page: BrowserPage,
+  readPage: () => Promise<BrowserPage>,
 ): Promise<Result<PageServer, string>> {
+  // It is read when a browser first asks, so the alerts neither wait for it nor depend on it.
+  let known: BrowserPage | undefined;
+  const page = async (): Promise<BrowserPage> => (known ??= await readPage());
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     if (answerHealthz(request, response, () => pages.isStalled)) return;
     const { status, body, headers } = await replyTo(request, address, login, pages, page);
     response.writeHead(status, {
       ...HEADERS,
-      "content-security-policy": page.policy,
       ...headers,
       "content-length": Buffer.byteLength(body),
     });
@@ -100,7 +103,7 @@ async function replyTo(
   address: PageAddress,
   login: Login,
   pages: Pages,
-  page: BrowserPage,
+  page: () => Promise<BrowserPage>,
 ): Promise<Reply> {
   const { headers, method, url = "" } = request;
   const { host = "", origin } = headers;
@@ -118,7 +121,8 @@ async function replyTo(
     return { status: 302, body: "", headers: { location: `${prefix}${url.slice(path.length)}` } };
   const route = path.startsWith(prefix) ? path.slice(prefix.length) : path.replace(/^\/+/, "");
 
-  if (method === "GET" || method === "HEAD") return publicReply(route, request, login, page);
+  if (method === "GET" || method === "HEAD")
+    return route === "challenge" ? json(login.challenge) : publicReply(route, request, await page());
   const pass = String(headers[PASS_HEADER]);
   const isAdmitted = route === "login" ? login.mayLogIn(pass) : login.admits(pass);
   if (method !== "POST" || !isAdmitted) return text(403, LOG_IN_FIRST);
@@ -134,14 +138,11 @@ function hostRefusal({ publicUrl }: PageAddress, host: string): string {
   return `Lanekeeper isn't served under the host name ${host}. ${remedy}`;
 }
 
-function publicReply(
-  route: string,
-  request: IncomingMessage,
-  { challenge }: Login,
-  page: BrowserPage,
-): Reply {
-  if (route === "") return content("text/html; charset=utf-8", page.html);
-  if (route === "challenge") return json(challenge);
+function publicReply(route: string, request: IncomingMessage, page: BrowserPage): Reply {
+  if (route === "") {
+    const headers = { "content-type": "text/html; charset=utf-8", "content-security-policy": page.policy };
+    return { status: 200, body: page.html, headers };
+  }
 
   const file = page.files.get(route);
   return file === undefined
@@ -169,7 +170,7 @@ async function privateReply(
   login: Login,
   pages: Pages,
   visitor: Visitor,
-  { version }: BrowserPage,
+  page: () => Promise<BrowserPage>,
 ): Promise<Reply> {
   let body = "";
   for await (const chunk of request.setEncoding("utf8")) {
@@ -190,7 +191,7 @@ async function privateReply(
   return json({
     ...proved,
     account: visitor.account,
-    version,
+    version: (await page()).version,
     clusters: pages.clusters,
   } satisfies Welcome);
 }

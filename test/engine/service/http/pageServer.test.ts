@@ -61,7 +61,7 @@ async function serve(options: AddressOptions = {}, folder = newFolder(), isStall
       updates: () => (asked.push("updates"), "prod"),
       answer: (_name, _message, visitor) => (asked.push("messages"), Promise.resolve(visitor)),
     },
-    PAGE,
+    () => Promise.resolve(PAGE),
   );
   if (!server.ok) throw new Error(server.error);
   onTestFinished(() => server.value.end());
@@ -115,7 +115,7 @@ describe("without the login", () => {
   it("a browser gets the form, under a strict policy", async () => {
     const { headers, body } = await (await serve()).request("GET", "/");
     expect(body).toContain("Log in to Lanekeeper");
-    expect(headers["content-security-policy"]).toContain("default-src 'none'");
+    expect(headers["content-security-policy"]).toContain("default-src 'none'; script-src 'self' 'sha256-");
   });
 });
 
