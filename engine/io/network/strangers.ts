@@ -63,9 +63,10 @@ export async function whyUnread(
 ): Promise<PoolProblem | undefined> {
   const { identity, memory } = given;
   const peerIps = [...(memory?.peerIps ?? []), ...listed.filter(isServer).map(({ ip }) => ip)];
+  const known = identity && knownIdentity(identity, given, listed);
   const request: AttachRequest = {
     ...given,
-    identity: identity && { ...identity, members: knownIdentity(identity, given, listed).members },
+    identity: identity && known && { ...identity, members: known.members, datacenter: known.datacenter },
     // A guest would go on with a remembered member.
     memory: { ...memory, members: [], peerIps },
     confirmedCidrs: [],

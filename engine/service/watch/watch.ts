@@ -5,6 +5,7 @@
  */
 import type { Incident } from "../../incidents/incident.ts";
 import { poolStatus, type PoolStatus, type PoolTitle } from "../../incidents/poolStatus.ts";
+import type { KnownCluster } from "../../observe/cluster/knownClusters.ts";
 import { givenId, isGiven } from "../../observe/cluster/session.ts";
 import type { Memory } from "../../observe/monitor/memory.ts";
 import {
@@ -60,7 +61,7 @@ export class Watch<Own extends MovableSession> {
     const knownId = known?.id ?? this.host.savedId;
     const identity = request.identity && {
       ...request.identity,
-      datacenter: request.identity.datacenter ?? known?.place.replace(/^\w+\//, ""),
+      datacenter: request.identity.datacenter ?? (known && datacenterOf(known)),
     };
     // A further pool reads no Raft, so its URL proves the cluster by the peers of the given one.
     const peerIps = identity && given && this.memoryOf(given.pool)?.peerIps;
@@ -121,7 +122,11 @@ export class Watch<Own extends MovableSession> {
     if (memory === undefined || known === undefined) return memory;
     return {
       ...memory,
-      cluster: { product: known.place.startsWith("nomad/") ? "nomad" : "consul", id: known.id },
+      cluster: {
+        product: known.place.startsWith("nomad/") ? "nomad" : "consul",
+        id: known.id,
+        datacenter: datacenterOf(known),
+      },
     };
   }
 
@@ -151,6 +156,11 @@ export class Watch<Own extends MovableSession> {
   private aliasesOf({ id }: Own["pool"]): string[] {
     return [id, ...this.host.aliasesOf(id)];
   }
+}
+
+/** Or Nomad's region. */
+function datacenterOf({ place }: KnownCluster): string {
+  return place.replace(/^\w+\//, "");
 }
 
 /** If two addresses of one command turn out to be one pool, both report the same merge. Only the second gets the incident. */

@@ -179,7 +179,7 @@ export interface PoolMemory {
   /** Of an API: Raft's peers, which are asked who leads if its agent is down. */
   readonly peerIps?: readonly string[];
   /** Of an API: the cluster that a peer must show itself to be, before it is read in place of an agent that is down. */
-  readonly cluster?: { readonly product: RaftKind; readonly id: ClusterId };
+  readonly cluster?: { readonly product: RaftKind; readonly id: ClusterId; readonly datacenter?: string };
   /** When each failed member was seen to fail, ms since 1970, by its name; in another datacenter, `name.datacenter`. */
   readonly failedAtMs?: readonly (readonly [string, number])[];
   /** The failed clients in whose place new ones have come. A new watch couldn't tell that from a wave. */

@@ -3,18 +3,16 @@ import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { isFullRun } from "../../support/fullRun.ts";
 
-/** 1012 and 1013 have found faults: a stranger that stayed in the editor, and one that was taken for a merge. */
-const [FIRST, SEEDS] = isFullRun ? [1001, 18] : [1012, 2];
+/**
+ * 1012, 1013 and 5013 have found faults: a stranger that stayed in the editor, one that was taken for a merge, and a server
+ * of another datacenter at the address of an entry that names none.
+ */
+const SEEDS = isFullRun
+  ? [...Array.from({ length: 18 }, (_, at) => 1001 + at), 5013, 5030]
+  : [1012, 1013, 5013];
 
-it(`no stranger gets a token or hides an outage, in ${SEEDS} histories`, { timeout: 2_400_000 }, () => {
-  const words = [
-    "test/script.mjs",
-    "test/histories/strangers/main.ts",
-    `${FIRST}-${FIRST + SEEDS - 1}`,
-    "--explain",
-  ];
+it.each(SEEDS)("no stranger gets a token or hides an outage, in history %d", { timeout: 600_000 }, (seed) => {
+  const words = ["test/script.mjs", "test/histories/strangers/main.ts", `${seed}`, "--explain"];
   const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: "utf8", maxBuffer: Infinity });
-  expect(stdout.trimEnd().split("\n"), stderr).toEqual(
-    Array.from({ length: SEEDS }, (_, at) => `${FIRST + at}: ok`),
-  );
+  expect(stdout.trimEnd(), stderr).toBe(`${seed}: ok`);
 });

@@ -125,12 +125,14 @@ export function knownIdentity(
 ): KnownIdentity {
   const id = [saved.id, memory?.cluster?.id, knownId].flatMap((keys) => keys ?? []);
   const remembered = (memory?.members ?? []).flatMap(({ name, nodeId }) => [lastingName(name), nodeId]);
+  // A handwritten entry has no datacenter, and all datacenters of a federation show its ID.
+  const [seen, another] = new Set(listed.map(clusterName).filter(Boolean));
 
   // A single gossip address beside a URL may well be a client's.
   const urls = addresses.filter(({ url }) => url !== undefined);
   const hosts = (addresses.length - urls.length === 1 ? urls : addresses).map(({ seed }) => seed.host);
   return {
-    datacenter: saved.datacenter,
+    datacenter: saved.datacenter ?? memory?.cluster?.datacenter ?? (another === undefined ? seen : undefined),
     id: id.length > 0 ? id : undefined,
     servers: [...saved.servers, ...(memory?.peerIps ?? [])],
     hosts: saved.servers.length > 0 ? saved.servers : hosts.filter(looksLikeIp),
