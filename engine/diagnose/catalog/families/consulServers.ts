@@ -107,6 +107,17 @@ export const CONSUL_SERVERS = family("Consul", [
         : { kind: "notReconciled", name: member, ip, role: /(?:^|\s)role:(\S+)/.exec(tags)?.[1] ?? "" },
   },
   {
+    id: "only-voter-moved",
+    line: /^failed to reconcile member: member="?\{(?<member>\S+) (?<ip>\S+) .*duplicate ID .*[Nn]eed at least one voter.*$/s,
+    example:
+      'failed to reconcile member: member="{srv-1 10.1.5.1 8301 map[role:consul]}" error="error removing server with duplicate ID "f59e15ac": need at least one voter in configuration: {[]}"',
+    weight: "act",
+    means:
+      "{member} now runs at {ip}, but Raft knows it at its old address. It is the only voter, so it can't correct that, and no new server gets a vote.",
+    todo: "Give {member} its old address back, and pin the address that it advertises. If it must keep the new one, `lanekeeper peers-json` prints the recovery.",
+    source: "consul agent/consul/leader.go, joinConsulServer; nomad nomad/leader.go, addRaftPeer",
+  },
+  {
     id: "reconcile-failed",
     line: /^failed to reconcile(?: member)?: (?:member="?\{(?<member>\S+) .*|.+)$/s,
     example:
