@@ -30,7 +30,13 @@ export async function hostWithRules() {
     undo: (format: AllowFormat) => run(rulesFor(format).undo),
     /** Nothing listens there, so an open port refuses the connection, and a closed one is silent. */
     isOpen: async (): Promise<boolean> => {
-      const knock = await lab.exec("b1", "timeout", ["4", "bash", "-c", `: </dev/tcp/${lab.ip("a1")}/8301`]);
+      const knock = await lab.exec("b1", "timeout", [
+        "4",
+        "bash",
+        "--norc",
+        "-c",
+        `: </dev/tcp/${lab.ip("a1")}/8301`,
+      ]);
       return knock.code === 1;
     },
   };

@@ -52,6 +52,12 @@ export function printedFor(hosts: string, { stdout, stderr }: Outcome): { apply:
 
 /** The time includes the start of the shell, which is slow on a busy machine. */
 export async function connects(lab: Lab, from: string, to: string, port: number): Promise<boolean> {
-  const { code } = await lab.exec(from, "timeout", ["6", "bash", "-c", `: </dev/tcp/${lab.ip(to)}/${port}`]);
+  const { code } = await lab.exec(from, "timeout", [
+    "6",
+    "bash",
+    "--norc",
+    "-c",
+    `: </dev/tcp/${lab.ip(to)}/${port}`,
+  ]);
   return code === 0;
 }

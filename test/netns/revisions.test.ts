@@ -65,8 +65,15 @@ for (const format of FIREWALL_FORMATS.filter(({ id, isScript }) => isScript && !
     /** Nothing listens, so a connection from the other side is refused at once unless its packets are dropped. */
     async function expectDropped(dropped: readonly number[]): Promise<void> {
       const isDropped = async (port: number): Promise<boolean> =>
-        (await lab.exec("b1", "timeout", ["1", "bash", "-c", `: </dev/tcp/${lab.ip("a1")}/${port}`])).code ===
-        124;
+        (
+          await lab.exec("b1", "timeout", [
+            "1",
+            "bash",
+            "--norc",
+            "-c",
+            `: </dev/tcp/${lab.ip("a1")}/${port}`,
+          ])
+        ).code === 124;
       await eventually(`only ${dropped.join()} to be dropped`, async () => {
         const found = await Promise.all(
           [8300, 8301].map(async (port) => ((await isDropped(port)) ? port : [])),
