@@ -54,6 +54,7 @@ import type { Gathered, Reason } from "./reason.ts";
 import { retiredIn, withoutRetired, type Retired } from "./explain/retired.ts";
 import { unprovedRows } from "./rate/proof.ts";
 import { hidesMembers, rowsOf } from "./rate/rows.ts";
+import { straysInWan } from "./gather/straysInWan.ts";
 import { surveyPool } from "./gather/surveyPools.ts";
 import { withServers } from "./gather/servers.ts";
 import { rate } from "./rate/severity.ts";
@@ -105,7 +106,8 @@ function reportOn(readings: Readings, given: Hints): Report {
   const withMerges =
     cluster === undefined ? distinct : withKnownMerges(distinct, background.merges ?? [], cluster);
   const merges = withMerges.flatMap(({ merge }) => merge ?? []);
-  const united = { reasons: withMerges, survey: merges.reduce(withoutExcused, gathered.survey) };
+  const known = { reasons: withMerges, survey: merges.reduce(withoutExcused, gathered.survey) };
+  const united = { ...known, reasons: [...withMerges, ...(cluster ? straysInWan(known, cluster) : [])] };
   // Pasted text doesn't say how long ago a client failed, so none of its clients is taken for a leftover (an old
   // failure).
   const { reasons, survey } = examined?.pasted === undefined ? withLeftovers(united, background) : united;

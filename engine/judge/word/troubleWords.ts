@@ -198,9 +198,10 @@ function ofState(problem: Problem, place: Message, survey: Survey): Message {
   if (kind === "disagreement") return splitIn(place);
 
   // Most other problems use their own sentence. Only a `gap` (something doubtful, but not diagnosed) gets a general
-  // headline, unless it is about the WAN, or logs were read, or that headline would name datacenters that it isn't about.
+  // headline, unless it is about the WAN or a merge, or logs were read, or that headline would name other datacenters.
   const hasBystanders = survey.clusters.length > 1 && datacentersIn(problem.subject).length === 0;
-  if (kind !== "gap" || check === "wan" || survey.hasLogs || hasBystanders) return sentence;
+  if (kind !== "gap" || check === "wan" || check === "merges" || survey.hasLogs || hasBystanders)
+    return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`
     : msg`Some members of ${place} don't answer reliably`;
