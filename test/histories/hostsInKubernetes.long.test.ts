@@ -40,6 +40,7 @@ it("observe, the dashboard and the extension all see another namespace's pods jo
   writeFileSync(at("pages.json"), pagesWith([]));
   vi.stubEnv("PATH", `${user.folder}:${process.env["PATH"] ?? ""}`);
   vi.stubEnv("XDG_CONFIG_HOME", user.folder);
+  onTestFinished(() => void vi.unstubAllEnvs());
   const variables = { XDG_CONFIG_HOME: user.folder };
 
   user.start("lanekeeper observe logs --state-dir observe", variables);

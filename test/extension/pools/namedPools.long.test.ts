@@ -9,6 +9,7 @@ import { Editor } from "../../support/vscode/editor.ts";
 it("goes on observing an entry that is renamed or moved, also past a broken file, but none that is removed", async () => {
   const user = new User();
   vi.stubEnv("XDG_CONFIG_HOME", user.folder);
+  onTestFinished(() => void vi.unstubAllEnvs());
   mkdirSync(path.join(user.folder, "lanekeeper"));
   const save = (text: string): void =>
     writeFileSync(path.join(user.folder, "lanekeeper", "clusters.yaml"), text);

@@ -6,7 +6,9 @@ import { reportOn } from "../../view/judged.ts";
 const OWN = "prod-s1 prod-s2 prod-s3";
 
 function headlinesOf(inLan: string, inWan: string, running = 3): string[] {
-  const servers = [{ cluster: "dc1", size: 3, running, gone: [], leader: "prod-s1", areFollowersRead: true }];
+  const servers = [
+    { cluster: "dc1", size: 3, running, leader: "prod-s1", mayFail: 1, areFollowersRead: true },
+  ];
   const lan = { ...poolOf("lan", { dc1: `${OWN} ${inLan}` }), servers };
   // They left before the first reading.
   lan.columns.stateSinceMs.fill(0);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import type * as fs from "node:fs";
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import fs, { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import http from "node:http";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { PassThrough } from "node:stream";
@@ -25,15 +25,19 @@ import { encodePush } from "../../../../webview/channel.ts";
 import { itOnUnix } from "../../../support/system.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
-/** Stands in for an SMB share: in a folder of this name, all files are open to all. */
-vi.mock(import("node:fs"), async (original) => {
-  const real = await original();
-  const statOnShare = (file: string, options?: fs.StatSyncOptions) => {
-    const stats = real.statSync(file, options);
-    return stats && file.includes("without-modes") ? Object.assign(stats, { mode: 0o777 }) : stats;
-  };
-  return { ...real, statSync: statOnShare as typeof fs.statSync };
-});
+/** Stands in for an SMB share in a folder "without-modes". `vi.mock` would miss the modules that another test file has loaded. */
+function mountShare(): void {
+  const { statSync: real } = fs;
+  const spy = vi.spyOn(fs, "statSync").mockImplementation((file, options) => {
+    const stats = real(file, options);
+    return stats && String(file).includes("without-modes") ? Object.assign(stats, { mode: 0o777 }) : stats;
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+}
 
 const PUBLIC = { publicUrl: "https://ops.example.com/lanes" };
 
@@ -274,6 +278,7 @@ describe("the secret", () => {
   });
 
   itOnUnix("works on a volume without modes, also after a restart, and that is said once", () => {
+    mountShare();
     const folder = path.join(newFolder(), "without-modes");
     const [secrets, said] = quietly(() => {
       const login = new Login(folder);

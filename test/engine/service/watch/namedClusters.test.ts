@@ -6,6 +6,9 @@ import { afterAll, assert, expect, it, vi } from "vitest";
 import { namedClusters, oneCluster } from "../../../../engine/service/watch/namedClusters.ts";
 import { parseClusterAccess, requestsOf } from "../../../../engine/io/network/access/clusterAccess.ts";
 
+// Test files share their modules, so the mock needs fresh ones, and must leave none behind.
+vi.hoisted(() => void vi.resetModules());
+afterAll(() => void vi.resetModules());
 vi.mock("../../../../engine/io/network/transport/addresses.ts", async (original) => ({
   ...(await original()),
   resolveHost: (host: string) => Promise.resolve({ ok: host === "localhost" || host === "prod" }),
