@@ -143,15 +143,9 @@ async function followUpdates(): Promise<void> {
     if (pushes === undefined) return;
     if (asked !== page) continue;
 
-    if (pushes.some(lacksShownCluster)) location.reload();
     for (const push of pushes) receive({ kind: "push", push });
     await pause();
   }
-}
-
-/** Its entry was renamed or removed. The first page says so, whereas this one would call the cluster silent. */
-function lacksShownCluster(push: PostedPush): boolean {
-  return cluster !== undefined && push.kind === "clusters" && !push.rows.some(({ name }) => name === cluster);
 }
 
 async function send(message: RequestMessage): Promise<FromExtension> {
