@@ -73,7 +73,7 @@ async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], s
   // The survivor may have come after `connect`, so that only a watcher knows it.
   const state = named && ClusterFolder.open(requestsOf(access), "check", { named });
   const cluster = await WatchedCluster.open(await withTestServers(access), { state });
-  const parts = cluster.given.flatMap((named) => cluster.partsOf(named));
+  const parts = cluster.given.flatMap((session) => cluster.partsOf(session));
   const apis = [...parts, ...cluster.raftApis].flatMap(({ view }) => view ?? []);
   await cluster.end();
   for (const note of cluster.notes) warn(note);
