@@ -22,8 +22,8 @@ import { acceptedTroubles, acceptanceOf, type Acceptance, type AcceptedTrouble }
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { TRACES_MS, type Lead } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
-import { MEMBER_TROUBLES } from "./severity.ts";
-import { isOutage, isPossibleCut, isSameSymptom, symptomOf, type Symptom } from "./symptom.ts";
+import { alertingProblem, MEMBER_TROUBLES, severityOf, type AlertSeverity } from "./severity.ts";
+import { isOutage, isPossibleCut, isSameSymptom, symptomOf, type Symptom, type Topic } from "./symptom.ts";
 import {
   areAccepted,
   belongsTo,
@@ -111,8 +111,11 @@ export interface IncidentEntry {
   readonly state: "lasting" | "unread" | "recovering" | "over";
   /** The first sign of the trouble. */
   readonly fromMs: number;
-  /** When Lanekeeper concluded that there is one. 0.6.0 stored neither this nor the next four fields. */
+  /** When Lanekeeper concluded that there is one. 0.6.0 stored neither this nor the next six fields. */
   readonly concludedAtMs?: number | undefined;
+  /** That of its most urgent alert, whether or not there is a receiver. `minor`: members failed, and that raised no alert. */
+  readonly severity?: AlertSeverity | "minor" | undefined;
+  readonly topic?: Topic | undefined;
   /** The kind of problem that `label` is about. */
   readonly problem?: ProblemKind | undefined;
   /** The first `MEMBERS_MAX` of the members in trouble, without their datacenters. */
@@ -398,7 +401,10 @@ function newEntryFor(
     each.kind === "incident" && each.incident === incident.id ? each : [],
   );
   const isDown = incident.symptoms.some(isOutage);
-  const problem = problemOf(incident, report, own.length === 0 ? isWorthLogging : opensIncident);
+  const problem =
+    own.length === 0
+      ? (problemOf(incident, report, isWorthLogging) ?? alertingProblem(incident, report))
+      : problemOf(incident, report);
   if (problem === undefined || own.some((each) => each.state !== "over" && each.isOutage === isDown))
     return [];
 
@@ -419,9 +425,20 @@ function newEntryFor(
       fromMs,
       concludedAtMs: nowMs,
       problem: kind,
+      ...urgencyOf(incident, report, "warning"),
       ...subjectOf(isDown ? incident.symptoms.filter(isOutage) : incident.symptoms),
     },
   ];
+}
+
+/** An entry's severity never falls. A possible cut raises no alert, and stays the warning that the report calls it. */
+function urgencyOf(
+  incident: Incident,
+  report: Report,
+  before: IncidentEntry["severity"],
+): Pick<IncidentEntry, "severity" | "topic"> {
+  const problem = before === "critical" ? undefined : alertingProblem(incident, report);
+  return { severity: problem === undefined ? before : severityOf(problem), topic: incident.topic };
 }
 
 /** Whom and where the symptoms are about, added to what is `known`. A merge or a certificate is no trouble of members. */
@@ -487,6 +504,7 @@ function updatedEntry(
   return {
     ...entry,
     ...(better && { label: better.label, sentence: better.sentence, problem: better.kind }),
+    ...urgencyOf(incident, report, entry.severity),
     ...subjectOf(symptoms, entry),
     state: "lasting",
     isEndUnseen: false,

@@ -5,7 +5,10 @@
 import { isKind, type ProblemKind } from "../view/kinds/problemKinds.ts";
 import { roleOf } from "../view/members/role.ts";
 import { idsWith, stateCode, type MemberId, type PoolView } from "../view/pool/poolView.ts";
-import { isAdvanceWarning, type Problem } from "../view/report/report.ts";
+import { isAdvanceWarning, trackedIn, type Problem, type Report } from "../view/report/report.ts";
+import type { Incident } from "./incident.ts";
+import { isSameSymptom, symptomOf } from "./symptom.ts";
+import { opensIncident } from "./track.ts";
 
 export type AlertSeverity = "critical" | "warning";
 
@@ -39,9 +42,18 @@ export function severityOf(problem: Problem): AlertSeverity {
   return isOfSingleClients(problem) || isAdvanceWarning(problem) ? "warning" : "critical";
 }
 
-/** Whether it is an error whose alert should wake somebody. */
+/** Whether it alerts, and that alert should wake somebody. */
 export function isCritical(problem: Problem): boolean {
-  return problem.status === "error" && severityOf(problem) === "critical";
+  return opensIncident(problem) && severityOf(problem) === "critical";
+}
+
+/** The most urgent of the problems for which the incident alerts now. Its severity is the alert's, and the journal's. */
+export function alertingProblem({ symptoms }: Incident, report: Report): Problem | undefined {
+  const known = trackedIn(report).filter((problem) => {
+    const symptom = opensIncident(problem, [problem.check]) && symptomOf(problem);
+    return symptom && symptoms.some((each) => isSameSymptom(each, symptom));
+  });
+  return known.find((each) => severityOf(each) === "critical") ?? known[0];
 }
 
 function isOfSingleClients(problem: Problem): boolean {

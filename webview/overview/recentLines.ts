@@ -78,7 +78,7 @@ const RELOAD_MS = 60_000;
 export function recentLines(happenings: Happenings, nowMs: number): RecentLine[] {
   const { past, lead } = happenings;
   const incidents = past.incidents
-    .flatMap(({ phases, severity }) => (severity === "minor" ? [] : phases))
+    .flatMap(({ phases, level }) => (level === "minor" ? [] : phases))
     .filter(({ fromMs }) => fromMs <= nowMs)
     .map((phase) => ofPhase(asInHeadline(phase, lead), nowMs));
   const gaps = gapsWithin(past)

@@ -49,7 +49,7 @@
 </script>
 
 <header class="incident-head">
-  <h2><Severity severity={incident.severity} /> {escapeControlChars(textOf(incident.title))}</h2>
+  <h2><Severity level={incident.level} /> {escapeControlChars(textOf(incident.title))}</h2>
   <Button label={t`Copy as Markdown`} onclick={() => dashboard.copy(incidentMarkdown(incident, past))} />
   <p class="quiet">{textOf(incidentTimeText(incident))}</p>
 </header>

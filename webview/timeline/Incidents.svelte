@@ -35,7 +35,7 @@
           {#if "phases" in row}
             {const [first, ...later] = $derived(row.phases)}
             <td class={{ "is-open": row.toMs === undefined }}>
-              <Severity severity={row.severity} />
+              <Severity level={row.level} />
               <Button
                 label={escapeControlChars(textOf(phaseText(first)))}
                 look="link"

@@ -25,10 +25,12 @@
 
   const KEY = [
     ["alive", "━", t`healthy, alive`],
-    ["suspect", "▨", t`trouble, suspect`],
+    ["suspect", "▨", t`warning, suspect`],
+    ["critical", "■", t`critical`],
+    ["merge", "■", t`merged`],
     ["failed", "■", t`outage, failed`],
     ["left", "▭", t`accepted, left`],
-    ["unknown", "┄", t`not watched`],
+    ["unknown", "┄", t`can't tell, not watched`],
     ["plain", "▾", t`refuted`],
   ] as const;
   /** The most lanes and faults at first, so that the incidents are on the screen too. */

@@ -1,17 +1,15 @@
 <script lang="ts">
-  /** An incident's severity, as a sign with its word. */
-  import type { PastIncident } from "../../engine/incidents/past/pastIncidents.ts";
+  /** How bad an incident was, with the sign and the word of the first page. */
+  import type { Level } from "../../engine/incidents/past/levels.ts";
   import { t } from "../l10n.ts";
-  import { KIND_SIGNS } from "../overview/signs.ts";
+  import { STATE_LOOKS } from "../wall/looks.ts";
+  import StateSign from "../wall/StateSign.svelte";
 
-  let { severity }: Pick<PastIncident, "severity"> = $props();
+  let { level }: { level: Level } = $props();
 
-  const LOOKS = {
-    outage: { kind: "broken", word: t`Outage` },
-    trouble: { kind: "degraded", word: t`Trouble` },
-    minor: { kind: "known", word: t`Not worth an alert` },
-  } as const;
-  const { kind, word } = $derived(LOOKS[severity]);
+  const word = $derived(level === "minor" ? t`Not worth an alert` : STATE_LOOKS[level].word);
 </script>
 
-<span class="past-sign kind-{kind}" role="img" aria-label={word} title={word}>{KIND_SIGNS[kind]}</span>
+<span class="past-sign" role="img" aria-label={word} title={word}>
+  <StateSign state={level === "minor" ? "leftovers" : level} />
+</span>

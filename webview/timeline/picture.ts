@@ -166,6 +166,8 @@ function paintBand(brush: Painter, { title, spans }: Band, top: number): void {
       Math.max(from + (kind === "unwatched" ? 0 : SPAN_PX_MIN), xOf(picture, toMs)),
     );
     if (kind === "minor") fill(colour(stateColourName("suspect")), from, to, 0.3);
+    else if (kind === "critical") fill(colour("--critical"), from, to);
+    else if (kind === "merge") fill(brush.foreign, from, to);
     else {
       const state = BAND_STATES[kind];
       fill(state === "left" || state === "unknown" ? background : colour(stateColourName(state)), from, to);
@@ -174,8 +176,14 @@ function paintBand(brush: Painter, { title, spans }: Band, top: number): void {
   }
 }
 
-/** A band has the shapes of the lanes. */
-const BAND_STATES = { outage: "failed", trouble: "suspect", accepted: "left", unwatched: "unknown" } as const;
+/** These parts of a band have the shapes of the lanes. */
+const BAND_STATES = {
+  outage: "failed",
+  warning: "suspect",
+  accepted: "left",
+  unknown: "unknown",
+  unwatched: "unknown",
+} as const;
 
 /** Its text is a sentence, so it has the whole width, and the bar runs below it. */
 function paintMark(

@@ -46,10 +46,8 @@
     {#each shown as incident (`${incident.name} ${incident.id}`)}
       {const { id, name, state, label, fromMs, toMs = nowMs } = $derived(incident)}
       {const isOpen = $derived(isOpenIncident(incident))}
-      <!-- The journal doesn't keep whether past trouble was critical. -->
-      {const word = $derived(state === "warning" && !isOpen ? t`Trouble` : STATE_LOOKS[state].word)}
       <li class={[`is-${state}`, { "is-open": isOpen }]}>
-        <span class="incident-state"><StateSign {state} />{word}</span>
+        <span class="incident-state"><StateSign {state} />{STATE_LOOKS[state].word}</span>
         <span class="incident-time">{shortTime(fromMs, nowMs)}</span>
         <strong class="incident-cluster">{name}</strong>
         <a href={clusterLink(name, { incident: id })}>{escapeControlChars(label)}</a>

@@ -12,6 +12,7 @@ import {
   type JournalEntry,
 } from "../journal.ts";
 import { reachesInto } from "./journalLog.ts";
+import { worstLevel, type Level } from "./levels.ts";
 import { absencesIn, type MemberAbsence, type Swimlane } from "./swimlanes.ts";
 import { isAbout } from "./trueTimes.ts";
 
@@ -22,8 +23,7 @@ export interface PastIncident {
   readonly ids: readonly string[];
   /** The incident at its worst. */
   readonly title: Message;
-  /** `minor`: members failed, and that was not worth an alert. */
-  readonly severity: "outage" | "trouble" | "minor";
+  readonly level: Level;
   /** Its first sign. */
   readonly fromMs: number;
   /** Undefined while it lasts, accepted or not. */
@@ -53,9 +53,7 @@ export function pastIncidents(entries: readonly JournalEntry[], lanes: readonly 
     incidentOf(group, (id) => alerts.get(id) ?? []),
   );
   const minor = minorEntries(lanes, told).flatMap((entry) => incidentOf([entry], () => []));
-  return [...told, ...minor.map((each) => ({ ...each, severity: "minor" as const }))].sort(
-    (a, b) => a.fromMs - b.fromMs,
-  );
+  return [...told, ...minor].sort((a, b) => a.fromMs - b.fromMs);
 }
 
 /** Alerts carry the watch's id in front, which may be a URL. */
@@ -113,7 +111,7 @@ function incidentOf(entries: readonly IncidentEntry[], alertsOf: (id: string) =>
     id: shortId(entries[0]?.incident ?? ""),
     ids,
     title: (outage ?? first).label,
-    severity: outage === undefined ? "trouble" : "outage",
+    level: worstLevel(entries),
     fromMs: first.fromMs,
     toMs: toMs === Infinity ? undefined : toMs,
     members: [...new Set(entries.flatMap(({ members = [] }) => members))],
@@ -135,6 +133,7 @@ function joined(earlier: IncidentEntry, later: IncidentEntry): IncidentEntry {
   const { concludedAtMs } = first;
   return {
     ...(byConclusion.find(knowsEnd) ?? (last.state === "unread" && first.state === "lasting" ? first : last)),
+    ...(earlier.severity !== later.severity && { severity: "critical" }),
     fromMs: earlier.fromMs,
     concludedAtMs,
   };
@@ -174,9 +173,9 @@ function minorEntries(lanes: readonly Swimlane[], told: readonly PastIncident[])
 function tellsOf(incident: PastIncident, failure: Failure): boolean {
   if (!reachesInto(failure, { fromMs: incident.fromMs, toMs: incident.toMs ?? Infinity })) return false;
   const { lane } = failure;
-  const { members, severity, datacenters } = incident;
+  const { members, level, datacenters } = incident;
   // Behind a cut, the WAN pool gives up every server.
-  if (members.length === 0 && severity === "outage" && datacenters.includes(lane.datacenter)) return true;
+  if (members.length === 0 && level === "outage" && datacenters.includes(lane.datacenter)) return true;
   if (members.length >= MEMBERS_MAX) return isAbout({ ...incident, members: [lane.title] }, lane);
   return isAbout(incident, lane) || incident.phases.some(({ label }) => mentions(label, lane.title));
 }
@@ -189,6 +188,7 @@ function minorEntry(fromMs: number, run: readonly Failure[]): IncidentEntry {
     kind: "incident",
     incident: `${Math.round(fromMs)}`,
     isOutage: false,
+    severity: "minor",
     label,
     sentence: msg`${label}. That raised no alert.`,
     members,

@@ -9,6 +9,7 @@ import { eventSentence } from "../../view/text/eventWords.ts";
 import { clockText, dateText, durationText, zoneText } from "../../view/text/formatting.ts";
 import { endOf, entryText, hasEndedByAcceptance, type IncidentEntry } from "../journal.ts";
 import { isWithin, overlapOf, type TimeWindow } from "./journalLog.ts";
+import { severityAt } from "./levels.ts";
 import type { PastIncident } from "./pastIncidents.ts";
 import type { ClusterPast } from "./readJournal.ts";
 import type { Swimlane } from "./swimlanes.ts";
@@ -44,7 +45,7 @@ export function pastSentence(past: ClusterPast, time?: Message): Message {
       ? range
       : msg`the ${durationText(toMs - startMs)} since the journal began`;
   const { length } = incidents;
-  const outages = incidents.filter(({ severity }) => severity === "outage").length;
+  const outages = incidents.filter(({ level }) => level === "outage").length;
   const count =
     length === 0 ? msg`No incident in ${span}` : msg`${length} ${length}{incident|incidents} in ${span}`;
   const gapMs = unseenMs - (startMs - fromMs);
@@ -110,7 +111,7 @@ export function stepsOf(incident: PastIncident, past: ClusterPast): IncidentStep
   });
   const steps = [
     ...eventSteps(lanesOf(incident, past), { fromMs, toMs }),
-    ...(incident.severity === "minor" ? [] : phases).flatMap((phase) => {
+    ...(incident.level === "minor" ? [] : phases).flatMap((phase) => {
       const endMs = hasEndedByAcceptance(phase) ? undefined : endOf(phase);
       const found = step("concluded", phase.concludedAtMs ?? phase.fromMs, phase.sentence);
       return endMs === undefined ? found : [found, step("over", endMs, phaseText(phase))];
@@ -180,6 +181,7 @@ export function incidentDocument(incident: PastIncident, past: ClusterPast): Doc
     paragraph(incidentTimeText(incident)),
     list(
       [
+        msg`Severity: ${severityAt(incident.level)}`,
         failures === 0 ? "" : msg`Failures of members: ${failures}`,
         receivers.size === 0
           ? ""

@@ -18,6 +18,7 @@ import {
   type JournalLog,
   type TimeWindow,
 } from "./journalLog.ts";
+import { levelOf } from "./levels.ts";
 import { pastIncidents, type PastIncident } from "./pastIncidents.ts";
 import { swimlanesOf, type Swimlane } from "./swimlanes.ts";
 
@@ -132,22 +133,28 @@ export interface BandSpan extends TimeWindow {
 }
 
 /** In the order in which they are painted. What wasn't watched may still lie within an outage. */
-const BAND_KINDS = ["minor", "accepted", "trouble", "outage", "unwatched"] as const;
+const BAND_KINDS = [
+  "minor",
+  "accepted",
+  "warning",
+  "unknown",
+  "critical",
+  "merge",
+  "outage",
+  "unwatched",
+] as const;
 
 /** For the band of one datacenter, or of the whole cluster. Spans overlap, and a later one covers an earlier one. */
 export function bandOf(past: ClusterPast, datacenter?: string): BandSpan[] {
-  const spans = past.incidents.flatMap(({ phases, accepted, severity, toMs: endMs = past.toMs }) => {
+  const spans = past.incidents.flatMap(({ phases, accepted, toMs: endMs = past.toMs }) => {
     const isThere = ({ datacenters = [] }: IncidentEntry): boolean =>
       datacenter === undefined || datacenters.length === 0 || datacenters.includes(datacenter);
-    const lesser = severity === "minor" ? "minor" : "trouble";
     return [
-      ...phases.filter(isThere).map((phase): BandSpan => {
-        return {
-          kind: phase.isOutage ? "outage" : lesser,
-          fromMs: phase.fromMs,
-          toMs: endOf(phase) ?? past.toMs,
-        };
-      }),
+      ...phases.filter(isThere).map((phase): BandSpan => ({
+        kind: levelOf(phase),
+        fromMs: phase.fromMs,
+        toMs: endOf(phase) ?? past.toMs,
+      })),
       ...accepted
         .filter(isThere)
         .map(({ toMs = endMs }): BandSpan => ({ kind: "accepted", fromMs: toMs, toMs: endMs })),

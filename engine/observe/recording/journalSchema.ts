@@ -3,6 +3,7 @@ import * as v from "valibot";
 import type { Message } from "../../base/message.ts";
 import type { JournalLog } from "../../incidents/past/journalLog.ts";
 import type { LogNews } from "../../incidents/past/logNews.ts";
+import { TOPICS } from "../../incidents/symptom.ts";
 import { isProblemKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { EVENT_KINDS } from "../../view/pool/event.ts";
 import { MEMBER_STATES } from "../../view/pool/poolView.ts";
@@ -29,6 +30,8 @@ function entrySchema(treatment: TextTreatment) {
       fromMs: time,
       concludedAtMs: maybeTime,
       toMs: maybeTime,
+      severity: v.optional(v.picklist(["critical", "warning", "minor"])),
+      topic: v.fallback(v.optional(v.picklist(TOPICS)), undefined),
       problem: v.fallback(
         v.optional(v.custom<ProblemKind>((kind) => typeof kind === "string" && isProblemKind(kind))),
         undefined,

@@ -2,11 +2,11 @@
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import type { Incident, IncidentEvent } from "../../incidents/incident.ts";
-import { severityOf } from "../../incidents/severity.ts";
-import { belongsTo, opensIncident, problemOf } from "../../incidents/track.ts";
-import { isSameSymptom, isWorse, symptomOf } from "../../incidents/symptom.ts";
+import { alertingProblem, severityOf } from "../../incidents/severity.ts";
+import { belongsTo, problemOf } from "../../incidents/track.ts";
+import { isWorse, symptomOf } from "../../incidents/symptom.ts";
 import { easedSentence, endSentence, unreadSentence, whatEnds, alertText } from "../../incidents/words.ts";
-import { trackedIn, type Problem, type Report } from "../../view/report/report.ts";
+import type { Problem, Report } from "../../view/report/report.ts";
 import { isUpToUser } from "../../view/separation/knownMerge.ts";
 import { alertFinding, incidentIdOf, isSameAlert, labelsOf, type Alert } from "./alert.ts";
 import type { AlertOwner } from "./clusterLabel.ts";
@@ -136,12 +136,9 @@ export class Notifier {
     const isOwed = alerts.length === 0 || this.owed.has(incident.id);
     if (!isOwed && alerts.some(({ alert }) => alert.labels["severity"] === "critical")) return;
 
-    const known = trackedIn(report).filter((problem) => {
-      const symptom = opensIncident(problem, [problem.check]) && symptomOf(problem);
-      return symptom && incident.symptoms.some((each) => isSameSymptom(each, symptom));
-    });
-    const problem = known.find((each) => severityOf(each) === "critical") ?? (isOwed ? known[0] : undefined);
-    if (problem !== undefined) this.raise(incident, problem, report, origin);
+    const problem = alertingProblem(incident, report);
+    if (problem !== undefined && (isOwed || severityOf(problem) === "critical"))
+      this.raise(incident, problem, report, origin);
   }
 
   private raise(incident: Incident, problem: Problem, report: Report, origin: EventOrigin): void {

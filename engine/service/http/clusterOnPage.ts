@@ -83,7 +83,7 @@ export class ClusterOnPage {
         ...accepted,
         ...report.notes.filter(isAdvanceWarning).map(({ sentence }) => ({ text: textOf(sentence) })),
       ],
-      day: dayOf(storedDay(run.cluster.monitor.logOf(judged), state, atMs), state, atMs),
+      day: dayOf(storedDay(run.cluster.monitor.logOf(judged), atMs), state, atMs),
     };
   }
 

@@ -2,15 +2,15 @@
 import { textOf } from "../../base/message.ts";
 import { endOf, hasEndedByAcceptance, type IncidentEntry } from "../../incidents/journal.ts";
 import type { JournalLog } from "../../incidents/past/journalLog.ts";
+import { levelOf } from "../../incidents/past/levels.ts";
 import { bandOf, readJournal } from "../../incidents/past/readJournal.ts";
 import { NEWS_MS } from "../../view/report/background.ts";
 import { DAY_MS, type DayIncident, type StoredDay } from "../../../webview/feeds/day.ts";
-import { byState, type CardState } from "../../../webview/feeds/states.ts";
+import { byState } from "../../../webview/feeds/states.ts";
 
 const OUTCOMES = { lasting: "ongoing", unread: "unread", recovering: "recovering", over: "over" } as const;
 
-/** `present` is the cluster's state, which tells how bad an open incident is. */
-export function storedDay(log: JournalLog, present: CardState, nowMs: number): StoredDay {
+export function storedDay(log: JournalLog, nowMs: number): StoredDay {
   const past = readJournal(log, { fromMs: nowMs - DAY_MS, toMs: nowMs });
   const { incidents, unwatched } = past;
   const accepted = bandOf(past).flatMap(({ kind, ...span }) =>
@@ -18,11 +18,11 @@ export function storedDay(log: JournalLog, present: CardState, nowMs: number): S
   );
   // As in the report, a failed client is news only for a while, and then a leftover.
   const told = incidents
-    .filter(({ severity, fromMs }) => severity !== "minor" || fromMs >= nowMs - DAY_MS)
-    .map(({ id, phases, severity }) => ({
+    .filter(({ level, fromMs }) => level !== "minor" || fromMs >= nowMs - DAY_MS)
+    .map(({ id, phases, level }) => ({
       id,
-      newsMs: severity === "minor" ? NEWS_MS : Infinity,
-      phases: phases.map((phase) => phaseOf(phase, severity === "minor" ? "warning" : present)),
+      newsMs: level === "minor" ? NEWS_MS : Infinity,
+      phases: phases.map(phaseOf),
     }));
 
   return {
@@ -43,14 +43,12 @@ export function storedDay(log: JournalLog, present: CardState, nowMs: number): S
   };
 }
 
-function phaseOf(entry: IncidentEntry, present: CardState): DayIncident {
-  const { incident: id, label, isOutage, cause, state, fromMs } = entry;
-  const isAsPresent = state === "lasting" && ["merge", "critical"].includes(present);
-  const trouble = isAsPresent ? present : "warning";
-  const known = isOutage ? "outage" : trouble;
+function phaseOf(entry: IncidentEntry): DayIncident {
+  const { incident: id, label, state, fromMs } = entry;
+  const level = levelOf(entry);
   return {
     id,
-    state: cause === undefined ? known : "unknown",
+    state: level === "minor" ? "warning" : level,
     label: textOf(label),
     outcome: hasEndedByAcceptance(entry) ? "accepted" : OUTCOMES[state],
     fromMs,

@@ -141,8 +141,8 @@ function viewOf(log: JournalLog, range: TimeWindow, startMs: number): ShownView 
   const { incidents, notes, events, unwatched } = readJournal(log, range);
   const second = (atMs: number): number => Math.round((atMs - startMs) / 1_000);
   return {
-    incidents: incidents.map(({ phases, members, fromMs, toMs, alerts }) => ({
-      text: phases.map((phase) => textOf(phaseText(phase))).join("; "),
+    incidents: incidents.map(({ level, phases, members, fromMs, toMs, alerts }) => ({
+      text: `${level}: ${phases.map((phase) => textOf(phaseText(phase))).join("; ")}`,
       members,
       fromS: second(fromMs),
       toS: toMs && second(toMs),

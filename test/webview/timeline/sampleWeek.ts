@@ -57,6 +57,7 @@ export function sampleWeek(nowMs: number): JournalLog {
       { kind: "unwatched", fromMs: at(-4.5 * DAY_S), toMs: at(-4.4 * DAY_S) },
       incident("1", -30_000, -28_160, "Slow member: web-17", {
         members: ["web-17"],
+        severity: "warning",
         datacenters: ["fra"],
         failures: 4,
       }),

@@ -3,6 +3,7 @@ import { jsonText } from "../../../base/json.ts";
 import { textOf } from "../../../base/message.ts";
 import { endOf, entryText, type IncidentEntry } from "../../../incidents/journal.ts";
 import { isWithin } from "../../../incidents/past/journalLog.ts";
+import { severityAt } from "../../../incidents/past/levels.ts";
 import type { PastIncident } from "../../../incidents/past/pastIncidents.ts";
 import { pastSentence, phaseText, stepsOf } from "../../../incidents/past/pastWords.ts";
 import type { ClusterPast } from "../../../incidents/past/readJournal.ts";
@@ -39,11 +40,12 @@ export function* historyJson({ cluster, log, past, time }: ShownPast, hasEvents:
 
 /** With `past`, it has its steps too. */
 export function incidentJson(incident: PastIncident, past?: ClusterPast): object {
-  const { id, title, severity, fromMs, toMs, members, datacenters, failures, alerts } = incident;
+  const { id, title, level, fromMs, toMs, members, datacenters, failures, alerts } = incident;
   return {
     id,
     title: textOf(title),
-    severity,
+    severity: severityAt(level),
+    isOutage: level === "outage",
     from: isoText(fromMs),
     ...(toMs !== undefined && { to: isoText(toMs) }),
     members,

@@ -3,6 +3,7 @@ import { escapeControlChars } from "../../../base/controlChars.ts";
 import { t, textOf, type Message } from "../../../base/message.ts";
 import { entryText } from "../../../incidents/journal.ts";
 import type { JournalLog } from "../../../incidents/past/journalLog.ts";
+import { severityAt } from "../../../incidents/past/levels.ts";
 import type { PastIncident } from "../../../incidents/past/pastIncidents.ts";
 import { alertedText, pastEventText, pastSentence, phaseText } from "../../../incidents/past/pastWords.ts";
 import { gapsWithin, type ClusterPast } from "../../../incidents/past/readJournal.ts";
@@ -100,7 +101,7 @@ function incidentLines(incident: PastIncident): TimedLine[] {
   const alerted = textOf(alertedText(incident));
   const facts = alerted === "" ? t`ID ${incident.id}` : t`alert ${alerted}, ID ${incident.id}`;
   return [
-    { atMs: first.fromMs, text: `${textOf(phaseText(first))}  [${facts}]` },
+    { atMs: first.fromMs, text: `${textOf(phaseText(first))}  [${severityAt(incident.level)}, ${facts}]` },
     ...later.map((phase) => ({ atMs: phase.fromMs, text: `  ${t`then ${phaseText(phase)}`}` })),
   ];
 }

@@ -65,7 +65,7 @@ it("a page isn't repeated after a kill and a new address, and an answer ends it"
 
   const history = await run("history prod --since 1d --verbose");
   expect(history.out).toMatch(
-    / Server down: fra-3 \(.+ accepted fra-3: disk swap\) +\[alert after \d+ s, ID \S+\]\n.* fra-3: failed/,
+    / Server down: fra-3 \(.+ accepted fra-3: disk swap\) +\[critical, alert after \d+ s, ID \S+\]\n.* fra-3: failed/,
   );
   expect(history.out).toMatch(/\n1 incident in the \d+ (?:s|min) since the journal began\./);
 });

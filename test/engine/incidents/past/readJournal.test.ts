@@ -162,7 +162,7 @@ it("gives each datacenter its own band, in which an accepted trouble isn't healt
   expect(bandOf(past, "ams")).toEqual([{ kind: "outage", fromMs: at(-500), toMs: at(-400) }]);
   expect(bandOf(past, "fra")).toEqual([
     { kind: "accepted", fromMs: at(-800), toMs: at(0) },
-    { kind: "trouble", fromMs: at(-900), toMs: at(-800) },
+    { kind: "critical", fromMs: at(-900), toMs: at(-800) },
   ]);
 });
 

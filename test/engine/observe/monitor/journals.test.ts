@@ -3,12 +3,13 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { StoredLog } from "../../../../engine/incidents/past/journalLog.ts";
 import { phaseText } from "../../../../engine/incidents/past/pastWords.ts";
-import { readJournal } from "../../../../engine/incidents/past/readJournal.ts";
+import { bandOf, readJournal } from "../../../../engine/incidents/past/readJournal.ts";
 import { backgroundOf } from "../../../../engine/incidents/track.ts";
 import type { Acceptance } from "../../../../engine/incidents/acceptances.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { Journals } from "../../../../engine/observe/monitor/journals.ts";
 import { storeInRam } from "../../../../engine/observe/monitor/store.ts";
+import { storedDay } from "../../../../engine/service/http/storedDay.ts";
 import { EventRing, type PoolEvent } from "../../../../engine/view/pool/event.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
@@ -72,6 +73,10 @@ class Watcher {
     return readJournal(this.journals.logOf("fra"), { fromMs: SAMPLE_MS, toMs: this.nowMs });
   }
 
+  get day() {
+    return storedDay(this.journals.logOf("fra"), this.nowMs);
+  }
+
   /** Each incident, with its seconds. */
   get lines(): string[] {
     const second = (atMs: number | undefined) => (atMs === undefined ? "" : (atMs - SAMPLE_MS) / 1_000);
@@ -104,6 +109,33 @@ it("begins a flap at its first suspicion, counts its failures, and takes the cau
   watcher.see(withFinding(fra(), "slowMember", /web-1/), 20);
   watcher.see(fra(), 120);
   expect(watcher.lines).toEqual(["100-186 Slow member: web-1, 4 failures (recovered after 86 s)"]);
+});
+
+it.each([
+  ["a dead server", withFinding(fra("s1 s2:failed s3 web-1"), "serversDown", /s2/), "critical"],
+  ["a client that flaps", withFinding(fra(), "flapping", /web-1/), "warning"],
+  ["many clients that flap", withFinding(fra(), "flapping", /web-1|s/), "critical"],
+  ["a lost quorum", withFinding(fra("s1 s2:failed s3:failed web-1"), "quorumLost", /s[23]/), "outage"],
+])("keeps the level of %s, for the Timeline and the day's bar", (_what, view, level) => {
+  const watcher = new Watcher();
+  watcher.see(fra(), 100);
+  watcher.see(view, 60);
+  watcher.see(fra(), 400);
+  watcher.restartAfter(5);
+  watcher.see(fra(), 5);
+  expect(watcher.past.incidents).toMatchObject([{ level, phases: [{ state: "over" }] }]);
+  expect(bandOf(watcher.past).map(({ kind }) => kind)).toEqual([level]);
+  expect(watcher.day.troubles).toMatchObject([{ state: level }]);
+});
+
+it("keeps an incident critical once a client's trouble has spread", () => {
+  const watcher = new Watcher();
+  watcher.see(fra(), 100);
+  watcher.see(withFinding(fra(), "flapping", /web-1/), 60);
+  expect(watcher.past.incidents).toMatchObject([{ level: "warning" }]);
+  watcher.see(withFinding(fra(), "flapping", /web-1|s2/), 60);
+  watcher.see(withFinding(fra(), "flapping", /web-1/), 300);
+  expect(watcher.past.incidents).toMatchObject([{ level: "critical" }]);
 });
 
 it("keeps a server's clock running while a second one fails and returns", () => {
