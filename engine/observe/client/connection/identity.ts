@@ -125,8 +125,9 @@ export function knownIdentity(
 ): KnownIdentity {
   const id = [saved.id, memory?.cluster?.id, knownId].flatMap((keys) => keys ?? []);
   const remembered = (memory?.members ?? []).flatMap(({ name, nodeId }) => [lastingName(name), nodeId]);
-  // A handwritten entry has no datacenter, and all datacenters of a federation show its ID.
-  const [seen, another] = new Set(listed.map(clusterName).filter(Boolean));
+  // A handwritten entry has no datacenter, and all datacenters of a federation show its ID. Only Consul and Nomad have them.
+  const agents = listed.filter(({ agent }) => hasRaft(agent.product));
+  const [seen, another] = new Set(agents.map(clusterName).filter(Boolean));
 
   // A single gossip address beside a URL may well be a client's.
   const urls = addresses.filter(({ url }) => url !== undefined);

@@ -106,3 +106,11 @@ it("goes by the other addresses of an entry that knows no member", () => {
   expect(judgeList(entry, [member("a", 1), member("b", 2)], ASKED)).toBe("ours");
   expect(judgeList(entry, [member("a", 1)], ASKED)).toBe("unchallenged");
 });
+
+it.each(["alertmanager", "loki"])("doesn't take the product %s for the datacenter of an entry", (system) => {
+  const peer = member("01HZX3V5N8Q4K7T2M9B6C1D0EF", 1);
+  const entry = { name: "prod", words: "prod", urlOptions: "", id: undefined, datacenter: undefined };
+  const read = [{ ...peer, system }];
+  const identity = knownIdentity({ ...entry, servers: [], members: [], addresses: gossip("1") }, {}, read);
+  expect(judgeList(identity, [peer], ASKED)).toBe("ours");
+});
