@@ -18,7 +18,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   dashboard: [
     "lanekeeper dashboard prod staging",
-    "lanekeeper dashboard --all --webhook --metrics 9461 --public-url https://ops.example.com/lanes",
+    "lanekeeper dashboard --all --webhook --metrics 9461 --public-url https://lanekeeper.example.com",
     "lanekeeper dashboard http://127.0.0.1:8500 10.1.0.4:8301 --federation --cidr 10.0.0.0/14",
     "lanekeeper dashboard --cluster",
   ],

@@ -20,7 +20,7 @@ const isThere = (["consul", "serf", "alertmanager"] as const).every((name) => fi
 const isSkipped = skip("vscode", canBoot() && isThere, "chromium or an agent is not installed");
 const [PROD, STAGING, HERE] = [`${LOOPBACK}.1`, `${LOOPBACK}.2`, `${LOOPBACK}.9.1`];
 const DIRECT = `http://${HERE}:9460/`;
-const PUBLIC = "https://ops.example.com:8443/lanes/";
+const PUBLIC = "https://lanekeeper.example.com:8443/lanes/";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-service-"));
 const clustersFile = path.join(folder, "clusters.yaml");
@@ -158,9 +158,11 @@ async function startNginx(): Promise<ChildProcess> {
   const manual = /```nginx\n([^`]+)```/.exec(readFileSync("extension/docs/service.md", "utf8"))?.[1] ?? "";
   const server = manual
     .replace("listen 443", `listen ${HERE}:8443`)
+    // A path below the host is the harder case.
+    .replace("location /", "location /lanes/")
     .replace("127.0.0.1", HERE)
-    .replace("/etc/nginx/ops.pem", `${folder}/server.pem`)
-    .replace("/etc/nginx/ops.key", `${folder}/server.key`)
+    .replace("/etc/nginx/lanekeeper.pem", `${folder}/server.pem`)
+    .replace("/etc/nginx/lanekeeper.key", `${folder}/server.key`)
     .replace("/etc/nginx", folder);
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
     (each) => `${each}_temp_path ${each};`,
@@ -185,7 +187,7 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
   beforeAll(async () => {
     await startAgents();
     service = await start();
-    const names = `--host-resolver-rules=MAP ops.example.com ${HERE}`;
+    const names = `--host-resolver-rules=MAP lanekeeper.example.com ${HERE}`;
     browser = await chromium.launch({ executablePath: CHROMIUM, args: [...CHROMIUM_FLAGS, names] });
     page = await newPage();
   }, 240_000);

@@ -11,6 +11,7 @@ import { Terminals, terminalsObstacle } from "./terminals.ts";
 
 const DOCS = "extension/docs";
 const EXAMPLE = /^\$ (.*)\n((?:(?!\$ |```).*\n)*)/gm;
+const RECEIVER = `http.createServer((_, reply) => reply.end()).listen(8080, "127.0.0.1", () => console.log("listening"))`;
 const obstacle = terminalsObstacle();
 
 interface Scene {
@@ -19,6 +20,9 @@ interface Scene {
 
   /** The first command runs until Ctrl-C, and is ready when it has printed this. */
   readonly readyAt?: string;
+
+  /** What the page tells its reader to set first. */
+  readonly variable?: string;
 }
 
 /** The slowest comes first. `prepare` says what each host has. */
@@ -30,10 +34,10 @@ const SCENES: Readonly<Record<string, Scene>> = {
   [`${DOCS}/separate-pools.md`]: { host: "a1" },
   [`${DOCS}/firewall.md`]: { host: "a1" },
   [`${DOCS}/ports.md`]: { host: "rt" },
-  [`${DOCS}/observe.md`]: { host: "rt" },
+  [`${DOCS}/observe.md`]: { host: "a7" },
   [`${DOCS}/merges.md`]: { host: "rt" },
-  [`${DOCS}/automation.md`]: { host: "rt" },
-  [`${DOCS}/alerts.md`]: { host: "rt", readyAt: "Members  " },
+  [`${DOCS}/automation.md`]: { host: "a7" },
+  [`${DOCS}/alerts.md`]: { host: "a7", variable: "LANEKEEPER_WEBHOOK=http://127.0.0.1:8080" },
   [`${DOCS}/remote.md`]: { host: "laptop" },
   [`${DOCS}/test-clusters.md`]: { host: "a3", readyAt: "Ctrl-C" },
   [`${DOCS}/lint.md`]: { host: "a4" },
@@ -44,13 +48,14 @@ const SCENES: Readonly<Record<string, Scene>> = {
   [`${DOCS}/kubernetes.md`]: { host: "b1" },
 };
 
-it("every task of the manual begins with a command and what it prints", () => {
+it("every task of the manual begins with a command and what it prints, after one paragraph at most", () => {
   const [, tasks = ""] = readFileSync(`${DOCS}/README.md`, "utf8").split(/^## (?:Tasks|Reference)$/m);
   // What the service's page shows needs a browser, so `e2e/service.full.test.ts` follows it.
   const names = [...tasks.matchAll(/\((?!service)([\w-]+\.md)\)/g)];
   const pages = names.map(([, name]) => `${DOCS}/${name}`);
   expect(["README.md", ...pages].sort()).toEqual(Object.keys(SCENES).sort());
-  for (const page of pages) expect(readFileSync(page, "utf8")).toMatch(/^# .*\n\n```console\n\$ .*\n[^`]/);
+  for (const page of pages)
+    expect(readFileSync(page, "utf8")).toMatch(/^# .*\n\n(?:(?:[^#`\n].*\n)+\n)?```console\n\$ .*\n[^`]/);
 });
 
 describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("the product prints", () => {
@@ -64,7 +69,8 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("the prod
     test.expect(examples).not.toEqual([]);
     let renewed = shown;
     for (const [index, [whole, command = "", output = ""]] of examples.entries()) {
-      const printed = await terminals.type(scene.host, command, index === 0 ? scene.readyAt : undefined);
+      const line = scene.variable === undefined ? command : `env ${scene.variable} ${command}`;
+      const printed = await terminals.type(scene.host, line, index === 0 ? scene.readyAt : undefined);
       renewed = renewed.replace(whole, () => `$ ${command}\n${abridgedLike(output, printed)}`);
     }
     if (process.env["UPDATE"] !== "1") test.expect(timeless(renewed)).toBe(timeless(shown));
@@ -74,7 +80,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("the prod
 
 async function prepare(terminals: Terminals): Promise<void> {
   await terminals.build(
-    ["a1", "a2", "a3", "a4", "a5", "a6", "b1"],
+    ["a1", "a2", "a3", "a4", "a5", "a6", "a7", "b1"],
     `"${process.execPath}" "${path.resolve("dist/lanekeeper.cjs")}"`,
   );
   terminals.copy("a4", "workspace/accident", ".");
@@ -87,7 +93,9 @@ async function prepare(terminals: Terminals): Promise<void> {
     terminals.startCluster("rt", "dc1=3+2,dc2=3+2"),
     terminals.startCluster("a1", "dc1=0+3,dc2=0+2 --product serf"),
     terminals.startCluster("a2", "dc1=3+1"),
-    terminals.startCluster("a5", "dc1=3+2"),
+    terminals.startTestCluster("a5", "dc1=3+2"),
+    terminals.startTestCluster("a7", "dc1=3+2,dc2=3+2"),
+    terminals.type("a7", `"${process.execPath}" -e '${RECEIVER}'`, "listening"),
     terminals.startConsul("a6"),
   ]);
   await Promise.all([

@@ -42,10 +42,14 @@ export class Terminals {
     return lab.log(name);
   }
 
-  /** A test cluster that stands in for a real one. */
-  async startCluster(host: string, shape: string): Promise<void> {
+  async startTestCluster(host: string, shape: string): Promise<void> {
     // Its members share one thread, and suspect each other if a busy machine holds that up for a second.
     await this.type(host, `nice -n -15 lanekeeper cluster start --dc ${shape}`, "Ctrl-C");
+  }
+
+  /** A test cluster that stands in for a real one. */
+  async startCluster(host: string, shape: string): Promise<void> {
+    await this.startTestCluster(host, shape);
     // With this file, reports would know it as a test cluster, and advise undoing its faults.
     await this.type(host, "rm lanekeeper-*/test.json");
   }

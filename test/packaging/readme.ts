@@ -75,7 +75,7 @@ export async function expectReadmeToRun(program: string): Promise<void> {
       // Nobody is there to answer its question.
       .replace("connect prod", "connect prod --yes");
     const address = WITHOUT_ADDRESS.test(line) ? "CONSUL_HTTP_ADDR=127.0.0.1:8500 " : "";
-    const variable = `env LANEKEEPER_WEBHOOK=http://127.0.0.1:9 ${address}`;
+    const variable = `env LANEKEEPER_WEBHOOK=http://127.0.0.1:9 LANEKEEPER_PAGERDUTY_KEY=${"a".repeat(32)} ${address}`;
     expect(await terminals.type("laptop", variable + onLoopback, goesOn && prints), line).toContain(prints);
   }
 }

@@ -59,7 +59,7 @@ spec:
             # - --webhook-format=slack
             # With heartbeat in the Secret:
             # - --heartbeat
-            # - --public-url=https://ops.example.com/lanes
+            # - --public-url=https://lanekeeper.example.com
             - --state-dir=/state
             # In a cluster with only IPv6: [::]:9460
             - --listen=0.0.0.0:9460

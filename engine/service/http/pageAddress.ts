@@ -40,7 +40,7 @@ export function parsePageAddress({ port, listen, publicUrl }: AddressOptions): R
 function parsePublicUrl(text: string): Result<URL, string> {
   const url = /^https?:\/\//i.test(text) && URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined)
-    return fail(t`--public-url: give the address that browsers use, such as https://ops.example.com/lanes`);
+    return fail(t`--public-url: give the address that browsers use, such as https://lanekeeper.example.com`);
   if (url.href !== `${url.origin}${url.pathname}`)
     return fail(t`--public-url goes into every alarm, so it takes no login, and nothing after its path`);
 
