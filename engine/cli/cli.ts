@@ -28,7 +28,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
     ],
     observe: ["show the members of a pool without joining it", () => import("./commands/observe/index.ts")],
     dashboard: [
-      "show clusters in a browser, and page for them",
+      "show clusters in a browser, and send their alerts",
       () => import("./commands/dashboard/index.ts"),
     ],
     accept: ["tell a cluster's watcher what you already know", () => import("./commands/accept.ts")],

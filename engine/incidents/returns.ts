@@ -55,7 +55,7 @@ export function withReturns(
   return {
     incident: {
       ...incident,
-      label: problem?.label ?? msg`Fewer servers than before in ${missed.place || msg`the cluster`}`,
+      label: problem?.label ?? msg`${missed.name} isn't known to work again`,
       symptoms: rest,
       awaited: awaited.filter((server) => !back.includes(server)),
     },

@@ -126,7 +126,8 @@ export function endSentence({
   if (isUnlisted === true)
     return joinMessages([msg`No longer listed, and not seen to recover: ${label}.`, remains ?? ""]);
   // `blind`: the incident was that a pool or an API had stopped answering Lanekeeper.
-  if (incident.topic === "blind") return msg`Lanekeeper reads the source again. It had reported: ${label}`;
+  if (incident.topic === "blind")
+    return msg`Lanekeeper can read the cluster again. The problem was: ${label}`;
 
   const more = joinMessages([
     back.length === 0 ? "" : msg`${listed(back)} ${back.length}{is|are} back.`,

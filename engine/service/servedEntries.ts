@@ -79,7 +79,9 @@ export class ServedEntries {
       const isRenamed = !isChanged && (await this.takeOverRenamed(name));
       if (isRunning && !isRenamed)
         warn(
-          isChanged ? t`the entry of ${name} has changed, so it is read anew` : t`now also watching ${name}`,
+          isChanged
+            ? t`the entry of ${name} has changed, so Lanekeeper connects again`
+            : t`now also watching ${name}`,
         );
 
       const cluster = new ServedCluster(name, this.context);
@@ -111,7 +113,7 @@ export class ServedEntries {
   private async remove(name: string): Promise<void> {
     if (this.ending.has(name)) return;
     await this.stop(name);
-    warn(t`no longer watching ${name}, since ${this.file.path} has no such entry. Its history stays.`);
+    warn(t`no longer watching ${name}, since ${this.file.path} has no such entry. Its journal stays.`);
 
     const { folder, index } = findStoredCluster(clustersFolder(this.options.stateDir), name, []);
     if (index === undefined) return this.file.forget(name);

@@ -72,7 +72,7 @@ function observeOnce(...words: string[]): Promise<{ code: number; text: string }
 const isAsked = (name: string): boolean => agents.get(name)?.log().includes(`from=${HERE}`) === true;
 async function expectSpareServer(where: Pick<Frame, "getByRole">): Promise<void> {
   await where.getByRole("button", { name: "east", exact: true }).click();
-  await where.getByRole("complementary").getByText("1 server to spare").waitFor();
+  await where.getByRole("complementary").getByText("can lose 1 server").waitFor();
   await where.getByRole("button", { name: "Close details" }).click();
 }
 

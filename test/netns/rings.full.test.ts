@@ -17,7 +17,8 @@ const TROUBLE_MS = 90_000;
 const PAGE_MS = 40_000;
 const RECOVERY_MS = 180_000;
 
-const isEnd = ({ text }: Page): boolean => /\b(?:Over: |No longer listed|reads the source again)/.test(text);
+const isEnd = ({ text }: Page): boolean =>
+  /\b(?:Over: |No longer listed|can read the cluster again)/.test(text);
 
 function countPages(ring: RingLab, counts: (page: Page) => boolean): number[] {
   return SOURCES.map((source) => ring.pages.filter((page) => page.source === source && counts(page)).length);

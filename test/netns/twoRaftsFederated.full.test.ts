@@ -19,7 +19,7 @@ describe.skipIf(isSkipped)("two clusters, of which one is federated", { timeout:
     const transcript = operator.transcript();
     expect(transcript.match(/Which side does dc2/g)).toHaveLength(1);
     expect(transcript.match(/sh rules\.sh apply/g)).toHaveLength(1);
-    expect(transcript).not.toMatch(/STOP|WENT BACK|ALARM|--kind federation/);
+    expect(transcript).not.toMatch(/STOP|WENT BACK|--kind federation/);
     expect(operator.typed.at(-1)?.stdout).toContain("the two pools are separate");
 
     await expectWanPools(clusters, ["a1", "a2", "a20"], clusters.servers("b"));

@@ -81,7 +81,7 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     const [servers = [], clients = []] = [SERVERS, CLIENTS].map((each) => Object.values(each).flat());
     await lab.build([...servers, ...clients, STRANGER]);
     await startCluster(security, servers.map(optionsOf), clients.map(optionsOf));
-    await untilCheck(/^\[ OK \]/, /ams +3 of 3 servers, 1 to spare, led by b\d/);
+    await untilCheck(/^\[ OK \]/, /ams +3 of 3 servers, can lose 1, led by b\d/);
   }, 600_000);
   afterAll(() => lab.remove());
 
@@ -92,7 +92,7 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     await untilWatcher(/Merges/);
 
     for (const host of ["a3", "a4", "b4", "b3"]) await lab.stop(host, "SIGKILL");
-    const dead = [/a3 and a4 failed/, /Failed clients: b4/, /ams has 2 voters, and no server to spare/];
+    const dead = [/a3 and a4 failed/, /Failed clients: b4/, /ams has 2 voters, and can't lose one/];
     await untilCheck(...dead);
     await untilWatcher(/Server b3 (\S+ )?is down, and ams/);
 
@@ -109,7 +109,7 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
   });
 
   it("counts another datacenter's failed clients only with --federation", async () => {
-    await untilCheck(/1 to spare/);
+    await untilCheck(/can lose 1/);
     const accepted = ["--accept", "leftovers=2"];
     expect(await check(...accepted)).toMatchObject({
       code: 0,

@@ -42,7 +42,7 @@
 <Dialog title={t`Accept ${listed(conditions)}`} onclose={close}>
   <form class="accept-form" {onsubmit}>
     <p>
-      {t`It stays out of the headline and the alarms. Those who get the alarms are told your name and reason.`}
+      {t`Lanekeeper then sends no alerts for it. Your receivers get your name and reason.`}
     </p>
     {#if PROXY_ACCOUNT === ""}
       <label>

@@ -165,7 +165,7 @@ function eventsChart(datacenter: ChartedDatacenter, times: readonly number[]): H
     id: "events",
     title: isApi(datacenter) ? t`Failures` : t`Suspicions and failures`,
     unit: t`per ${STEP_MS / 1_000} seconds`,
-    meaning: t`As many refutations as suspicions mean false alarms, so look for slow members. A flap is a member that came back within a minute of being marked failed.`,
+    meaning: t`As many refutations as suspicions mean that the suspicions were wrong, so look for slow members. A flap is a member that came back within a minute of being marked failed.`,
     metrics: "serf.member.failed, .flap",
     source: sourceOf(datacenter),
     isCount: true,

@@ -30,11 +30,11 @@ export function addCommand(program: Command): void {
   program
     .command("replay")
     .argument("<file>", "recording to read (*.lkrec)")
-    .description("play a recording, and check statements about it")
+    .description("play a recording, and check assertions about it")
     .option("--speed <times>", "playback speed, such as 10, or max (default: 1; with --assert: max)")
     .option(
       "--assert <statement>",
-      'statement to check, such as "finally state:failed = 0", "ever state:suspect >= 3" or "events memberRefuted > 0"; repeatable',
+      'assertion to check, such as "finally state:failed = 0", "ever state:suspect >= 3" or "events memberRefuted > 0"; repeatable',
       (statement: string, statements: readonly string[]) => [...statements, statement],
       [],
     )

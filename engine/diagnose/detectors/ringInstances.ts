@@ -311,7 +311,7 @@ function tooFewReplicas(ring: JudgedRing, { evidence }: Pools): Detection[] {
   // A read-only ingester that is leaving is being scaled down, and needn't be started again.
   const members = isOnlyReadOnly ? readOnly : idle.filter(({ isReadOnly, isDown }) => isDown || !isReadOnly);
   const unlessMany =
-    placesOf(ring).all < 5 ? "" : msg`Only a replication factor of 5 or more could spare two.`;
+    placesOf(ring).all < 5 ? "" : msg`Only a replication factor of 5 or more could lose two.`;
   const need =
     replicas === undefined
       ? unlessMany

@@ -50,7 +50,7 @@ function neededServers(tally: Tally, servers: Servers): Pick<StepSituation, "who
   if (places <= 0 && voters.length > 0) return { who: tally.names(voters), whoCount: voters.length };
 
   // kv-1 and kv-3 are out of Raft, but only one server is missing. Nothing shows which of them is retired.
-  const some = msg`${places}{one|#} of ${tally.names(others)} (not a server that was replaced)`;
+  const some = msg`${places}{one|#} of ${tally.names(others)} (whichever you haven't replaced)`;
   return {
     who: voters.length === 0 ? some : msg`${tally.names(voters)}, then ${some}`,
     whoCount: voters.length + places,
@@ -83,8 +83,8 @@ export function whatIsLeft(servers: Servers, mayVote = false): Message {
 
   if (tolerance !== 0 || mayVote || lacksLeader(servers)) return msg`${count}.`;
   return raft?.areVotersRead !== true
-    ? msg`${count}, so it probably can't spare another.`
-    : msg`${count}, so it can't spare another.`;
+    ? msg`${count}, so it probably can't lose another.`
+    : msg`${count}, so it can't lose another.`;
 }
 
 /** More candidates than this are no help. */

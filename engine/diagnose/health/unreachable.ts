@@ -196,7 +196,9 @@ function listedCuts(tally: Tally): NamedDetection[] {
               msg`All servers of ${far.name} are listed as failed.`,
               msg`They are ${tally.described(members)}.`,
             ]
-          : [msg`These servers are missed: ${tally.described(accused)}.`]),
+          : [
+              msg`In all, ${accused.length}{1 server is|# servers are} out of reach for another datacenter: ${tally.described(accused)}.`,
+            ]),
         ...(hasStopped ? [msg`Their hosts refuse connections.`] : []),
         ...running.slice(0, 1).flatMap((name) => doubtsAbout(tally, name)),
       ],

@@ -96,7 +96,7 @@ function serversDown(datacenter: FederatedDatacenter): Reason {
     members: names,
     sentence: joinMessages([
       msg`${count}{Server|Servers} ${listed(names)} of ${name} ${count}{is|are} down.`,
-      mayFail === 0 ? msg`${name} has no server to spare.` : "",
+      mayFail === 0 ? msg`${name} can't lose a server.` : "",
     ]),
     evidence: [msg`Autopilot in ${name} has ${count}{it|them} as failed, or has removed ${count}{it|them}.`],
     toBeCertain: msg`Check an agent of ${name}.`,
@@ -116,9 +116,9 @@ function tooFew(datacenter: FederatedDatacenter): Reason {
     subject: { kind: "datacenter", name },
     sentence:
       mayFail === 0
-        ? msg`${name} has ${voters}{1 voter|# voters}, and no server to spare.`
+        ? msg`${name} has ${voters}{1 voter|# voters}, and can't lose one.`
         : msg`${name} has ${voters}{1 voter|# voters}, so a server may be missing.`,
-    label: mayFail === 0 ? msg`no server to spare in ${name}` : msg`too few servers in ${name}`,
+    label: mayFail === 0 ? msg`${name} can't lose a server` : msg`too few servers in ${name}`,
     step: [
       {
         text: msg`Don't stop a server of ${name}. Check an agent there, to see which one is missing or behind.`,

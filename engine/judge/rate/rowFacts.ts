@@ -415,10 +415,10 @@ function remoteServers(each: Leadership, survey: Survey): RowFacts {
   const counted =
     running === 1 && size === 1 ? msg`1 server` : msg`${running} of ${size}{1 server|# servers}`;
   const count = isCounted ? counted : "";
-  // Scripts search the output for "may fail" before they stop a local server, so another datacenter's count says "to
-  // spare".
+  // Scripts search the output for "may fail" before they stop a local server, so another datacenter's count says "can
+  // lose".
   const isSpareShown = mayFail !== undefined && size > 1 && hasWanPool(survey.kind);
-  const spare = mayFail === 0 ? msg`none to spare` : msg`${mayFail ?? 0} to spare`;
+  const spare = mayFail === 0 ? msg`can lose none` : msg`can lose ${mayFail ?? 0}`;
   const line = (status: Mark, leadership: Message): Fact => ({
     status: worstMark([status, running + acceptedIn(each.cluster, survey) < size ? "warning" : "ok"]),
     facts: series([count, isSpareShown ? spare : "", leadership]) || msg`not read`,

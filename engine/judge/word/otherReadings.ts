@@ -6,7 +6,7 @@
  *     forwarded requests    the WAN pool has 10.2.0.1 as s1     Its servers are s1, s2 and s3.
  *     forwarded requests    the LAN pool of ams answers us      fra can't reach ams, although its 3 servers run.
  *     the WAN pool          ams says that it has no leader      ams has lost its quorum, so writes fail: s2 and s3 are down.
- *     the WAN pool          Autopilot in ams has dropped s3     Server s3 is down, and ams can't spare another.
+ *     the WAN pool          Autopilot in ams has dropped s3     Server s3 is down, and ams can't lose another.
  *
  * Only words change. A problem keeps its status, its `names` and its finding.
  */

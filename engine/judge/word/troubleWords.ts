@@ -222,14 +222,14 @@ function merged(
   return kind === "raft" ? msg`${what}; Raft's data is at risk` : what;
 }
 
-/** "Server srv-3 (10.1.0.3) is down, and fra can't spare another" */
+/** "Server srv-3 (10.1.0.3) is down, and fra can't lose another" */
 export function serversDown(problem: Problem, survey: Survey): Message {
   const count = problem.names.length;
   const [place = ""] = datacentersIn(problem.subject);
   const { leader, mayFail } = leadershipOf(place, survey);
 
   return place !== "" && leader && mayFail === 0 && problem.because === undefined
-    ? msg`${count}{Server|Servers} ${withIp(namesIn(problem), problem)} ${count}{is|are} down, and ${place} can't spare another`
+    ? msg`${count}{Server|Servers} ${withIp(namesIn(problem), problem)} ${count}{is|are} down, and ${place} can't lose another`
     : msg`${count}{Server|Servers} ${located(problem, survey)} ${count}{is|are} down`;
 }
 
@@ -238,7 +238,8 @@ function namesIn({ names, subject }: Problem): Message {
   const places = datacentersIn(subject);
   return listed(
     places.length === 1 ? names.map((name) => withoutDatacenter(name, places)) : names,
-    NAMES_MAX,
+    // A third name is no longer than "1 more".
+    names.length === NAMES_MAX + 1 ? names.length : NAMES_MAX,
   );
 }
 

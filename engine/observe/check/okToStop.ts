@@ -175,8 +175,8 @@ function byVotes(asked: Asked): StopAnswer {
 
   const remaining = voters.flatMap((peer) => (peer === own ? [] : (serverAt(peer, servers) ?? [])));
   const yes = own.voter
-    ? msg`${cluster} can spare ${self.name}, because all of its ${count} voters are in step with the leader.`
-    : msg`${cluster} can spare ${self.name}, because it doesn't vote, and every voter is in step with the leader.`;
+    ? msg`${self.name} can be stopped, because all ${count} voters of ${cluster} are in step with the leader.`
+    : msg`${self.name} can be stopped, because it doesn't vote, and every voter of ${cluster} is in step with the leader.`;
   return (
     whyUnconfirmed([...new Set([...voters, own])], own, asked) ??
     byCertificates(yes, remaining, own.address === raft.leader, raft)
@@ -233,7 +233,7 @@ function whyUnconfirmed(
 
   // The leader may know of a voter that the asked server hasn't heard of.
   return own.voter && mayFail < 1
-    ? { ...no(msg`Autopilot says that ${cluster} has no server to spare.`), openForMs: RENEWALS_MS }
+    ? { ...no(msg`Autopilot says that ${cluster} can't lose a server.`), openForMs: RENEWALS_MS }
     : undefined;
 }
 

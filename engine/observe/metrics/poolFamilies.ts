@@ -68,7 +68,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
     family(
       "lanekeeper_up",
       "gauge",
-      "1 while at least one member answers. While 0, members are not exported, nor findings unless servers still say that nobody leads.",
+      "1 while at least one member answers. While it is 0, no members are exported, and findings only if the servers report that they have no leader.",
       up,
     ),
     family(

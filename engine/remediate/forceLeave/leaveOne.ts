@@ -205,7 +205,9 @@ function costOf({ kind, members }: Roster, member: RosterMember, facts: LeaveFac
   if (!hasRaft(kind)) return "";
   const cost = t`A force-leave takes a server out of Raft, and doesn't restore a lost quorum.`;
   if (member.ip === "") {
-    const role = facts.isServer ? t`${name} is a server.` : t`${name} may be a server.`;
+    const role = facts.isServer
+      ? t`${name} is a server.`
+      : t`The list doesn't show the role of ${name}, so it may be a server.`;
     return t`${role} If it can come back, start it again instead. ${cost}`;
   }
   if (!isServer(member)) return "";

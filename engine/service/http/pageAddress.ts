@@ -42,7 +42,7 @@ function parsePublicUrl(text: string): Result<URL, string> {
   if (url === undefined)
     return fail(t`--public-url: give the address that browsers use, such as https://lanekeeper.example.com`);
   if (url.href !== `${url.origin}${url.pathname}`)
-    return fail(t`--public-url goes into every alarm, so it takes no login, and nothing after its path`);
+    return fail(t`--public-url goes into every alert, so it takes no login, and nothing after its path`);
 
   url.pathname = url.pathname.replace(/\/*$/, "/");
   return ok(url);

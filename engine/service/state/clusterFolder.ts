@@ -218,7 +218,9 @@ export class ClusterFolder {
       store.read("clusters")?.length ? msg`the cluster's ID` : [],
       trackings.some(({ merges = [] }) => merges.length > 0) ? msg`a merge` : [],
       store.read("pools")?.length ? msg`members` : [],
-      decisions.length > 0 ? msg`your answers (${listed([...new Set(decisions.map(acceptArgument))])})` : [],
+      decisions.length > 0
+        ? msg`what you have accepted (${listed([...new Set(decisions.map(acceptArgument))])})`
+        : [],
     ].flat();
     const age = durationText(Date.now() - earlier.readAtMs);
     if (parts.length === 0) return undefined;

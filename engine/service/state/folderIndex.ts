@@ -122,7 +122,7 @@ export function renameStored(root: string, from: string, to: string): void {
       name: to,
     });
   } catch (error) {
-    warn(t`cannot rename ${folder}: ${reasonOf(error)}. Its history stays under the name ${from}.`);
+    warn(t`cannot rename ${folder}: ${reasonOf(error)}. Its journal stays under the name ${from}.`);
   }
 }
 

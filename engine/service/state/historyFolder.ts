@@ -58,7 +58,7 @@ export class HistoryFolder {
       const unreadable = entries.unreadable + events.unreadable;
       if (unreadable > 0)
         warnOnce(
-          t`${unreadable} ${unreadable}{line|lines} in ${this.folder} can't be read, so the history may have gaps. A crash or a newer Lanekeeper may be the cause.`,
+          t`${unreadable} ${unreadable}{line|lines} in ${this.folder} can't be read, so the journal may have gaps. A crash or a newer Lanekeeper may be the cause.`,
         );
 
       const { fromMs } = entries;

@@ -26,7 +26,7 @@ export interface Ends {
   readonly far: readonly MemberId[];
 }
 
-export const LACKS_AN_END = msg`For firewall rules that cover both ends, add the URL of a server that lists both.`;
+export const LACKS_AN_END = msg`Lanekeeper can't write firewall rules, because it lacks the address of one end. Add the URL of a server that lists the members at both ends.`;
 export const BLOCKED_ON_PURPOSE = msg`You have saved rules that block this traffic. To let it pass again, run their undo, and remove them from the list.`;
 
 /** The member's name in a path, such as `srv-1.fra`. It includes the datacenter, because two may each have a srv-1. */

@@ -1,6 +1,6 @@
 /**
  * Decides which datacenter a member is shown in and whether it counts as a server, and writes the one-line summary of a
- * datacenter that all screens use, such as `3 of 3 servers · 12 clients, 1 failed · leader srv-1 · 1 server to spare`.
+ * datacenter that all screens use, such as `3 of 3 servers · 12 clients, 1 failed · leader srv-1 · can lose 1 server`.
  *
  * Both decisions need fallbacks, because gossip forgets the tags and the address of a member that failed long ago. An
  * "observer" is a Lanekeeper that has joined the pool as a member. A "finding" is a conclusion of the diagnosis, such
@@ -113,7 +113,7 @@ export interface MemberGroup {
   readonly countMarks?: (ids: readonly MemberId[]) => string[];
 }
 
-/** `3 of 3 servers · 12 clients, 1 failed · leader a-1 · 1 server to spare`, or without servers `5 members`. */
+/** `3 of 3 servers · 12 clients, 1 failed · leader a-1 · can lose 1 server`, or without servers `5 members`. */
 export function datacenterLine(group: MemberGroup): string {
   const { counts, leader, spare } = datacenterTexts(group);
   return [counts, leader, spare].filter((text) => text !== "").join(" · ");
@@ -176,7 +176,7 @@ function failedClientsText(count: number): string {
 
 function spareText(mayFail: number | undefined): string {
   if (mayFail === undefined) return "";
-  return mayFail === 0 ? t`no server to spare` : t`${mayFail}{1 server|# servers} to spare`;
+  return mayFail === 0 ? t`can't lose a server` : t`can lose ${mayFail}{1 server|# servers}`;
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * What the servers of Consul and Nomad say about Raft, as plain data. A `RaftAnswer` is one agent's answer, read live
  * or from pasted text. `diagnose/health/servers.ts` combines a datacenter's answers into a `ServerSummary`, such as "2
- * of 3 servers run, srv-1 leads, none to spare", which reports and screens use.
+ * of 3 servers run, srv-1 leads, can lose none", which reports and screens use.
  *
  * An agent may name a leader that it can't reach. So we also send a request that only the leader can answer; `proof` is
  * its result.

@@ -55,7 +55,7 @@ export function secondLine(report: Report): readonly BannerPart[] {
     : [{ text: uncheckedText(report), isReason: true }];
 }
 
-/** Below "srv-1 is down, and fra can't spare another", "srv-1 is down. 2 of 3 servers run." loses its first sentence. */
+/** Below "srv-1 is down, and fra can't lose another", "srv-1 is down. 2 of 3 servers run." loses its first sentence. */
 function afterHeadline(text: string, headline: string): string {
   const [first = "", ...rest] = text.split(". ");
   return rest.length > 0 && headline.startsWith(first) ? rest.join(". ") : text;

@@ -128,7 +128,7 @@ async function argumentsFor(
       ? await oneCluster([name], typed)
       : undefined;
   if (saved?.ok && (await parseClusterAccess(saved.value.addresses, saved.value.options)).ok) {
-    warn(t`using what is saved as ${name}. To start anew, add an address`);
+    warn(t`using what is saved as ${name}. To start over, add an address`);
     return saved.value;
   }
 

@@ -17,7 +17,7 @@ import type { DashboardOptions } from "./dashboard.ts";
 export function addCommand(program: Command): void {
   const command = poolOptions(program.command("dashboard"))
     .argument("[pool...]", `names of clusters; or, for one cluster, ${POOL_FORMS}`)
-    .description("show clusters in a browser, and send their alarms and metrics, without joining them")
+    .description("show clusters in a browser, and send their alerts and metrics, without joining them")
     .option("--all", "show every named cluster")
     .addOption(clustersFileOption())
     .addOption(federationOption())
@@ -31,7 +31,7 @@ export function addCommand(program: Command): void {
       "serve the page there, such as 0.0.0.0:9460 for other machines (default: 127.0.0.1:9460)",
     )
     .option("--port <number>", "change only the port; 0 takes a free one")
-    .option("--public-url <url>", "address of the page behind a proxy; alarms then link to their incident");
+    .option("--public-url <url>", "address of the page behind a proxy; alerts then link to their incident");
 
   receiverOptions(command, "merge: --webhook heeds only merges").action(
     async (words: string[], options: DashboardOptions) => {

@@ -18,7 +18,7 @@ import { receiverOptions } from "./receiverOptions.ts";
 
 export function addCommand(program: Command): void {
   const command = poolOptions(program.command("observe"))
-    .argument("[pool...]", `${POOL_FORMS}; several of one cluster are spares for each other`)
+    .argument("[pool...]", `${POOL_FORMS}; several of one cluster are fallback addresses`)
     .description("show the members of one or more pools without joining them")
     .addOption(
       new Option("--attach <how>", "observe as a guest (shadow), or join as a member that the pool lists")

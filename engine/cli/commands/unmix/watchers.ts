@@ -28,6 +28,6 @@ export function toTellWatchers(state: RunbookState, terminal: Terminal): string 
   );
   if (commands.length === 0) return "";
 
-  const lead = paragraph(t`A watcher still reports this merge. To end its alarm:`);
+  const lead = paragraph(t`A watcher still reports this merge. To end its alert:`);
   return `\n${toTerminal([[lead, script(commands)]], terminal)}`;
 }

@@ -223,7 +223,7 @@ export function recoveryDocument(kind: RaftKind, { survivors, empty, raft }: Rec
       script([stopLine(kind), copyRaft(kind), ...copyKeystore(kind)]),
     ],
     [
-      title(msg`3. Only when all are stopped, write the same file on ${names}.`),
+      title(msg`3. Wait until every server is stopped. Then write this peers.json on ${names}.`),
       paragraph(survivors.some(({ agent }) => agent.isNonVoter) ? ALL_VOTE_NOTE : ""),
       // Stays English (isn't translated), because it is a shell command.
       script([

@@ -103,7 +103,7 @@ export function stepText(
 
   const step = [
     title(t`Step ${stepNumber(journal)} of ${steps.length}: ${current.title}`),
-    alarm === "" ? rows(orders, NAME_WIDTH) : warning(t`ALARM: ${lineText(alarm, SENTENCE_LENGTH_MAX)}`),
+    alarm === "" ? rows(orders, NAME_WIDTH) : warning(t`STOP: ${lineText(alarm, SENTENCE_LENGTH_MAX)}`),
     rows(facts, NAME_WIDTH),
   ];
   return toTerminal([step, ...commands.map((each) => toRunBlocks(each, pathOf))], terminal);

@@ -28,8 +28,8 @@ interface Scene {
 }
 
 const SCENES: Readonly<Record<string, Scene>> = {
-  "a follower of three": { code: 0, says: "Yes: fra can spare fra-2" },
-  "the leader of three": { asked: "fra-1", code: 0, says: "Yes: fra can spare fra-1" },
+  "a follower of three": { code: 0, says: "Yes: fra-2 can be stopped" },
+  "the leader of three": { asked: "fra-1", code: 0, says: "Yes: fra-1 can be stopped" },
   "one of two": { size: 2, code: 1, says: "No: fra has only 2 voters" },
   "beside dead clients and a dead datacenter": {
     change: ({ agents }) =>
@@ -76,13 +76,13 @@ const SCENES: Readonly<Record<string, Scene>> = {
     change: ({ agents }) => agents.push(agent("fra-4", 4, { raft: "nonvoter" })),
     asked: "fra-4",
     code: 0,
-    says: "Yes: fra can spare fra-4, because it doesn't vote",
+    says: "Yes: fra-4 can be stopped, because it doesn't vote",
   },
   "a read replica of one server": {
     size: 1,
     change: ({ agents }) => agents.push(agent("fra-2", 2, { raft: "nonvoter", tags: { read_replica: "1" } })),
     code: 0,
-    says: "Yes: fra can spare fra-2, because it doesn't vote",
+    says: "Yes: fra-2 can be stopped, because it doesn't vote",
   },
   "one of five that expect three, after a sixth has left": {
     change: ({ agents }) =>

@@ -36,15 +36,15 @@ function sentenceOf(given: Evidence): string {
 
 describe("servers", () => {
   it.each([
-    ["aaf", 3, "serversDown:s3", "2 of 3 servers run, so it probably can't spare"],
-    ["aal", 3, "serversDown:s3", "2 of 3 servers run, so it probably can't spare"],
+    ["aaf", 3, "serversDown:s3", "2 of 3 servers run, so it probably can't lose"],
+    ["aal", 3, "serversDown:s3", "2 of 3 servers run, so it probably can't lose"],
     ["aal", 0, "serversDown:s3", "2 of 3 servers run"],
     ["aaaaf", 3, "serversDown:s5", "4 of 5 servers run."],
-    ["aaaff", 0, "serversDown:s4,s5", "3 of 5 servers run, so it probably can't spare"],
+    ["aaaff", 0, "serversDown:s4,s5", "3 of 5 servers run, so it probably can't lose"],
     ["aaall", 5, "serversDown:s4,s5", "3 of 5 servers run."],
     ["all", 0, "serversDown:s2,s3", "1 of 3 servers runs"],
     ["aa", 3, "serversDown:dc1", "A server is missing"],
-    ["aaaf", 3, "serversDown:s4", "3 of 4 servers run, so it probably can't spare"],
+    ["aaaf", 3, "serversDown:s4", "3 of 4 servers run, so it probably can't lose"],
     ["aaaf", 0, "serversDown:s4", "3 of 4 servers run"],
     ["aaaff", 3, "serversDown:s4,s5", "3 of 5 servers run"],
     ["aaafff", 3, "quorumLost:s4,s5,s6", "probably lost: 3 of 6"],

@@ -55,7 +55,7 @@ function textOn(...views: [PoolView, ...PoolView[]]): string {
 it("says 'may fail' only of the asked agent's own Raft", () => {
   const text = textOn(told({}));
   expect(text).toMatch(
-    /\[ OK \] WAN ams 3 of 3 servers, 1 to spare, led by ams-s1 .*Not checked: WAN gossip/,
+    /\[ OK \] WAN ams 3 of 3 servers, can lose 1, led by ams-s1 .*Not checked: WAN gossip/,
   );
   expect(text.match(/may fail/g)).toHaveLength(1);
 });
@@ -71,7 +71,7 @@ it("names failed clients, and counts them only on request", () => {
 
 it("warns of a datacenter without a server to spare, unless it has only one", () => {
   expect(textOn(told({ servers: [server(1), server(2)], mayFail: 0 }))).toContain(
-    "[WARN] ams has 2 voters, and no server to spare",
+    "[WARN] ams has 2 voters, and can't lose one",
   );
   expect(reportOn(told({ servers: [server(1)], size: 1, mayFail: 0 })).problems).toEqual([]);
 });
@@ -82,11 +82,11 @@ it("shows a server that a watch saw go in the report, the side bar and the pictu
     mayFail: 0,
     failedClients: ["web-7"],
   });
-  expect(textOn(view)).toContain("[FAIL] Server ams-s3 is down, and ams can't spare another");
+  expect(textOn(view)).toContain("[FAIL] Server ams-s3 is down, and ams can't lose another");
 
   const whole = wholeOf(view);
   expect(datacentersOf(whole).map(datacenterLine)[1]).toBe(
-    "2 of 3 servers · 1 failed client · leader ams-s1 · no server to spare",
+    "2 of 3 servers · 1 failed client · leader ams-s1 · can't lose a server",
   );
   const { cards, links } = pictureOf(whole, reportOn(view));
   expect(cards.map(({ datacenter, tone }) => `${datacenter} ${tone}`)).toEqual(["fra well", "ams trouble"]);

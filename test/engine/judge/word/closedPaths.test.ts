@@ -52,13 +52,13 @@ it("offers them after a single check only for a failed member whose host is sile
     { openPorts: "open" },
   );
   expect(cut.step.map(({ text }) => textOf(text))).toEqual([
-    expect.stringContaining("add the URL of a server"),
+    expect.stringContaining("Add the URL of a server"),
   ]);
 });
 
 it("asks for a server's URL where only a client is read", () => {
   const steps = stepsOf([withCut(LAN, "forwardingFails")]);
-  expect(steps).toContain("add the URL of a server");
+  expect(steps).toContain("Add the URL of a server");
   expect(steps).not.toContain("--only");
 });
 

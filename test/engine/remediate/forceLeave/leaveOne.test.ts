@@ -30,7 +30,7 @@ it("says first what it costs for a server, and for a member that may be one", ()
     /^a-s1 is a server, and 2 others are alive\. .*start it again.*out of Raft.*force-leave a-s1$/,
   );
   const forgotten = { ...LAN, strings: LAN.strings.map((text) => (text === "10.1.0.0" ? "" : text)) };
-  expect(answer(forgotten, "a-c1")).toMatch(/^a-c1 may be a server/);
+  expect(answer(forgotten, "a-c1")).toMatch(/^The list doesn.t show the role of a-c1, so it may be a server/);
 });
 
 it("refuses a member that runs, one with a namesake, and a server while Raft may be shared", () => {

@@ -238,6 +238,6 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
     await user.paste(`Node  ID  Address  State  Voter  RaftProtocol\n${rows.join("")}`, own[0]?.name);
     const screen = await user.screen();
     expect(screen).toMatch(/Step 8 of 18.*a second one is needed.*There is no leader/);
-    expect(screen).not.toMatch(/ALARM|undo\.sh/);
+    expect(screen).not.toMatch(/ALARM|STOP:|undo\.sh/);
   });
 });

@@ -29,7 +29,7 @@ it("counts the servers that a finding misses, although they have left or lost th
 });
 
 it.each([
-  ["a-s1", 0, "2 of 3 servers · 1 client · leader a-s1 · no server to spare"],
+  ["a-s1", 0, "2 of 3 servers · 1 client · leader a-s1 · can't lose a server"],
   ["a-s1", undefined, "2 of 3 servers · 1 client · leader a-s1"],
   ["", undefined, "2 of 3 servers · no leader · 1 client"],
 ])("has what the servers say: leader '%s', %s may fail", (leader, mayFail, line) => {

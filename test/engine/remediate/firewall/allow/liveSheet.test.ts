@@ -121,7 +121,7 @@ describe("for one path", () => {
   it("asks for a server's URL if the far end has no address", async () => {
     const { summary, text } = await sheetOf([EAST], { only: "wan:east" });
     expect([summary, text]).toEqual([
-      "For firewall rules that cover both ends, add the URL of a server that lists both.",
+      "Lanekeeper can't write firewall rules, because it lacks the address of one end. Add the URL of a server that lists the members at both ends.",
       "",
     ]);
   });
