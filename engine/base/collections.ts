@@ -174,3 +174,14 @@ function reached<T>(start: T, next: ReadonlyMap<T, readonly T[]>, seen: Set<T>):
 export function copyText(text: string): string {
   return ` ${text}`.slice(1);
 }
+
+/** The index of the first item that passes, or else the length. All items after it must pass too. */
+export function firstWhere<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (passes(items[middle] as Item)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

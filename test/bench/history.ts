@@ -77,7 +77,7 @@ function incidentAt(fromMs: number): JournalEntry {
 function eventsAt(atMs: number): JournalEvent[] {
   const common = { by: "srv-1", reportedBy: "10.1.0.1:8301", incarnation: 1, detail: "", datacenter: "fra" };
   return Array.from({ length: 50 }, (_, at) => ({
-    atMs: atMs + 1_000 * at,
+    atMs: atMs + 1_000 * at + Math.random(),
     member: `web-${at % 25}`,
     ...(at < 25 ? { kind: "memberSuspected", was: "alive" } : { kind: "memberRefuted", was: "suspect" }),
     ...common,

@@ -123,7 +123,7 @@
     <div class="past-columns">
       <Incidents {past} />
       <div>
-        <MostSuspected suspected={past.suspected.filter(({ lane }) => isShown(lane))} onmember={openMember} />
+        <MostSuspected suspected={past.suspected.filter(isShown)} onmember={openMember} />
         {#if textOf(certificates) !== ""}
           <section aria-label={t`Certificates`}>
             <h2>{t`Certificates`}</h2>

@@ -1,12 +1,11 @@
 <script lang="ts">
   /** The members that were suspected most often. */
   import type { SuspectedMember } from "../../engine/incidents/past/readJournal.ts";
-  import type { Swimlane } from "../../engine/incidents/past/swimlanes.ts";
   import { escapeControlChars, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
 
-  let { suspected, onmember }: { suspected: readonly SuspectedMember[]; onmember: (lane: Swimlane) => void } =
+  let { suspected, onmember }: { suspected: readonly SuspectedMember[]; onmember: (member: SuspectedMember) => void } =
     $props();
 
   const MEMBERS_MAX = 5;
@@ -17,9 +16,10 @@
   <section class="most-suspected" aria-label={t`Suspected most often`}>
     <h2>{t`Suspected most often`}</h2>
     <ol>
-      {#each suspected.slice(0, MEMBERS_MAX) as { lane, suspicions, failures } (lane.member)}
+      {#each suspected.slice(0, MEMBERS_MAX) as each (each.member)}
+        {const { title, suspicions, failures } = $derived(each)}
         <li>
-          <Button label={escapeControlChars(lane.title)} look="link" onclick={() => onmember(lane)} />
+          <Button label={escapeControlChars(title)} look="link" onclick={() => onmember(each)} />
           <span class="count-bar">
             <span style:width={`${(75 * suspicions) / most}%`}></span>{wholeText(suspicions)}
           </span>

@@ -8,7 +8,7 @@
  * In the result, `member` is unique in the cluster, `was` is set on every change of state,
  * and `isSecondhand` means that only the WAN pool saw it.
  */
-import { addTo } from "../../base/collections.ts";
+import { addTo, firstWhere } from "../../base/collections.ts";
 import { memberKey, type JournalEvent } from "../../view/cluster/journalEvents.ts";
 import { withoutDatacenter } from "../../view/kinds/subject.ts";
 import { stateAfter } from "../../view/pool/event.ts";
@@ -40,12 +40,13 @@ interface Belief {
 
 export function concludedEvents(log: JournalLog): JournalEvent[] {
   const events = log.events.toSorted((a, b) => a.atMs - b.atMs);
-  const memberOf = membersIn(events, log);
+  const members = membersOf(events, log);
 
   const concluded: JournalEvent[] = [];
   const corrected = new Set<JournalEvent>();
+  let at = 0;
   for (const event of events) {
-    const member = event.member === "" ? undefined : memberOf(event);
+    const member = members[at++];
     const state = stateAfter(event);
     if (member === undefined || state === undefined) {
       concluded.push(...(member === undefined ? [event] : remarkOn(member, event)));
@@ -63,7 +64,8 @@ export function concludedEvents(log: JournalLog): JournalEvent[] {
       continue;
     }
 
-    Object.assign(belief, { state, isDisputed: false });
+    belief.state = state;
+    belief.isDisputed = false;
     const isNews = state !== was || event.kind === "memberSuspected" || event.kind === "memberRefuted";
     if (!isNews) continue;
 
@@ -90,7 +92,8 @@ export function isSuspicion({ kind, was }: JournalEvent): boolean {
   return (kind === "memberRefuted" || kind === "memberFailed") && was === "alive";
 }
 
-function membersIn(events: readonly JournalEvent[], log: JournalLog): (event: JournalEvent) => Member {
+/** The member of each event. */
+function membersOf(events: readonly JournalEvent[], log: JournalLog): (Member | undefined)[] {
   const partings = new Map<string, PartedEntry[]>();
   for (const entry of [...log.entries, ...log.open])
     if (entry.kind === "parted") for (const name of entry.members) addTo(partings, name, entry);
@@ -116,21 +119,26 @@ function membersIn(events: readonly JournalEvent[], log: JournalLog): (event: Jo
   };
   const memberOf = (event: JournalEvent): Member => {
     const places = byReportedName.get(event.member) ?? new Map<string | undefined, Member>();
-    const member = places.get(event.datacenter) ?? add(event);
-    if (!places.has(event.datacenter)) byReportedName.set(event.member, places.set(event.datacenter, member));
+    const known = places.get(event.datacenter);
+    if (known !== undefined) return known;
+
+    const member = add(event);
+    byReportedName.set(event.member, places.set(event.datacenter, member));
     return member;
   };
 
-  for (const event of events) {
-    if (event.member === "") continue;
-    const { changedAtMs, name } = memberOf(event);
+  const members = events.map((event) => {
+    if (event.member === "") return undefined;
+    const member = memberOf(event);
+    const { changedAtMs, name } = member;
     const isOwnPool = event.datacenter === undefined ? event.member === name : event.isSecondhand !== true;
     if (isOwnPool && stateAfter(event) !== undefined) changedAtMs.push(event.atMs);
-  }
+    return member;
+  });
   const namesakes = [...byName.values()].filter(({ length }) => length > 1).flat();
   for (const member of namesakes)
     member.name = memberKey({ member: member.name, datacenter: member.datacenter });
-  return memberOf;
+  return members;
 }
 
 /** In what 0.6.0 has stored, only the name tells the WAN pool's events from those of a LAN pool. */
@@ -150,7 +158,7 @@ function isAccusation(state: MemberState): boolean {
 }
 
 function isParted({ atMs }: JournalEvent, { partings }: Member): boolean {
-  return partings.some((parting) => reachesInto(parting, { fromMs: atMs, toMs: atMs }));
+  return partings.length > 0 && partings.some((parting) => reachesInto(parting, { fromMs: atMs, toMs: atMs }));
 }
 
 /** Another LAN pool knows nothing of the member, and the WAN pool may only repeat what its own pool has said. */
@@ -162,14 +170,8 @@ function isEcho(event: JournalEvent, { own, overWan, changedAtMs }: Member): boo
 
 /** `sortedMs` may have every change of a week. */
 function hasTimeNear(sortedMs: readonly number[], atMs: number): boolean {
-  let low = 0;
-  let high = sortedMs.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sortedMs[middle] ?? 0) <= atMs - WAN_LAG_MS) low = middle + 1;
-    else high = middle;
-  }
-  return (sortedMs[low] ?? Infinity) < atMs + WAN_LAG_MS;
+  const nextMs = sortedMs[firstWhere(sortedMs, (each) => each > atMs - WAN_LAG_MS)] ?? Infinity;
+  return nextMs < atMs + WAN_LAG_MS;
 }
 
 function renamed(event: JournalEvent, member: Member, was: MemberState | undefined, isSecondhand: boolean) {

@@ -2,6 +2,7 @@
  * The one function that reads a journal. The Timeline, Recent, the tiles, `lanekeeper history` and replays all show its
  * result. It needs no member list and no clock, so the past doesn't depend on the present.
  */
+import { firstWhere } from "../../base/collections.ts";
 import type { JournalEvent } from "../../view/cluster/journalEvents.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import { compareNames } from "../../view/text/nameOrder.ts";
@@ -44,8 +45,7 @@ export interface ClusterPast extends TimeWindow {
   readonly datacenters: readonly string[];
 }
 
-export interface SuspectedMember {
-  readonly lane: Swimlane;
+export interface SuspectedMember extends Pick<Swimlane, "member" | "title" | "datacenter"> {
   readonly suspicions: number;
   readonly failures: number;
 }
@@ -57,12 +57,11 @@ export function readJournal(log: JournalLog, range: TimeWindow): ClusterPast {
   const isStopped = hasStopped(log, range.toMs);
   const entries = entriesIn(log);
   const all = concludedEvents(log);
-  const allLanes = swimlanesOf(
-    { fromMs: log.eventsFromMs ?? log.fromMs ?? range.fromMs, events: all },
-    range.toMs,
-  );
-  const incidents = pastIncidents(entries, allLanes).filter((each) => reachesInto(each, range));
-  const lanes = allLanes.flatMap((lane) => laneWithin(lane, range));
+  const events = eventsWithin(all, range);
+  const lanesOf = (own: readonly JournalEvent[]): Swimlane[] =>
+    swimlanesOf({ fromMs: log.eventsFromMs ?? log.fromMs ?? range.fromMs, events: own }, range.toMs);
+  const incidents = pastIncidents(entries, lanesOf(ofFailedMembers(all))).filter((each) => reachesInto(each, range));
+  let lanes: Swimlane[] | undefined;
   const { fromMs: beginsAtMs = range.toMs, eventsFromMs = 0 } = log;
 
   return {
@@ -71,10 +70,13 @@ export function readJournal(log: JournalLog, range: TimeWindow): ClusterPast {
     unwatched: gapsIn(log, range.toMs).flatMap((gap) => overlapOf(gap, range) ?? []),
     incidents: isStopped ? incidents.map(withUnreadPhases) : incidents,
     notes: notesIn(entries).filter(({ fromMs }) => isWithin(fromMs, range)),
-    events: all.filter(({ atMs }) => isWithin(atMs, range)),
+    events,
     eventsFromMs: eventsFromMs > Math.max(range.fromMs, beginsAtMs) ? eventsFromMs : undefined,
-    lanes,
-    suspected: suspectedIn(lanes),
+    // Only pictures need them, and they take as much memory as the events.
+    get lanes() {
+      return (lanes ??= lanesOf(all).flatMap((lane) => laneWithin(lane, range)));
+    },
+    suspected: suspectedIn(events),
     datacenters: distinctDatacenters([...log.datacenters, ...incidents.flatMap((each) => each.datacenters)]),
   };
 }
@@ -104,8 +106,22 @@ function notesIn(entries: readonly JournalEntry[]): NoteEntry[] {
     });
 }
 
+/** `sorted` is in the order of time. */
+function eventsWithin(sorted: readonly JournalEvent[], { fromMs, toMs }: TimeWindow): JournalEvent[] {
+  return sorted.slice(
+    firstWhere(sorted, ({ atMs }) => atMs >= fromMs),
+    firstWhere(sorted, ({ atMs }) => atMs > toMs),
+  );
+}
+
+function ofFailedMembers(events: readonly JournalEvent[]): JournalEvent[] {
+  const failed = new Set<string>();
+  for (const { kind, member } of events) if (kind === "memberFailed") failed.add(member);
+  return failed.size === 0 ? [] : events.filter(({ member }) => failed.has(member));
+}
+
 function laneWithin(lane: Swimlane, range: TimeWindow): Swimlane[] {
-  const events = lane.events.filter(({ atMs }) => isWithin(atMs, range));
+  const events = eventsWithin(lane.events, range);
   const spans = lane.spans
     .filter(({ fromMs }) => fromMs <= range.toMs)
     .map((span) => (span.toMs > range.toMs ? { ...span, toMs: range.toMs } : span));
@@ -116,15 +132,22 @@ function laneWithin(lane: Swimlane, range: TimeWindow): Swimlane[] {
     : [];
 }
 
-function suspectedIn(lanes: readonly Swimlane[]): SuspectedMember[] {
-  return lanes
-    .map((lane) => ({
-      lane,
-      suspicions: lane.events.filter(isSuspicion).length,
-      failures: lane.events.filter(({ kind, was }) => kind === "memberFailed" && was !== "unknown").length,
-    }))
+function suspectedIn(events: readonly JournalEvent[]): SuspectedMember[] {
+  const counts = new Map<string, { first: JournalEvent; suspicions: number; failures: number }>();
+  for (const event of events) {
+    const isFailure = event.kind === "memberFailed" && event.was !== "unknown";
+    const isSuspected = isSuspicion(event);
+    if (!isFailure && !isSuspected) continue;
+
+    const count = counts.get(event.member) ?? { first: event, suspicions: 0, failures: 0 };
+    if (count.first === event) counts.set(event.member, count);
+    count.suspicions += Number(isSuspected);
+    count.failures += Number(isFailure);
+  }
+  return [...counts.values()]
     .filter(({ suspicions }) => suspicions > 0)
-    .sort((a, b) => b.suspicions - a.suspicions || compareNames(a.lane.title, b.lane.title));
+    .map(({ first: { member, title = member, datacenter = "" }, ...count }) => ({ member, title, datacenter, ...count }))
+    .sort((a, b) => b.suspicions - a.suspicions || compareNames(a.title, b.title));
 }
 
 /** A time in which a datacenter wasn't known to be well. */

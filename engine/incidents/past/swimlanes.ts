@@ -2,7 +2,6 @@
  * Turns events into swimlanes: one for each member that has any, with its states as spans. If a member's state before its
  * first event is not known, it is unknown, and not alive.
  */
-import { addTo } from "../../base/collections.ts";
 import type { JournalEvent } from "../../view/cluster/journalEvents.ts";
 import { stateAfter, type StateBefore } from "../../view/pool/event.ts";
 import type { MemberState } from "../../view/pool/poolView.ts";
@@ -36,34 +35,40 @@ interface LaneEvents {
 /** In the order in which their members changed first. */
 export function swimlanesOf({ fromMs, events, before = [] }: LaneEvents, nowMs: number): Swimlane[] {
   const firstStates = new Map(before);
-  const byMember = new Map<string, JournalEvent[]>();
-  for (const event of events)
-    if (event.member !== "" && event.kind !== "mixFound") addTo(byMember, event.member, event);
+  const lanes = new Map<string, GrowingLane>();
+  for (const event of events.filter(isOfLane)) {
+    const lane = lanes.get(event.member) ?? { events: [], spans: [] };
+    if (lane.events.push(event) === 1) lanes.set(event.member, lane);
 
-  return [...byMember].map(([member, own]) => {
-    const changes = own.filter((event) => stateAfter(event) !== undefined && event.isSecondhand !== true);
-    const runsAtHome = changes.length === 0 && own.some(({ isSecondhand }) => isSecondhand);
-    const first = firstStates.get(member) ?? changes[0]?.was ?? (runsAtHome ? "alive" : "unknown");
+    const state = event.isSecondhand === true ? undefined : stateAfter(event);
+    if (state === undefined) continue;
+    const { member, was = "unknown", atMs, by } = event;
+    lane.last ??= { state: firstStates.get(member) ?? was, fromMs: Math.min(fromMs, atMs), toMs: nowMs, by: "" };
+    if (state === lane.last.state) continue;
+    lane.last.toMs = atMs;
+    lane.spans.push(lane.last);
+    lane.last = { state, fromMs: atMs, toMs: nowMs, by };
+  }
+
+  return [...lanes].map(([member, { events: own, spans, last }]) => {
+    const runsAtHome = last === undefined && own.some(({ isSecondhand }) => isSecondhand);
+    const state = firstStates.get(member) ?? (runsAtHome ? "alive" : "unknown");
+    const open = last ?? { state, fromMs, by: "" };
+    spans.push({ ...open, toMs: Math.max(open.fromMs, nowMs) });
     const { title = member, datacenter = "" } = own.at(-1) ?? {};
-    return { member, title, datacenter, events: own, spans: spansOf(first, fromMs, changes, nowMs) };
+    return { member, title, datacenter, events: own, spans };
   });
 }
 
-function spansOf(first: MemberState, startMs: number, changes: readonly JournalEvent[], nowMs: number) {
-  const spans: StateSpan[] = [];
-  let state = first;
-  let fromMs = Math.min(startMs, changes[0]?.atMs ?? startMs);
-  let by = "";
-  for (const event of changes) {
-    const next = stateAfter(event) ?? state;
-    if (next === state) continue;
-    spans.push({ state, fromMs, toMs: event.atMs, by });
-    state = next;
-    fromMs = event.atMs;
-    by = event.by;
-  }
-  spans.push({ state, fromMs, toMs: Math.max(fromMs, nowMs), by });
-  return spans;
+interface GrowingLane {
+  readonly events: JournalEvent[];
+  readonly spans: StateSpan[];
+  /** The span that no event has ended yet. */
+  last?: Omit<StateSpan, "toMs"> & { toMs: number };
+}
+
+function isOfLane({ member, kind }: JournalEvent): boolean {
+  return member !== "" && kind !== "mixFound";
 }
 
 /** Nothing is known of the times that weren't watched, whatever the events before and after them say. */

@@ -1,20 +1,28 @@
 /**
  * A log of JSON lines that keeps only its newest part. It is a row of files, each named by the time at which it began, such
- * as `events-1799424000000.jsonl`, so the oldest file tells from when on the log is complete.
+ * as `events-1799424000000.jsonl`, so the oldest file tells from when on the log is complete. A line has one
+ * value, or with a `Packing`, all values of a file that is no longer added to.
  */
 // eslint-disable-next-line no-restricted-imports -- Appending destroys nothing.
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
+import { replaceFile } from "./stateFolder.ts";
 
 const VERSION = 1;
+const PACKED_VERSION = 2;
 const DAY_MS = 86_400_000;
-/** A full log has this many files, so that dropping one loses little. */
+/** A full log has this many files, so that dropping one loses little. Packing them makes no room for more. */
 const FILES = 32;
 
 export interface LogLimits {
   readonly keptMs: number;
   readonly bytesMax: number;
+}
+
+export interface Packing<Value> {
+  pack(values: readonly Value[]): unknown;
+  unpack(packed: unknown): Value[];
 }
 
 export interface LogPart<Value> {
@@ -41,6 +49,7 @@ export class RollingLog<Value> {
     private readonly folder: string,
     private readonly name: string,
     private readonly limits: LogLimits,
+    private readonly packing?: Packing<Value>,
   ) {}
 
   /** Without values, this only begins the log. */
@@ -60,24 +69,51 @@ export class RollingLog<Value> {
     let bytes = files.reduce((sum, { size }) => sum + size, Buffer.byteLength(text));
     for (const [at, { file, size }] of files.entries()) {
       const untilMs = files[at + 1]?.fromMs ?? (goesOn ? Infinity : fromMs);
-      if (untilMs === Infinity || (nowMs - untilMs <= this.limits.keptMs && bytes <= this.limits.bytesMax))
-        break;
+      const fits = bytes <= this.limits.bytesMax && files.length - at + (goesOn ? 0 : 1) <= FILES;
+      if (untilMs === Infinity || (nowMs - untilMs <= this.limits.keptMs && fits)) break;
       rmSync(file);
       bytes -= size;
     }
+    if (last && !goesOn && existsSync(last.file)) this.pack(last.file);
   }
 
   /** Reads whole files, the newest first, until they have `enough` values. */
   read(enough = Infinity): LogPart<Value> {
-    let part: LogPart<Value> = { values: [], fromMs: undefined, unreadable: 0 };
-    for (const { file, fromMs } of this.files().reverse()) {
-      const lines = readFileSync(file, "utf8").split("\n").filter(Boolean);
-      const values = lines.flatMap((line) => valueIn(line) as Value | []);
-      const unreadable = part.unreadable + lines.length - values.length;
-      part = { values: values.concat(part.values), fromMs, unreadable };
-      if (part.values.length >= enough) break;
+    const parts: Value[][] = [];
+    let [count, unreadable] = [0, 0];
+    let fromMs: number | undefined;
+    for (const each of this.files().reverse()) {
+      const { values, others } = this.readFile(each.file);
+      parts.unshift(values);
+      count += values.length;
+      unreadable += others.length;
+      fromMs = each.fromMs;
+      if (count >= enough) break;
     }
-    return part;
+    return { values: ([] as Value[]).concat(...parts), fromMs, unreadable };
+  }
+
+  private pack(file: string): void {
+    if (this.packing === undefined) return;
+    const { values, others } = this.readFile(file);
+    const packed = JSON.stringify({ version: PACKED_VERSION, value: this.packing.pack(values) });
+    replaceFile(file, `${[packed, ...others].join("\n")}\n`);
+  }
+
+  /** `others` are the lines that can't be read. */
+  private readFile(file: string): { values: Value[]; others: string[] } {
+    let values: Value[] = [];
+    const others: string[] = [];
+    for (const line of readFileSync(file, "utf8").split("\n").filter(Boolean)) {
+      const parsed = parseJson(line);
+      const stored = parsed.ok ? asRecord(parsed.value) : undefined;
+      const value = field(stored, "value");
+      const version = value === undefined || value === null ? undefined : field(stored, "version");
+      if (version === VERSION) values.push(value as Value);
+      else if (version === PACKED_VERSION && this.packing) values = values.concat(this.packing.unpack(value));
+      else others.push(line);
+    }
+    return { values, others };
   }
 
   /** Oldest first. */
@@ -91,10 +127,4 @@ export class RollingLog<Value> {
       })
       .sort((a, b) => a.fromMs - b.fromMs);
   }
-}
-
-function valueIn(line: string): unknown {
-  const parsed = parseJson(line);
-  const stored = parsed.ok ? asRecord(parsed.value) : undefined;
-  return (field(stored, "version") === VERSION ? field(stored, "value") : undefined) ?? [];
 }

@@ -17,6 +17,7 @@ import { FolderStore } from "../../io/files/stateFolder.ts";
 import type { StoredParts } from "../../observe/monitor/store.ts";
 import type { JournalEvent } from "../../view/cluster/journalEvents.ts";
 import { warnOnce } from "./folderIndex.ts";
+import { EVENT_PACKING } from "./packedEvents.ts";
 
 const MB = 1_000_000;
 const WHOLE: LogSizes = { entries: Infinity, events: Infinity };
@@ -33,7 +34,7 @@ export class HistoryFolder {
   constructor(clusterFolder: string) {
     this.folder = path.join(clusterFolder, "history");
     this.entries = new RollingLog(this.folder, "incidents", { keptMs: JOURNAL_MS, bytesMax: 8 * MB });
-    this.events = new RollingLog(this.folder, "events", { keptMs: JOURNAL_MS, bytesMax: 56 * MB });
+    this.events = new RollingLog(this.folder, "events", { keptMs: JOURNAL_MS, bytesMax: 56 * MB }, EVENT_PACKING);
   }
 
   /** Entries that can't be written are tried again. */

@@ -3,7 +3,6 @@
  * that observes the pool emits them, and the dashboard's timeline and the terminal show them. They are plain data, so
  * that worker, extension and webview can share them.
  */
-import { unreachable } from "../../base/assert.ts";
 import type { Message } from "../../base/message.ts";
 import { memberName, stateOf, type MemberState, type PoolView } from "./poolView.ts";
 
@@ -196,35 +195,18 @@ export class EventRing {
   }
 }
 
+const STATES_AFTER = new Map<PoolEvent["kind"], MemberState>([
+  ["memberJoined", "alive"],
+  ["memberRefuted", "alive"],
+  ["memberCorrected", "alive"],
+  ["memberSuspected", "suspect"],
+  ["memberFailed", "failed"],
+  ["memberLeaving", "leaving"],
+  ["memberLeft", "left"],
+  ["memberReaped", "reaped"],
+]);
+
 /** The state of its member after an event; undefined if the event changes no state. */
 export function stateAfter({ kind }: PoolEvent): MemberState | undefined {
-  switch (kind) {
-    case "memberJoined":
-    case "memberRefuted":
-    case "memberCorrected":
-      return "alive";
-    case "memberSuspected":
-      return "suspect";
-    case "memberFailed":
-      return "failed";
-    case "memberLeaving":
-      return "leaving";
-    case "memberLeft":
-      return "left";
-    case "memberReaped":
-      return "reaped";
-    case "memberUpdated":
-    case "userEvent":
-    case "mixFound":
-    case "healthFound":
-    case "healthEnded":
-    case "poolSilent":
-    case "poolAnswers":
-    case "problem":
-    case "fault":
-    case "note":
-      return undefined;
-    default:
-      return unreachable(kind);
-  }
+  return STATES_AFTER.get(kind);
 }

@@ -24,8 +24,9 @@ interface TimedLine {
 }
 
 const SUSPECTED_MAX = 5;
-const SENTENCES_MAX = 20_000;
+const SENTENCES_MAX = 16;
 const MINUTE_MS = 60_000;
+const SECONDS = Array.from({ length: 60 }, (_, second) => `${String(second).padStart(2, "0")}  `);
 
 /** Each ends with its line break. */
 export function* historyLines({ past, time }: ShownPast, hasEvents: boolean): Generator<string> {
@@ -38,22 +39,21 @@ export function* historyLines({ past, time }: ShownPast, hasEvents: boolean): Ge
   for (const { atMs, text } of timedLines(past, hasEvents)) {
     // Asking for the local time takes longer than all else.
     if (!(atMs >= minute.fromMs && atMs < minute.fromMs + MINUTE_MS)) {
-      minute = { fromMs: atMs - (atMs % MINUTE_MS), text: clockText(atMs).slice(0, -2) };
+      minute = { fromMs: atMs - (atMs % MINUTE_MS), text: `  ${clockText(atMs).slice(0, -2)}` };
       const heading = `${dateText(atMs)} (${zoneText(atMs)})`;
       if (heading !== day) yield `${day === "" && !hasBeginning ? "" : "\n"}${heading}\n`;
       day = heading;
     }
-    const second = String(Math.floor((atMs - minute.fromMs) / 1_000)).padStart(2, "0");
-    yield `  ${minute.text}${second}  ${text}\n`;
+    yield `${minute.text}${SECONDS[Math.floor((atMs - minute.fromMs) / 1_000)]}${text}\n`;
   }
 
   yield `${day === "" && !hasBeginning ? "" : "\n"}${textOf(pastSentence(past, time))}\n`;
   if (past.eventsFromMs !== undefined)
     yield `${t`Events before ${momentWithDay(past.eventsFromMs)} are no longer kept.`}\n`;
-  const most = suspected.slice(0, SUSPECTED_MAX).map(({ lane, suspicions, failures }) => {
+  const most = suspected.slice(0, SUSPECTED_MAX).map(({ title, suspicions, failures }) => {
     return failures === 0
-      ? `${lane.title} (${suspicions}×)`
-      : t`${lane.title} (${suspicions}×, failed ${failures}×)`;
+      ? `${title} (${suspicions}×)`
+      : t`${title} (${suspicions}×, failed ${failures}×)`;
   });
   if (most.length > 0) yield `${escapeControlChars(t`Suspected most often: ${most.join(", ")}`)}\n`;
 }
@@ -82,17 +82,22 @@ function* timedLines(past: ClusterPast, hasEvents: boolean): Generator<TimedLine
   yield* lines.slice(next);
 }
 
-/** The events of a week repeat the same few sentences, so each is worded once. */
+/** A member's events repeat the same few sentences, so its latest are worded once. */
 function eventLines(): (event: JournalEvent) => string {
-  const known = new Map<string, string>();
+  const latest = new Map<string, { event: JournalEvent; line: string }[]>();
   return (event) => {
-    const { member, title, kind, by, isAccusation, isSecondhand, sequel, detail } = event;
-    const key =
-      detail === "" ? [member, title, kind, by, isAccusation, isSecondhand, sequel].join("\n") : undefined;
-    const line = known.get(key ?? "") ?? `    ${escapeControlChars(pastEventText(event))}`;
-    if (key !== undefined && known.size < SENTENCES_MAX) known.set(key, line);
+    const own = latest.get(event.member) ?? [];
+    const known = own.find((each) => hasSameWords(each.event, event));
+    if (known !== undefined) return known.line;
+
+    const line = escapeControlChars(`    ${pastEventText(event)}`);
+    latest.set(event.member, [{ event, line }, ...own.slice(0, SENTENCES_MAX - 1)]);
     return line;
   };
+}
+
+function hasSameWords(a: JournalEvent, b: JournalEvent): boolean {
+  return a.kind === b.kind && a.by === b.by && a.detail === b.detail && a.title === b.title && a.sequel === b.sequel && a.isAccusation === b.isAccusation && a.isSecondhand === b.isSecondhand;
 }
 
 /** An incident's later phases, such as its outage, are indented. */

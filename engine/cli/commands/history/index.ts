@@ -20,7 +20,6 @@ import { compareNames } from "../../../view/text/nameOrder.ts";
 import { findKept, parseDuration, type KeptOptions } from "../../input/keptArguments.ts";
 import { clustersFileOption, formatOption, stateDirOption } from "../../options.ts";
 import { exitWith, terminalOf } from "../../terminal.ts";
-import { historyJson, incidentJson } from "./historyJson.ts";
 import { historyLines, momentWithDay, type ShownPast } from "./historyLines.ts";
 
 interface HistoryOptions extends KeptOptions {
@@ -36,6 +35,9 @@ type Moment = { readonly agoMs: number } | { readonly atMs: number; readonly isD
 
 /** Output is written in parts of this many characters, since a week of events has tens of millions. */
 const PART_LENGTH = 65_536;
+
+/** It needs much of the engine, for the form of `observe`'s events. */
+const loadJson = () => import("./historyJson.ts");
 
 export function addCommand(program: Command): void {
   program
@@ -103,7 +105,7 @@ async function printHistory(
     if (!shown.ok) return shown;
 
     const { verbose = false } = options;
-    if (format === "json") await print(historyJson(shown.value, verbose));
+    if (format === "json") await print((await loadJson()).historyJson(shown.value, verbose));
     else await print(historyLines(shown.value, verbose), all ? `${at === 0 ? "" : "\n"}== ${name} ==\n` : "");
   }
   return ok(undefined);
@@ -155,6 +157,7 @@ async function printIncident(
     const { past } = shown.value;
     const incident = past.incidents.find((each) => hasId(each, id));
     if (incident === undefined) continue;
+    const { incidentJson } = await loadJson();
     const texts = {
       text: () => toTerminal(incidentDocument(incident, past), terminalOf(streams().stdout)),
       markdown: () => incidentMarkdown(incident, past),

@@ -47,7 +47,7 @@ describe("a server is one member", () => {
       ),
     );
     expect(changesIn(past)).toEqual(["s2 Failed", "s2 Joined"]);
-    expect(past.suspected).toMatchObject([{ lane: { title: "s2" }, suspicions: 1, failures: 1 }]);
+    expect(past.suspected).toMatchObject([{ title: "s2", suspicions: 1, failures: 1 }]);
   });
 
   it("that isn't down if only the WAN pool has lost it", () => {

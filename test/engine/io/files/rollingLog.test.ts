@@ -1,15 +1,15 @@
-import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { RollingLog } from "../../../../engine/io/files/rollingLog.ts";
+import { RollingLog, type Packing } from "../../../../engine/io/files/rollingLog.ts";
 
 const DAY_MS = 86_400_000;
 
-function newLog(bytesMax = 1e6) {
+function newLog(bytesMax = 1e6, packing?: Packing<number>) {
   const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-log-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const open = () => new RollingLog<number>(folder, "events", { keptMs: 7 * DAY_MS, bytesMax });
+  const open = () => new RollingLog<number>(folder, "events", { keptMs: 7 * DAY_MS, bytesMax }, packing);
   return { open, files: () => readdirSync(folder).map((name) => path.join(folder, name)) };
 }
 
@@ -42,6 +42,29 @@ it("stays within its size, and tells from when on it is complete", () => {
   expect(fromMs).toBeGreaterThan(700);
   expect(values).toEqual(Array.from({ length: 1_001 - fromMs }, (_, at) => fromMs + at));
   expect(log.read(20).values.length).toBeLessThan(40);
+});
+
+const PACKING: Packing<number> = { pack: (values) => values, unpack: (packed) => packed as number[] };
+
+it("keeps the same values in less room if it packs its full files", () => {
+  const [plain, packed] = [newLog(64_000), newLog(64_000, PACKING)].map(({ open, files }) => {
+    const log = open();
+    for (let ms = 10; ms <= 4_000; ms += 10) log.add(Array.from({ length: 10 }, (_, at) => ms + at), ms);
+    return { read: log.read(), bytes: files().reduce((sum, file) => sum + statSync(file).size, 0) };
+  });
+  const { values = [] } = packed?.read ?? {};
+  expect(values.slice(-(plain?.read.values.length ?? 0))).toEqual(plain?.read.values);
+  expect(values.length).toBeLessThan(1.1 * (plain?.read.values.length ?? 0));
+  expect(packed?.bytes).toBeLessThan((plain?.bytes ?? 0) / 3);
+});
+
+it("packs a file with the lines that it can't read, such as a newer release's", () => {
+  const { open, files } = newLog(1e6, PACKING);
+  open().add([1, 2], 1);
+  appendFileSync(files()[0] ?? "", '{"version":9,"value":3}\n');
+  open().add([4], 2 * DAY_MS);
+  expect(open().read()).toEqual({ values: [1, 2, 4], fromMs: 1, unreadable: 1 });
+  expect(files().map((file) => readFileSync(file, "utf8")).join("")).toContain('[1,2]}\n{"version":9,"value":3}\n');
 });
 
 it("loses only the half line that a killed process has left", () => {

@@ -188,7 +188,7 @@ it("keeps suspicions through a restart, and finds the member that came back mean
   watcher.see(fra("s1 s2 s3 web-1:failed"), 60, "web-1 Suspected", "web-1 Failed");
   watcher.restartAfter(40);
   watcher.see(fra(), 30);
-  expect(watcher.past.suspected).toMatchObject([{ lane: { title: "web-1" }, suspicions: 1, failures: 1 }]);
+  expect(watcher.past.suspected).toMatchObject([{ title: "web-1", suspicions: 1, failures: 1 }]);
   expect(watcher.lines).toEqual(["100-200 web-1 failed (recovered within 2 min)"]);
 });
 

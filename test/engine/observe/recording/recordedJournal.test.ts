@@ -64,7 +64,7 @@ it("redacts all names in it, and still tells the same past", () => {
     fromMs: SAMPLE_MS,
     toMs: news.readAtMs,
   });
-  expect(incidents).toMatchObject([{ members: [suspected[0]?.lane.title], alerts: [{ kind: "delivered" }] }]);
+  expect(incidents).toMatchObject([{ members: [suspected[0]?.title], alerts: [{ kind: "delivered" }] }]);
   expect(events.map(({ kind }) => kind)).toEqual(["memberSuspected", "memberFailed"]);
 });
 
