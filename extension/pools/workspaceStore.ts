@@ -15,7 +15,7 @@ const ENTRIES: Readonly<Partial<Record<keyof StoredParts, string>>> = {
   answers: "lanekeeper.answers",
   lapsed: "lanekeeper.lapsedAnswers",
 };
-/** Up to 0.5.0, some answers had this entry, by pool id. The others were part of the stories. */
+/** Up to 0.5.0, some answers had this entry, by pool id. The others were part of the journals. */
 const MEANT = "lanekeeper.meantPools";
 
 export class WorkspaceStore implements Store {
@@ -24,8 +24,8 @@ export class WorkspaceStore implements Store {
   constructor(private readonly memento: Pick<Memento, "get" | "update">) {
     for (const [part, entry] of Object.entries(ENTRIES))
       Object.assign(this.parts, { [part]: memento.get(entry) });
-    this.parts.stories = eachStory(this.parts.stories, (story) =>
-      withMergeField(withKinds(story), "poolType", "plane"),
+    this.parts.stories = eachJournal(this.parts.stories, (journal) =>
+      withMergeField(withKinds(journal), "poolType", "plane"),
     );
 
     const earlier =
@@ -42,20 +42,20 @@ export class WorkspaceStore implements Store {
     const entry = ENTRIES[part];
     const stored =
       part === "stories"
-        ? eachStory(this.parts.stories, (story) => withMergeField(story, "plane", "poolType"))
+        ? eachJournal(this.parts.stories, (journal) => withMergeField(journal, "plane", "poolType"))
         : value;
     if (entry !== undefined) void this.memento.update(entry, stored);
   }
 }
 
 function earlierAnswers(
-  stories: StoredParts["stories"],
+  journals: StoredParts["stories"],
   meant: Readonly<Record<string, readonly MeantPool[] | undefined>>,
 ): Decision[] {
   const about = (pool: string, statements: readonly Choice[]): Decision[] =>
     statements.map((statement) => ({ ...statement, pool, atMs: 0 }));
 
-  const ofStories = Object.entries(stories).flatMap(([pool, { tracking }]) =>
+  const ofJournals = Object.entries(journals).flatMap(([pool, { tracking }]) =>
     about(pool, [
       ...(tracking.accepted ?? []).map(({ condition }) => ({ kind: "condition", condition }) as const),
       ...(tracking.merges ?? [])
@@ -71,24 +71,24 @@ function earlierAnswers(
       all.map((each) => ({ kind: "meant", meant: each })),
     ),
   );
-  return [...ofStories, ...ofPools];
+  return [...ofJournals, ...ofPools];
 }
 
-function eachStory(
-  stories: StoredParts["stories"] = {},
-  change: (story: ClusterJournal) => ClusterJournal,
+function eachJournal(
+  journals: StoredParts["stories"] = {},
+  change: (journal: ClusterJournal) => ClusterJournal,
 ): StoredParts["stories"] {
-  return Object.fromEntries(Object.entries(stories).map(([id, story]) => [id, change(story)]));
+  return Object.fromEntries(Object.entries(journals).map(([id, journal]) => [id, change(journal)]));
 }
 
-function withKinds({ tracking, ...story }: ClusterJournal): ClusterJournal {
-  return { ...story, tracking: { ...tracking, open: tracking.open.map(withMigratedKinds) } };
+function withKinds({ tracking, ...journal }: ClusterJournal): ClusterJournal {
+  return { ...journal, tracking: { ...tracking, open: tracking.open.map(withMigratedKinds) } };
 }
 
 /** In the stored format, a merge's `plane` is called `poolType`. */
-function withMergeField(story: ClusterJournal, from: string, to: string): ClusterJournal {
-  const merges = story.tracking.merges?.map(
+function withMergeField(journal: ClusterJournal, from: string, to: string): ClusterJournal {
+  const merges = journal.tracking.merges?.map(
     (merge) => renameFields(merge, new Map([[from, to]])) as KnownMerge,
   );
-  return merges === undefined ? story : { ...story, tracking: { ...story.tracking, merges } };
+  return merges === undefined ? journal : { ...journal, tracking: { ...journal.tracking, merges } };
 }

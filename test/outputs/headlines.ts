@@ -15,10 +15,10 @@ type Screen = (report: Report, nowMs: number) => Report;
 
 /** The editor and the dashboard, which know the incidents too. */
 export function pageScreen(): Screen {
-  let story = startJournal("test");
+  let journal = startJournal("test");
   return (report, nowMs) => {
-    story = continueJournal(story, report, nowMs).journal;
-    return shownReport(report, incidentsIn(story), nowMs);
+    journal = continueJournal(journal, report, nowMs).journal;
+    return shownReport(report, incidentsIn(journal), nowMs);
   };
 }
 

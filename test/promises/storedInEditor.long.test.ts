@@ -89,15 +89,16 @@ it("calls a federation by its name of before", async () => {
   );
 });
 
-it("goes on with the story of before, and ends its open incident", () => {
-  const stories = new Journals(new WorkspaceStore(new Memento(federation)));
+it("goes on with the journal of before, and ends its open incident", () => {
+  const journals = new Journals(new WorkspaceStore(new Memento(federation)));
   const servers = [
     { cluster: "dc1", size: 3, running: 3, leader: "dc1-s3", mayFail: 1, areFollowersRead: true },
   ];
   const healthy = reportOn({ ...poolOf("lan", { dc1: "dc1-s1 dc1-s2 dc1-s3" }), servers });
-  for (let seconds = 1_200; seconds < 1_320; seconds += 5) stories.follow(POOL, [], healthy, seconds * 1_000);
+  for (let seconds = 1_200; seconds < 1_320; seconds += 5)
+    journals.follow(POOL, [], healthy, seconds * 1_000);
 
-  expect(stories.entriesOf(POOL).map((entry) => textOf(entryText(entry)))).toEqual([
+  expect(journals.entriesOf(POOL).map((entry) => textOf(entryText(entry)))).toEqual([
     "Quorum lost in dc1 (recovered after 3 min)",
     "dc1-s3 became the leader of dc1",
     "Not watched for 10 min",
@@ -107,7 +108,7 @@ it("goes on with the story of before, and ends its open incident", () => {
 });
 
 it("keeps a stored outage open until as many servers run as before", () => {
-  const stories = new Journals(new WorkspaceStore(new Memento(storedIn("vscode-outage.json"))));
+  const journals = new Journals(new WorkspaceStore(new Memento(storedIn("vscode-outage.json"))));
   const id = "api/lan/http://127.93.1.1:8500";
   let nowMs = Date.parse("2027-01-04T12:00:00Z");
   const watch = (count: number): number => {
@@ -122,8 +123,8 @@ it("keeps a stored outage open until as many servers run as before", () => {
       },
     ];
     const report = reportOn({ ...poolOf("lan", { dc1: numbered("dc1-s", count) }), servers });
-    for (let times = 0; times < 60; times += 1) stories.follow(id, [], report, (nowMs += 5_000));
-    return stories.incidentsOf(id).length;
+    for (let times = 0; times < 60; times += 1) journals.follow(id, [], report, (nowMs += 5_000));
+    return journals.incidentsOf(id).length;
   };
 
   expect([watch(2), watch(3)]).toEqual([1, 0]);

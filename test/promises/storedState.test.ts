@@ -52,9 +52,9 @@ it("has the user's answer", async () => {
 });
 
 it("has the open incident, the cluster's ID, its servers, and the time of a failure", () => {
-  const { journals: stories, clusters, pools, names } = new Memory(store);
+  const { journals, clusters, pools, names } = new Memory(store);
 
-  expect(stories.trackingOf([POOL]).open).toMatchObject([{ symptoms: [{ kind: "forwardingFails" }] }]);
+  expect(journals.trackingOf([POOL]).open).toMatchObject([{ symptoms: [{ kind: "forwardingFails" }] }]);
   expect(clusters.knownAt([POOL])?.id).toEqual(["334e0739-240d-1be3-1e62-751b3f764ef1"]);
   expect(pools.get(POOL)).toMatchObject({
     peerIps: ["127.93.1.1", "127.93.1.2", "127.93.1.3"],

@@ -8,7 +8,6 @@
   import { RECENT_MS } from "../../engine/view/cluster/recentSuspicions.ts";
   import { isLeftovers } from "../../engine/view/kinds/problemKinds.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
-  import { excusedIn } from "../../engine/view/report/report.ts";
   import { clockText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -25,7 +24,7 @@
 
   const { recent: past, pool, lead, suspicions, cluster, report } = $derived(dashboard);
   const fromMs = $derived(nowMs - RECENT_MS);
-  const lines = $derived(recentLines({ view, past, lead, suspicions, excused: excusedIn(report) }, nowMs));
+  const lines = $derived(recentLines({ view, past, lead, suspicions }, nowMs));
   const more = $derived(lines.length - LINES_MAX);
   // In the demo, the guide undoes the faults.
   const faults = $derived(pool.isLive && cluster?.guide === undefined ? (cluster?.faults ?? []) : []);

@@ -43,8 +43,6 @@ interface Happenings {
   /** The trouble that the headline is about. */
   readonly lead?: Lead | undefined;
   readonly suspicions: readonly RecentSuspicion[];
-  /** The members that the cut between the sides of a merge has suspected or failed. That is no news. */
-  readonly excused?: ReadonlySet<string>;
 }
 
 /** The last thing that happened to a member. */
@@ -87,8 +85,7 @@ export function recentLines(happenings: Happenings, nowMs: number): RecentLine[]
       const bars = [{ ...gap, kind: "question" as const }];
       return { atMs: gap.fromMs, kind: "question", text: textOf(entryText(gap)), detail: "", bars };
     });
-  const episodes = episodesOf(happenings, nowMs).filter(({ name }) => happenings.excused?.has(name) !== true);
-  const members = alike(episodes).flatMap(ofEpisodes);
+  const members = alike(episodesOf(happenings, nowMs)).flatMap(ofEpisodes);
 
   return [...incidents, ...gaps, ...members]
     .map((line) => ({ ...line, bars: line.bars.filter(({ toMs }) => toMs >= nowMs - RECENT_MS) }))

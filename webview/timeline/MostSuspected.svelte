@@ -5,8 +5,10 @@
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
 
-  let { suspected, onmember }: { suspected: readonly SuspectedMember[]; onmember: (member: SuspectedMember) => void } =
-    $props();
+  let {
+    suspected,
+    onmember,
+  }: { suspected: readonly SuspectedMember[]; onmember: (member: SuspectedMember) => void } = $props();
 
   const MEMBERS_MAX = 5;
   const most = $derived(suspected[0]?.suspicions ?? 1);

@@ -57,8 +57,9 @@ export function concludedEvents(log: JournalLog): JournalEvent[] {
     const belief = isSecondhand ? member.overWan : member.own;
     const was = belief.state ?? event.was ?? stateBefore(event);
     const isEndOfDispute = belief.isDisputed === true && (state === "alive" || !isAccusation(state));
-    const isDisputed =
-      state !== "alive" && (isParted(event, member) || (isSecondhand && isEcho(event, member)));
+    // A member that has truly failed doesn't stay failed for ever, just because it is removed behind a block.
+    const isExcused = belief.state !== "failed" && isParted(event, member);
+    const isDisputed = state !== "alive" && (isExcused || (isSecondhand && isEcho(event, member)));
     if (isEndOfDispute || isDisputed) {
       belief.isDisputed = state !== "alive";
       continue;
@@ -157,8 +158,9 @@ function isAccusation(state: MemberState): boolean {
   return state === "suspect" || state === "failed";
 }
 
-function isParted({ atMs }: JournalEvent, { partings }: Member): boolean {
-  return partings.length > 0 && partings.some((parting) => reachesInto(parting, { fromMs: atMs, toMs: atMs }));
+function isParted({ atMs, isFromOwnSide }: JournalEvent, { partings }: Member): boolean {
+  if (partings.length === 0 || isFromOwnSide === true) return false;
+  return partings.some((parting) => reachesInto(parting, { fromMs: atMs, toMs: atMs }));
 }
 
 /** Another LAN pool knows nothing of the member, and the WAN pool may only repeat what its own pool has said. */

@@ -71,6 +71,11 @@ export function latestOf(log: StoredLog, sizes: LogSizes): StoredLog {
   };
 }
 
+/** The present on the watcher's clock, which is ahead once the system's was set back. */
+export function nowIn({ readAtMs = 0 }: JournalLog, systemMs: number): number {
+  return Math.max(systemMs, readAtMs);
+}
+
 export function hasStopped({ readAtMs }: JournalLog, nowMs: number): boolean {
   return readAtMs !== undefined && nowMs - readAtMs > STOPPED_MS;
 }

@@ -2,7 +2,10 @@
  * Notes which members the report excuses while the sides of a merge are parted. Behind a block or after a force-leave, each
  * side calls the other's members failed or left. The events say so, and these entries tell their reader not to believe it.
  */
+import { msg } from "../../base/message.ts";
+import type { JournalEvent } from "../../view/cluster/journalEvents.ts";
 import { knownMergesIn, type Report } from "../../view/report/report.ts";
+import type { SideState } from "../../view/separation/knownMerge.ts";
 import type { JournalEntry, PartedEntry } from "../journal.ts";
 
 /** The report notices a cut, or a true failure behind one, up to this long after the first event. */
@@ -39,6 +42,37 @@ export function withPartings(
   return [
     ...entries.flatMap((entry): JournalEntry[] => (isOpenParting(entry) ? split(entry) : [entry])),
     ...(fresh.length === 0 ? [] : [{ kind: "parted", members: fresh, fromMs: nowMs - NOTICED_MS } as const]),
+  ];
+}
+
+/** The other sides that are cut off, and whose own member lists are read. */
+export function sidesBehindCut(report: Report): SideState[] {
+  return knownMergesIn(report).flatMap(({ separation: { stage, far } }) =>
+    stage !== "onePool" && far.isCurrent ? far : [],
+  );
+}
+
+/** Our pool has given up all members behind a cut, so only their own side tells that one has failed, or is back. */
+export function changesAtHome(before: SideState, now: SideState, atMs: number): JournalEvent[] {
+  const runningIn = ({ members, failedAtHome, leftAtHome }: SideState): Set<string> =>
+    new Set(members).difference(new Set([...failedAtHome, ...leftAtHome]));
+  const changed = (names: readonly string[], side: SideState): string[] =>
+    names.length === 0 ? [] : [...runningIn(side).intersection(new Set(names))];
+
+  const common = {
+    atMs,
+    by: "",
+    incarnation: 0,
+    detail: msg`found in its own side's member list`,
+    isFromOwnSide: true,
+  } as const;
+  return [
+    ...changed(now.failedAtHome, before).map(
+      (member) => ({ ...common, member, kind: "memberFailed", was: "alive" }) as const,
+    ),
+    ...changed(before.failedAtHome, now).map(
+      (member) => ({ ...common, member, kind: "memberJoined", was: "failed" }) as const,
+    ),
   ];
 }
 

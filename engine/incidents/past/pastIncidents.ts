@@ -57,7 +57,7 @@ export function pastIncidents(entries: readonly JournalEntry[], lanes: readonly 
 }
 
 /** Alerts carry the watch's id in front, which may be a URL. */
-export function shortId(incident: string): string {
+function shortId(incident: string): string {
   return incident.slice(incident.lastIndexOf(" ") + 1);
 }
 

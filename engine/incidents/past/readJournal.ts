@@ -60,7 +60,9 @@ export function readJournal(log: JournalLog, range: TimeWindow): ClusterPast {
   const events = eventsWithin(all, range);
   const lanesOf = (own: readonly JournalEvent[]): Swimlane[] =>
     swimlanesOf({ fromMs: log.eventsFromMs ?? log.fromMs ?? range.fromMs, events: own }, range.toMs);
-  const incidents = pastIncidents(entries, lanesOf(ofFailedMembers(all))).filter((each) => reachesInto(each, range));
+  const incidents = pastIncidents(entries, lanesOf(ofFailedMembers(all))).filter((each) =>
+    reachesInto(each, range),
+  );
   let lanes: Swimlane[] | undefined;
   const { fromMs: beginsAtMs = range.toMs, eventsFromMs = 0 } = log;
 
@@ -146,7 +148,12 @@ function suspectedIn(events: readonly JournalEvent[]): SuspectedMember[] {
   }
   return [...counts.values()]
     .filter(({ suspicions }) => suspicions > 0)
-    .map(({ first: { member, title = member, datacenter = "" }, ...count }) => ({ member, title, datacenter, ...count }))
+    .map(({ first: { member, title = member, datacenter = "" }, ...count }) => ({
+      member,
+      title,
+      datacenter,
+      ...count,
+    }))
     .sort((a, b) => b.suspicions - a.suspicions || compareNames(a.title, b.title));
 }
 

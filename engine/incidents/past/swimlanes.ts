@@ -43,7 +43,12 @@ export function swimlanesOf({ fromMs, events, before = [] }: LaneEvents, nowMs: 
     const state = event.isSecondhand === true ? undefined : stateAfter(event);
     if (state === undefined) continue;
     const { member, was = "unknown", atMs, by } = event;
-    lane.last ??= { state: firstStates.get(member) ?? was, fromMs: Math.min(fromMs, atMs), toMs: nowMs, by: "" };
+    lane.last ??= {
+      state: firstStates.get(member) ?? was,
+      fromMs: Math.min(fromMs, atMs),
+      toMs: nowMs,
+      by: "",
+    };
     if (state === lane.last.state) continue;
     lane.last.toMs = atMs;
     lane.spans.push(lane.last);

@@ -80,7 +80,8 @@ export class RollingLog<Value> {
   /** Reads whole files, the newest first, until they have `enough` values. */
   read(enough = Infinity): LogPart<Value> {
     const parts: Value[][] = [];
-    let [count, unreadable] = [0, 0];
+    let count = 0;
+    let unreadable = 0;
     let fromMs: number | undefined;
     for (const each of this.files().reverse()) {
       const { values, others } = this.readFile(each.file);

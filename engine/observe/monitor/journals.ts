@@ -96,8 +96,8 @@ export class Journals {
   }
 
   /** Takes the events that these pools have had since the last call. Call it before `follow`. */
-  collect(mainId: string, pools: readonly PoolEvents[], { whole }: Report): void {
-    this.keeperOf(mainId).collect(pools, whole);
+  collect(mainId: string, pools: readonly PoolEvents[], report: Report): void {
+    this.keeperOf(mainId).collect(pools, report);
   }
 
   /** Adds an entry that no report shows. */

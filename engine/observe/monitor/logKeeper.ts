@@ -12,10 +12,12 @@ import {
   type StoredLog,
 } from "../../incidents/past/journalLog.ts";
 import { joinedItems } from "../../incidents/past/logNews.ts";
+import { changesAtHome, sidesBehindCut } from "../../incidents/past/partings.ts";
 import { swimlanesOf } from "../../incidents/past/swimlanes.ts";
 import { withTrueTimes } from "../../incidents/past/trueTimes.ts";
 import type { JournalEvent } from "../../view/cluster/journalEvents.ts";
-import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
+import { knownMergesIn, type Report } from "../../view/report/report.ts";
+import type { SideState } from "../../view/separation/knownMerge.ts";
 import { EventCollector, type PoolEvents } from "./eventCollector.ts";
 
 /** Where logs outlast their process: a watcher's folder, or the state of a workspace. */
@@ -36,6 +38,8 @@ export class LogKeeper {
   /** Saves making the key of each entry in each round. */
   private readonly logged = new WeakSet<JournalEntry>();
   private readonly collector = new EventCollector();
+  /** The other sides of a merge as they were last read, by name. */
+  private readonly sides = new Map<string, SideState>();
   private readonly lanesOf = memoizeLast(
     (events: readonly JournalEvent[], partings: readonly JournalEntry[]) =>
       swimlanesOf({ fromMs: 0, events: concludedEvents({ ...EMPTY_LOG, events, open: partings }) }, 0),
@@ -55,8 +59,15 @@ export class LogKeeper {
     };
   }
 
-  collect(pools: readonly PoolEvents[], whole: WholeCluster | undefined): void {
-    this.add({ entries: [], events: this.collector.collect(pools, whole) });
+  collect(pools: readonly PoolEvents[], report: Report): void {
+    const nowMs = report.whole?.pools[0]?.nowMs;
+    const atHome = sidesBehindCut(report).flatMap((side) => {
+      const before = this.sides.get(side.name) ?? side;
+      this.sides.set(side.name, side);
+      return nowMs === undefined ? [] : changesAtHome(before, side, nowMs);
+    });
+    if (knownMergesIn(report).length === 0) this.sides.clear();
+    this.add({ entries: [], events: [...this.collector.collect(pools, report.whole), ...atHome] });
   }
 
   /** Dates the journal's incidents by the events, and logs the entries that are final. */

@@ -26,7 +26,7 @@ export interface StoredServers {
 }
 
 export interface StoredParts {
-  /** Incidents and merges, by the id of each cluster's main pool. */
+  /** The journals, by the id of each cluster's main pool. Like the other parts, it has the name under which it is stored. */
   readonly stories: Readonly<Record<string, ClusterJournal>>;
   /** By pool id, the latest first. */
   readonly pools: readonly (readonly [string, PoolMemory])[];

@@ -79,6 +79,7 @@ function eventSchema(treatment: TextTreatment) {
     datacenter: v.optional(datacenter),
     pool: v.optional(v.literal("wan")),
     isSecondhand: set,
+    isFromOwnSide: set,
     was: v.optional(v.picklist(MEMBER_STATES)),
     title: v.optional(name),
     reportedBy: v.optional(address),

@@ -2,9 +2,10 @@
 import path from "node:path";
 import { listed, msg, t, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { entryText, hasEndedByAcceptance, isOpen } from "../../incidents/journal.ts";
-import { SHOWN_SIZES } from "../../incidents/past/journalLog.ts";
-import { shortId } from "../../incidents/past/pastIncidents.ts";
+import { hasEndedByAcceptance, isOpen } from "../../incidents/journal.ts";
+import { JOURNAL_MS, nowIn, SHOWN_SIZES } from "../../incidents/past/journalLog.ts";
+import { phaseText } from "../../incidents/past/pastWords.ts";
+import { readJournal } from "../../incidents/past/readJournal.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { WriterLock } from "../../io/files/writerLock.ts";
 import type { NamedAccess } from "../../io/network/access/clusterAccess.ts";
@@ -18,7 +19,7 @@ import { isAnswering } from "../../view/members/poolFacts.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
 import { durationText, momentText } from "../../view/text/formatting.ts";
 import { AlertFiles } from "./alertFiles.ts";
-import { HistoryFolder } from "./historyFolder.ts";
+import { HistoryFolder, readWatchersLog } from "./historyFolder.ts";
 import {
   areStoredApart,
   clustersFolder,
@@ -165,14 +166,22 @@ export class ClusterFolder {
 
   /** For a single check: a line for each incident that the watcher has open. One look can't see all of them, such as flapping. */
   get openIncidents(): Message[] {
-    const journals = this.isWatcher ? [] : Object.values(this.store.read("stories") ?? {});
-    return journals.flatMap(({ entries }) =>
-      entries.flatMap((entry) => {
-        if (entry.kind !== "incident" || !isOpen(entry) || hasEndedByAcceptance(entry)) return [];
-        const since = momentText(entry.fromMs, Date.now());
-        return msg`the watcher's incident ${shortId(entry.incident)}, since ${since}: ${entryText(entry)}`;
-      }),
-    );
+    if (this.isWatcher || this.earlier === undefined) return [];
+    // What is open isn't logged yet.
+    const log = readWatchersLog(this.store.folder, { entries: 1, events: 1 });
+    if (!log.ok) return [msg`the watcher's incidents are unknown: ${log.error}`];
+
+    const nowMs = nowIn(log.value, Date.now());
+    return readJournal(log.value, { fromMs: nowMs - JOURNAL_MS, toMs: nowMs })
+      .incidents.filter(({ level }) => level !== "minor")
+      .flatMap(({ id, phases }) =>
+        phases
+          .filter((phase) => isOpen(phase) && !hasEndedByAcceptance(phase))
+          .map(
+            (phase) =>
+              msg`the watcher's incident ${id}, since ${momentText(phase.fromMs, nowMs)}: ${phaseText(phase)}`,
+          ),
+      );
   }
 
   /** The names of the members that a watcher has lately seen suspected or failed. */

@@ -34,7 +34,12 @@ export class HistoryFolder {
   constructor(clusterFolder: string) {
     this.folder = path.join(clusterFolder, "history");
     this.entries = new RollingLog(this.folder, "incidents", { keptMs: JOURNAL_MS, bytesMax: 8 * MB });
-    this.events = new RollingLog(this.folder, "events", { keptMs: JOURNAL_MS, bytesMax: 56 * MB }, EVENT_PACKING);
+    this.events = new RollingLog(
+      this.folder,
+      "events",
+      { keptMs: JOURNAL_MS, bytesMax: 56 * MB },
+      EVENT_PACKING,
+    );
   }
 
   /** Entries that can't be written are tried again. */

@@ -26,6 +26,8 @@ export interface JournalEvent extends PoolEvent {
   readonly pool?: "wan";
   /** Another pool has reported this, although the member's own LAN pool was read too. */
   readonly isSecondhand?: true;
+  /** Its own side of a parted merge has reported this. */
+  readonly isFromOwnSide?: true;
   /** The member's state in that pool before the event. */
   readonly was?: MemberState;
   /** What people call the member, if its name is random. */

@@ -19,13 +19,13 @@ function kindInEditor(kind: string, names: readonly string[]): string | undefine
   const state = JSON.parse(sample("vscode-federation.json"), (_, value: { kind?: string } | null) =>
     value?.kind === "serversDown" ? { ...value, kind, names } : value,
   ) as Record<string, never>;
-  const stories = new Journals(
+  const journals = new Journals(
     new WorkspaceStore({
       get: (key: string, otherwise?: unknown) => state[key] ?? otherwise,
       update: () => Promise.resolve(),
     }),
   );
-  return stories.incidentsOf("lan/127.93.1.1:7946")[0]?.symptoms[0]?.kind;
+  return journals.incidentsOf("lan/127.93.1.1:7946")[0]?.symptoms[0]?.kind;
 }
 
 it.for<[string, string[], ProblemKind]>([

@@ -44,28 +44,28 @@ function lineOf(entry: JournalEntry): string {
 class Window {
   stored = "{}";
   private nowMs = 0;
-  stories = this.open();
+  journals = this.open();
   accepted: Acceptance[] = [];
   readonly ends: string[] = [];
 
   see(view: PoolView, seconds: number): string[] {
     for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; this.nowMs += 5_000) {
       const { accepted } = this;
-      const background = backgroundOf({ ...this.stories.trackingOf(["fra"]), accepted });
+      const background = backgroundOf({ ...this.journals.trackingOf(["fra"]), accepted });
       const report = makeReport({ cluster: wholeOf(view), background });
-      const events = this.stories.follow("fra", [], report, this.nowMs, (each) => ({ ...each, accepted }));
+      const events = this.journals.follow("fra", [], report, this.nowMs, (each) => ({ ...each, accepted }));
       this.ends.push(
         ...events.flatMap((event) => (event.kind === "ended" ? textOf(endSentence(event)) : [])),
       );
-      this.stories.save(["fra"], () => true, this.nowMs);
+      this.journals.save(["fra"], () => true, this.nowMs);
     }
-    return this.stories.entriesOf("fra").map(lineOf);
+    return this.journals.entriesOf("fra").map(lineOf);
   }
 
   reloadAfter(seconds: number): void {
-    this.stories.flush();
+    this.journals.flush();
     this.nowMs += seconds * 1_000;
-    this.stories = this.open();
+    this.journals = this.open();
   }
 
   private open(): Journals {
@@ -174,7 +174,7 @@ it("a quick reload leaves no gap, and doesn't move the start of a trouble that h
   window.see(down, 5);
   window.reloadAfter(5);
   window.see(down, 60);
-  expect(window.stories.entriesOf("fra")).toMatchObject([{ kind: "incident", fromMs: 10_000 }]);
+  expect(window.journals.entriesOf("fra")).toMatchObject([{ kind: "incident", fromMs: 10_000 }]);
 });
 
 it("tells a cut that is only possible", () => {
@@ -207,7 +207,7 @@ it("tells a dead datacenter once: from its first sign, and by its cause", () => 
   for (const sentence of ["Down, or cut off.", "All are down."])
     window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, sentence }), 30);
   window.see(WAN, 60);
-  expect(window.stories.entriesOf("fra")).toMatchObject([
+  expect(window.journals.entriesOf("fra")).toMatchObject([
     { fromMs: 0, sentence: "All are down.", state: "over" },
   ]);
 });
@@ -257,7 +257,7 @@ it("takes being away for time that wasn't watched, and for no incident", () => {
 it("is forgotten with its pool", () => {
   const window = new Window();
   window.see(LOST, 60);
-  window.stories.save([], () => false, 60_000);
+  window.journals.save([], () => false, 60_000);
   expect(window.stored).toBe("{}");
 });
 
@@ -276,7 +276,7 @@ it("is saved with the report, and redacted with the agents' error texts", () => 
     atMs: 70_000,
     views: [view],
     report: reportOn(view),
-    log: { ...window.stories.logOf("fra"), events: [FAILED] },
+    log: { ...window.journals.logOf("fra"), events: [FAILED] },
   };
   const [plain, hidden] = [clusterSummary(state), clusterSummary(state, new Redactor(new Uint8Array(16)))];
 

@@ -32,12 +32,14 @@ it.each(["vscode-federation", "vscode-merge", "vscode-outage", "vscode-watch"])(
 
 it("gathers the earlier answers in one list, once", () => {
   const state = sample("vscode-merge");
-  const [[pool, story]] = Object.entries(state["lanekeeper.stories"] as State) as [[string, ClusterJournal]];
+  const [[pool, journal]] = Object.entries(state["lanekeeper.stories"] as State) as [
+    [string, ClusterJournal],
+  ];
   const condition = { kind: "name", name: "web-7" };
   const meant = { finding: "P/east/west", sides: ["east", "west"] };
-  const merges = story.tracking.merges?.map((merge) => ({ ...merge, isSaidClean: true }));
+  const merges = journal.tracking.merges?.map((merge) => ({ ...merge, isSaidClean: true }));
   state["lanekeeper.stories"] = {
-    [pool]: { ...story, tracking: { ...story.tracking, accepted: [{ condition }], merges } },
+    [pool]: { ...journal, tracking: { ...journal.tracking, accepted: [{ condition }], merges } },
   };
   state["lanekeeper.meantPools"] = { [pool]: [meant] };
 

@@ -21,7 +21,12 @@ export function* historyJson({ cluster, log, past, time }: ShownPast, hasEvents:
     summary: textOf(pastSentence(past, time)),
     entries: entriesJson(past),
     incidents: past.incidents.map((incident) => incidentJson(incident)),
-    suspected: past.suspected.map(({ title, datacenter, suspicions, failures }) => ({ member: title, datacenter, suspicions, failures })),
+    suspected: past.suspected.map(({ title, datacenter, suspicions, failures }) => ({
+      member: title,
+      datacenter,
+      suspicions,
+      failures,
+    })),
     ...(hasEvents && { eventsFrom: isoText(eventsFromMs), events: [] }),
   });
   const end = hasEvents ? text.lastIndexOf("]") : text.length;

@@ -51,9 +51,7 @@ export function* historyLines({ past, time }: ShownPast, hasEvents: boolean): Ge
   if (past.eventsFromMs !== undefined)
     yield `${t`Events before ${momentWithDay(past.eventsFromMs)} are no longer kept.`}\n`;
   const most = suspected.slice(0, SUSPECTED_MAX).map(({ title, suspicions, failures }) => {
-    return failures === 0
-      ? `${title} (${suspicions}×)`
-      : t`${title} (${suspicions}×, failed ${failures}×)`;
+    return failures === 0 ? `${title} (${suspicions}×)` : t`${title} (${suspicions}×, failed ${failures}×)`;
   });
   if (most.length > 0) yield `${escapeControlChars(t`Suspected most often: ${most.join(", ")}`)}\n`;
 }
@@ -97,7 +95,15 @@ function eventLines(): (event: JournalEvent) => string {
 }
 
 function hasSameWords(a: JournalEvent, b: JournalEvent): boolean {
-  return a.kind === b.kind && a.by === b.by && a.detail === b.detail && a.title === b.title && a.sequel === b.sequel && a.isAccusation === b.isAccusation && a.isSecondhand === b.isSecondhand;
+  return (
+    a.kind === b.kind &&
+    a.by === b.by &&
+    a.detail === b.detail &&
+    a.title === b.title &&
+    a.sequel === b.sequel &&
+    a.isAccusation === b.isAccusation &&
+    a.isSecondhand === b.isSecondhand
+  );
 }
 
 /** An incident's later phases, such as its outage, are indented. */

@@ -9,7 +9,7 @@ import { msg, t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { toTerminal } from "../../../base/terminal.ts";
 import { isoMs, parseGoDurationMs, utcMs } from "../../../base/time.ts";
-import { JOURNAL_MS, type JournalLog } from "../../../incidents/past/journalLog.ts";
+import { JOURNAL_MS, nowIn, type JournalLog } from "../../../incidents/past/journalLog.ts";
 import { hasId } from "../../../incidents/past/pastIncidents.ts";
 import { incidentDocument, incidentMarkdown } from "../../../incidents/past/pastWords.ts";
 import { readJournal } from "../../../incidents/past/readJournal.ts";
@@ -121,8 +121,7 @@ function pastOf(
   log: JournalLog,
   { since, until }: Partial<HistoryOptions>,
 ): Result<ShownPast, string> {
-  // The clock may have been set back since the last reading.
-  const nowMs = Math.max(Date.now(), log.readAtMs ?? 0);
+  const nowMs = nowIn(log, Date.now());
   const msOf = (moment: Moment): number => ("agoMs" in moment ? nowMs - moment.agoMs : moment.atMs);
   const wantedMs = msOf(since ?? { agoMs: JOURNAL_MS });
   if (wantedMs < nowMs - JOURNAL_MS) warn(t`only the last seven days are kept`);

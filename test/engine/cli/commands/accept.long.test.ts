@@ -52,10 +52,10 @@ it("a page isn't repeated after a kill and a new address, and an answer ends it"
   expect(pages).toEqual([expect.stringMatching(/^prod: Server fra-3/)]);
   expect(kept()).not.toMatch(/token-of-fra|secret-of-the-webhook/);
 
-  await kill();
   expect((await run("check-pool")).err).toMatch(
     /the watcher's incident \S+, since .*: Server down: fra-3 \(ongoing\)/,
   );
+  await kill();
   await watch(await fra.serve("fra-2"));
   const accepted = await run("accept prod fra-3 --for 4h --why 'disk swap'");
   expect(accepted.out).toMatch(/^Accepted: fra-3, by .*, until .*: disk swap\n$/);

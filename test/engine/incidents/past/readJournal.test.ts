@@ -85,6 +85,13 @@ describe("one side's word about the other is no failure", () => {
     expect(changesIn(pastWith(reportedBy([FRA, events]), [parted]))).toEqual(["web-2 Failed"]);
   });
 
+  it("but an earlier one is, and its removal behind the block ends it", () => {
+    const events = eventsOf("-900 web-1 Failed, -400 web-1 Left");
+    expect(linesOf(pastWith(reportedBy([FRA, events]), [parted]))).toEqual([
+      "web-1 failed (no longer listed)",
+    ]);
+  });
+
   it("but a later failure is", () => {
     const events = eventsOf("-580 web-1 Failed, -400 web-1 Joined, -100 web-1 Failed");
     expect(linesOf(pastWith(reportedBy([FRA, events]), [parted]))).toEqual(["web-1 failed (ongoing)"]);

@@ -49,12 +49,20 @@ const PACKING: Packing<number> = { pack: (values) => values, unpack: (packed) =>
 it("keeps the same values in less room if it packs its full files", () => {
   const [plain, packed] = [newLog(64_000), newLog(64_000, PACKING)].map(({ open, files }) => {
     const log = open();
-    for (let ms = 10; ms <= 4_000; ms += 10) log.add(Array.from({ length: 10 }, (_, at) => ms + at), ms);
-    return { read: log.read(), bytes: files().reduce((sum, file) => sum + statSync(file).size, 0) };
+    for (let ms = 10; ms <= 4_000; ms += 10)
+      log.add(
+        Array.from({ length: 10 }, (_, at) => ms + at),
+        ms,
+      );
+    return {
+      read: log.read(),
+      files: files().length,
+      bytes: files().reduce((sum, file) => sum + statSync(file).size, 0),
+    };
   });
   const { values = [] } = packed?.read ?? {};
   expect(values.slice(-(plain?.read.values.length ?? 0))).toEqual(plain?.read.values);
-  expect(values.length).toBeLessThan(1.1 * (plain?.read.values.length ?? 0));
+  expect(packed?.files).toBe(32);
   expect(packed?.bytes).toBeLessThan((plain?.bytes ?? 0) / 3);
 });
 
@@ -64,7 +72,11 @@ it("packs a file with the lines that it can't read, such as a newer release's", 
   appendFileSync(files()[0] ?? "", '{"version":9,"value":3}\n');
   open().add([4], 2 * DAY_MS);
   expect(open().read()).toEqual({ values: [1, 2, 4], fromMs: 1, unreadable: 1 });
-  expect(files().map((file) => readFileSync(file, "utf8")).join("")).toContain('[1,2]}\n{"version":9,"value":3}\n');
+  expect(
+    files()
+      .map((file) => readFileSync(file, "utf8"))
+      .join(""),
+  ).toContain('[1,2]}\n{"version":9,"value":3}\n');
 });
 
 it("loses only the half line that a killed process has left", () => {

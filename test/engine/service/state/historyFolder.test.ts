@@ -27,7 +27,7 @@ class Watcher {
   private readonly store = storeInRam();
   private nowMs = 1_000 * MINUTE_MS;
   history = new HistoryFolder(this.folder);
-  private stories = this.open();
+  private journals = this.open();
 
   constructor() {
     onTestFinished(() => rmSync(this.folder, { recursive: true }));
@@ -38,8 +38,8 @@ class Watcher {
       state === "healthy" ? HEALTHY : withFinding(FRA, "quorumLost", /s[12]/, { sinceMs: this.nowMs });
     const report = reportOn(view);
     for (const endMs = this.nowMs + minutes * MINUTE_MS; this.nowMs < endMs; this.nowMs += 5_000) {
-      this.stories.follow("fra", [], report, this.nowMs);
-      this.stories.save(["fra"], () => true, this.nowMs);
+      this.journals.follow("fra", [], report, this.nowMs);
+      this.journals.save(["fra"], () => true, this.nowMs);
     }
   }
 
@@ -57,10 +57,10 @@ class Watcher {
   }
 
   stayDown(minutes: number): void {
-    this.stories.flush();
+    this.journals.flush();
     this.nowMs += minutes * MINUTE_MS;
     this.history = new HistoryFolder(this.folder);
-    this.stories = this.open();
+    this.journals = this.open();
   }
 
   lookBack(minutes: number, eventsMax = Infinity) {

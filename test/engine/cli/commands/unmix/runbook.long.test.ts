@@ -198,9 +198,9 @@ function watcherRemembers(name: string, stranger: string): void {
     { name: "theirs", members: [stranger] },
   ] as const;
   const merges = [{ plane: "lan", datacenters: ["dc1"], sides, sinceMs: Date.now(), untilMs: 0 }] as const;
-  const story = startJournal(name);
+  const journal = startJournal(name);
   store.write("index", { name, ways: [], readAtMs: Date.now() });
-  store.write("stories", { [name]: { ...story, tracking: { ...story.tracking, merges } } });
+  store.write("stories", { [name]: { ...journal, tracking: { ...journal.tracking, merges } } });
   store.flush();
 }
 
