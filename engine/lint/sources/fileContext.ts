@@ -56,7 +56,12 @@ export const ALONE: FileContext = {
 
 export const LEFT_OUT: FileContext = { ...ALONE, key: "left out" };
 
+/** Lanekeeper's own scripts for a repair or a diagnosis. They edit configs and run an agent's commands, but deploy nothing. */
+const OWN_SCRIPT =
+  /^(?:#!.*\s+# (?:(?:Removes the )?Lanekeeper (?:rule set|force-leave|cure) |Gathers what "lanekeeper )|# Lanekeeper cure )/;
+
 export function readInfluence(source: SourceText): Influence {
+  if (OWN_SCRIPT.test(source.text)) return NOTHING;
   if (/(?:^|\/)Chart\.yaml$/.test(source.path)) return { ...NOTHING, notDeployed: pathsNotDeployed(source) };
   if (isEnvFile(source.path)) return { ...NOTHING, values: valuesOf(source) };
   if (/(?:values[^/]*|(?:^|\/)values\/[^/]+)\.ya?ml(?:\.(?:tf)?tm?pl)?$/.test(source.path))
@@ -175,7 +180,7 @@ export class Neighborhood {
   }
 
   of({ path, text }: SourceText): FileContext {
-    if (this.notDeployed.some((start) => path.startsWith(start))) return LEFT_OUT;
+    if (OWN_SCRIPT.test(text) || this.notDeployed.some((start) => path.startsWith(start))) return LEFT_OUT;
     const folder = folderOf(path);
     const syntax = isTemplateName(path) ? this.syntaxes.get(ownerOf(path)) : undefined;
     const replaced = this.replacementsIn(path, text);

@@ -1,4 +1,6 @@
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { COLLECT_SCRIPT } from "../../../engine/cli/commands/collect.ts";
 import { gapsOf } from "../../../engine/lint/coverage.ts";
 import { renderAdvice } from "../../../engine/lint/report/renderAdvice.ts";
 import { RULES } from "../../../engine/lint/rules/index.ts";
@@ -183,4 +185,13 @@ it("names a container's command that looks like an agent's, but couldn't be read
   expect(gapsWith("agent -server oops -datacenter=osl")).toEqual(["compose.yaml:4"]);
   expect(gapsWith("agent -server -datacenter=osl -retry-join=10.1.0.1")).toEqual([]);
   expect(gapsWith("agent run -config=/etc/vault.hcl")).toEqual([]);
+});
+
+it.each([
+  ["cure.sh", readFileSync("test/fixtures/stored/v1/short-cure/cure.sh", "utf8")],
+  ["rules.sh", readFileSync("test/fixtures/stored/v1/runbook/rules.sh", "utf8")],
+  ["collect.sh", COLLECT_SCRIPT],
+])("Lanekeeper's own %s changes no answer", (name, text) => {
+  const files = { "agent.hcl": consul('"10.0.0.1"') };
+  expect(check({ ...files, [`unmix/${name}`]: text })).toEqual(check(files));
 });
