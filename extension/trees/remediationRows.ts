@@ -44,6 +44,26 @@ export function runbookRow({ journal, status, isAttached }: RunbookRowFacts): Tr
   };
 }
 
+/** The rules that a runbook wrote itself, once they are in place. Those that the user brought along have a `ruleSetRow`. */
+export function runbookRulesRows({ journal }: RunbookRowFacts): TreeRow[] {
+  const { id, names, firewallFormat, givenRules } = journal.case;
+  const progress = givenRules === undefined ? rulesText(journal) : undefined;
+  if (progress === undefined) return [];
+
+  return [
+    {
+      id: `${id}/rules`,
+      poolId: "",
+      label: t`Rules ${sidesTitle(names)}`,
+      description: `${progress} · ${firewallFormat}`,
+      icon: "rules",
+      contextValue: "rules",
+      click: [UNMIX_COMMANDS.openRunbook, { runbookId: id }],
+      tooltip: t`Their runbook has recorded that they were ${progress}.`,
+    },
+  ];
+}
+
 /** At most this many members of a side are named. */
 const MEMBERS_MAX = 100;
 
@@ -93,7 +113,11 @@ export function ruleSetRow(set: RuleSetRecord, runbooks: readonly RunbookRowFact
 function progressOf({ files }: RuleSetRecord, runbooks: readonly RunbookRowFacts[]): string | undefined {
   const { journal } =
     runbooks.find((each) => JSON.stringify(each.journal.case.givenRules) === JSON.stringify(files)) ?? {};
-  const state = journal && rulesState(journal);
+  return journal && rulesText(journal);
+}
+
+function rulesText(journal: Journal): string | undefined {
+  const state = rulesState(journal);
   return state && { applied: t`applied`, kept: t`kept`, removed: t`removed` }[state];
 }
 

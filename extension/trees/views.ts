@@ -14,7 +14,7 @@ import { clusterRow } from "./clusterRows.ts";
 import { attentionCount, memberFacts } from "./memberRows.ts";
 import { badEntryRow, detachedRow, outagesFirst, poolRow, type PoolFacts } from "./poolRows.ts";
 import { recordingRow } from "./recordingRows.ts";
-import { ruleSetRow, runbookRow } from "./remediationRows.ts";
+import { ruleSetRow, runbookRow, runbookRulesRows } from "./remediationRows.ts";
 import { Tree, type Icon } from "./tree.ts";
 import type { RowIcon, TreeRow } from "./treeRow.ts";
 
@@ -31,7 +31,7 @@ export function poolsView(services: Services): PoolsView {
   const rows = (): TreeRow[] => [
     ...byName(poolRows()).sort(outagesFirst),
     ...clusters.list().map((each) => clusterRow(each, poolRows(each.name)[0])),
-    ...runbooks.list().map(runbookRow),
+    ...runbooks.list().flatMap((runbook) => [runbookRow(runbook), ...runbookRulesRows(runbook)]),
     ...ruleSets.list().map((set) => ruleSetRow(set, runbooks.list(), Date.now())),
     ...byName(detachedRows(services)),
     ...sessions.namedPools.faults.map((entry) =>

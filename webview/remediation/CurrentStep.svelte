@@ -55,6 +55,7 @@
   const hidden = $derived(now.actions.filter(({ isShown, error }) => !isShown && error === ""));
   /** Optional commands appear only after a click, because the record treats shown commands as possibly run. */
   const isOptional = $derived(now.statements.includes("kept") || hidden[0]?.key === "rollBack");
+  const mayRollBack = $derived(isAlarm && hidden[0]?.key === "rollBack");
   const nextToShow = $derived(isOptional || !runbook.isAttached ? undefined : hidden[0]?.id);
 
   $effect(() => {
@@ -158,7 +159,7 @@
           />
         {/each}
         <!-- A member that is really down is the likelier cause of an alarm, so this comes before the undo. -->
-        {#if isAlarm && hidden[0]?.key === "rollBack"}{@render markStopped("secondary")}{/if}
+        {#if mayRollBack}{@render markStopped("secondary")}{/if}
         {#each isOptional ? hidden : [] as { id, key, title } (id)}
           <Button label={t`Show Commands: ${title}`} onclick={() => show(key).catch(dashboard.showError)} />
         {/each}
@@ -195,12 +196,12 @@
     {/if}
   </div>
   {#if runbook.readings !== undefined}<Readings {runbook} readings={runbook.readings} />{/if}
+  {#if !mayRollBack}<p>{@render markStopped("link")}</p>{/if}
   <details>
     <summary>{t`Why, what to do if it fails, and how to undo it`}</summary>
     <StepReasons {step} />
     {#if now.step === "stopAll" && runbook.isShortCure}
       <PasteOutput runbook={runbook.id} label={t`Newer output of \`cure.sh save\`:`} />
     {/if}
-    {@render markStopped("link")}
   </details>
 </section>

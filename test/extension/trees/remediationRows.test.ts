@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { clockText } from "../../../engine/view/text/formatting.ts";
 import { NOTHING_SEEN } from "../../../engine/remediate/runbook/state/observation.ts";
 import { runbookStatus, observe, recordStatement } from "../../../engine/remediate/runbook/runbook.ts";
-import { runbookRow, ruleSetRow } from "../../../extension/trees/remediationRows.ts";
+import { runbookRow, runbookRulesRows, ruleSetRow } from "../../../extension/trees/remediationRows.ts";
 import type { RuleSetRecord } from "../../../extension/unmix/ruleSets.ts";
 import { OPENED_AT_MS, sampleJournal } from "../unmix/sampleJournal.ts";
 import { member } from "../../engine/remediate/firewall/rosters.ts";
@@ -105,6 +105,21 @@ it("is applied, kept or removed as its own runbook has recorded, and not verifie
   expect(stateBeside(set().files, answered("kept"))).toBe("kept · nftables");
   expect(stateBeside(set().files, answered("done"))).toBe("removed · nftables");
   expect(stateBeside([file("other.sh")], { verified })).toBe("not verified · nftables");
+});
+
+it("has a row if a runbook wrote it, from when the rules are in place", () => {
+  const opened = sampleJournal();
+  const status = runbookStatus(opened, NOTHING_SEEN, later);
+  const rows = (more: Partial<typeof opened>): string[] =>
+    runbookRulesRows({ journal: { ...opened, ...more }, status, isAttached: true }).map(
+      ({ label, description }) => `${label}: ${description}`,
+    );
+  const verified = { isolate: later };
+
+  expect(rows({})).toEqual([]);
+  expect(rows({ verified })).toEqual([expect.stringMatching(/^Rules .*: applied · nftables$/)]);
+  expect(rows({ verified: { ...verified, lift: later } })).toEqual([expect.stringContaining(": removed")]);
+  expect(rows({ verified, case: { ...opened.case, givenRules: set().files } })).toEqual([]);
 });
 
 it("has its documents and both sides below it, and says who can't be blocked", () => {
