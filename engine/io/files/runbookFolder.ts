@@ -162,6 +162,7 @@ const runbookCase = v.object({
     v.check((members) => members.every(({ id }, at) => id === at), "each id must be its member's position"),
   ),
   federated: v.exactOptional(v.array(member)),
+  newcomers: v.exactOptional(v.array(member)),
   dialect: v.picklist(FIREWALL_FORMAT_IDS),
   findings: v.array(v.string()),
   openedAtMs: whole,

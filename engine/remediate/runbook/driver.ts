@@ -46,6 +46,7 @@ import { withReports } from "./shortCure/steps.ts";
 import { removableStray } from "./shortCure/stray.ts";
 import { judgeData } from "./shortCure/sideData.ts";
 import { actionKey, type Action, type RunbookContext } from "./state/step.ts";
+import { placeNewcomer, withNewcomers } from "./steps/newcomers.ts";
 import { placeDatacenter, withOtherDatacenters } from "./steps/otherDatacenters.ts";
 import { hasOwnPeersOnly, noteOwnLeaders, secondReading } from "./twoRafts.ts";
 import { sideToGiveUp } from "./readings/unreadSide.ts";
@@ -75,7 +76,7 @@ export interface AllowedCommands {
 
 export class RunbookDriver implements RunbookContext {
   private current: Journal;
-  private readonly fresh: Observation[];
+  private fresh: Observation[];
   private isAnswered = false;
 
   /** `live` is what the caller's connections to the pool show right now. It isn't stored in the journal. */
@@ -145,8 +146,10 @@ export class RunbookDriver implements RunbookContext {
 
   /** Closes the steps that are done, goes back where a reading disproves one, and corrects the kind of merge. */
   advance(): void {
-    const known = withOtherDatacenters(this);
-    if (known !== this.current.case) this.current = { ...this.current, case: known };
+    for (const withNews of [withOtherDatacenters, withNewcomers]) {
+      const known = withNews(this);
+      if (known !== this.current.case) this.current = { ...this.current, case: known };
+    }
     this.current = noteOwnLeaders(this);
     const corrected = correctedCase(this);
     if (corrected !== undefined) this.continueAs(corrected);
@@ -180,9 +183,14 @@ export class RunbookDriver implements RunbookContext {
     return true;
   }
 
-  /** Records which side another datacenter, or one of its servers, belongs to. Returns false if that isn't asked. */
+  /** Records which side a new agent, another datacenter, or one of its servers belongs to. Returns false if that isn't asked. */
   place(name: string, side: SideKey): boolean {
-    const placed = placeDatacenter(this.current, name, side, this.nowMs);
+    const isAsked = this.state().status.check.unplaced?.some((each) => each.name === name) === true;
+    const withAgent = isAsked ? placeNewcomer(this.current, name, side, this.nowMs) : undefined;
+    // These readings took the agent for a stranger.
+    if (withAgent !== undefined) this.fresh = [];
+
+    const placed = withAgent ?? placeDatacenter(this.current, name, side, this.nowMs);
     this.current = placed ?? this.current;
     this.isAnswered ||= placed !== undefined;
     return placed !== undefined;
@@ -223,7 +231,9 @@ export class RunbookDriver implements RunbookContext {
       const commands = shown.find(({ id }) => id === commandsId(action));
       if (commands === undefined) return [];
       // Refresh the parts that name hosts: another agent may need the commands by now, or one may have been stopped.
+      // The rules name every host, also one that has joined since.
       const latest = commandsOf({ journal: current, seen, nowMs }, action);
+      if (latest.ok && action.kind === "block") return [{ action, commands: latest.value }];
       const { where, lines } = latest.ok ? latest.value : commands;
       return [{ action, commands: { ...commands, where, ...(action.kind === "cure" && { lines }) } }];
     });

@@ -79,12 +79,12 @@ function addRunbook(unmix: Command): void {
     .addArgument(
       new Argument(
         "<what>",
-        "done: the step is done; kept: the firewall rules stay; down: a member is stopped for good; firewall: separate a shared Raft with a firewall instead; unwanted: remove a stray server without saving its data; a, b: another datacenter belongs to that side",
+        "done: the step is done; kept: the firewall rules stay; down: a member is stopped for good; firewall: separate a shared Raft with a firewall instead; unwanted: remove a stray server without saving its data; a, b: a new agent or another datacenter belongs to that side",
       ).choices(["done", "kept", "down", "firewall", "unwanted", "a", "b"]),
     )
     .option(
       "--member <name>",
-      "with down: name of the member; with a or b: of the datacenter, or of one of its servers",
+      "with down: name of the member; with a or b: of the new agent, of the datacenter, or of one of its servers",
     )
     .action(async (folder: string, what: RunbookAnswer | "down" | "a" | "b", options: SayOptions) => {
       const { unmixSay } = await import("./runbook.ts");

@@ -104,6 +104,11 @@ export interface RunbookCase {
    */
   readonly federated?: readonly CaseMember[];
   /**
+   * Running agents that have joined since the runbook was opened. One becomes a member once the user has given it a side
+   * (`../steps/newcomers.ts`).
+   */
+  readonly newcomers?: readonly CaseMember[];
+  /**
    * The firewall files that the user has already generated with the editor's command *Block Traffic…*. The runbook
    * applies these files, and ends with their `undo.sh`. It doesn't generate its own, whose undo script might not remove
    * the user's rules.

@@ -387,33 +387,42 @@ type StoredCaseMember = StoredMember & Pick<CaseMember, "side" | "alsoAt"> & { i
 
 /** A journal as it is stored, in a runbook's folder or by the editor. */
 export type StoredJournal = Omit<Journal, "case"> & {
-  readonly case: WithPublicFields<Omit<RunbookCase, "kind" | "members" | "federated">> & {
+  readonly case: WithPublicFields<Omit<RunbookCase, "kind" | "members" | "federated" | "newcomers">> & {
     readonly kind: KindLetter;
     readonly members: readonly StoredCaseMember[];
     readonly federated?: readonly StoredCaseMember[];
+    readonly newcomers?: readonly StoredCaseMember[];
   };
 };
 
 export function toStoredJournal(journal: Journal): StoredJournal {
-  const { federated, ...rest } = journal.case;
+  const { federated, newcomers, ...rest } = journal.case;
   const store = ({ side, alsoAt, ...member }: CaseMember): StoredCaseMember => ({
     ...toStoredMember(member),
     ...(kindOfSide(rest.poolKind, [member]) !== rest.poolKind && { isSerf: true as const }),
     side,
     ...(alsoAt && { alsoAt }),
   });
-  const agents = { members: rest.members.map(store), ...(federated && { federated: federated.map(store) }) };
+  const agents = {
+    members: rest.members.map(store),
+    ...(federated && { federated: federated.map(store) }),
+    ...(newcomers && { newcomers: newcomers.map(store) }),
+  };
   return { ...journal, case: { ...toPublicFields(rest), kind: KIND_LETTERS[rest.kind], ...agents } };
 }
 
 export function fromStoredJournal(stored: StoredJournal): Journal {
-  const { federated, ...rest } = stored.case;
+  const { federated, newcomers, ...rest } = stored.case;
   const read = ({ side, alsoAt, isSerf, ...member }: StoredCaseMember): CaseMember => ({
     ...fromStoredMember(member, isSerf ? "serf" : rest.poolKind),
     side,
     ...(alsoAt && { alsoAt }),
   });
-  const agents = { members: rest.members.map(read), ...(federated && { federated: federated.map(read) }) };
+  const agents = {
+    members: rest.members.map(read),
+    ...(federated && { federated: federated.map(read) }),
+    ...(newcomers && { newcomers: newcomers.map(read) }),
+  };
   return { ...stored, case: { ...fromPublicFields(rest), kind: fromPublicKind(rest.kind), ...agents } };
 }
 

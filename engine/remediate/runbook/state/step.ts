@@ -137,15 +137,15 @@ export interface StepCheck {
   readonly firewallReason?: Message;
   /** A question to the user, if one side is a single server: is its data unwanted? If so, that server is simply removed. */
   readonly strayQuestion?: Message;
-  /** The other datacenters to which the user has to give a side. */
-  readonly unplaced?: readonly UnplacedDatacenter[];
+  /** The other datacenters and new agents to which the user has to give a side. */
+  readonly unplaced?: readonly SideQuestion[];
   /** The step can't be done before this time, ms since 1970. */
   readonly untilMs?: number;
   /** How many agents of each side show what is wanted, if the step counts agents. */
   readonly bySide?: readonly SideCount[];
 }
 
-export interface UnplacedDatacenter {
+export interface SideQuestion {
   readonly name: string;
   readonly question: Message;
 }

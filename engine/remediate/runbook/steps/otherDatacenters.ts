@@ -13,7 +13,7 @@ import { inWanPool } from "../readings/wanChecks.ts";
 import { wanCaseOf, type CaseMember, type RunbookCase } from "../state/case.ts";
 import { addToLog, type Journal } from "../state/journal.ts";
 import type { Relapse, RunbookContext, RunbookStep } from "../state/step.ts";
-import { lanes, NEW_RUNBOOK } from "./prepare.ts";
+import { lanes } from "./prepare.ts";
 
 /** The case, with the servers of other datacenters that the lists of a merged WAN pool have newly shown. */
 export function withOtherDatacenters(context: RunbookContext): RunbookCase {
@@ -47,9 +47,10 @@ function unplacedServers(runbookCase: RunbookCase): CaseMember[] {
 /** The step `lanes`, which also asks for the side of each other datacenter. */
 export const placeEveryone: RunbookStep = {
   ...lanes,
+  otherwise: msg`Stop an agent that belongs to neither side. The rules must name all that run.`,
   instruction: ({ case: runbookCase }) =>
     unplacedServers(runbookCase).length === 0
-      ? NEW_RUNBOOK
+      ? msg`If a list has a member that is on neither side, say which side it belongs to.`
       : msg`Say which side each other datacenter belongs to. It stays federated with that side, and the rules cut it off from the other.`,
   check: (context) => {
     const check = lanes.check(context);

@@ -4,6 +4,8 @@
  */
 import { msg, type Message } from "../../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../../base/products.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
+import { listPeers } from "../../../diagnose/model/checks.ts";
 import { CLI } from "../../../view/text/commandWords.ts";
 import { damageNotes, reviewCommands, SECRETS_SEEN, sharedKeyNote } from "./aftermath.ts";
 import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../state/case.ts";
@@ -13,6 +15,7 @@ import type { StepCheck, RunbookContext, Relapse, Remaining, Runbook, RunbookSte
 import { cause, lift } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
 import { checkAllRead, evidence, evidenceSinceMs, freeze, lanes, unreadRaft } from "./prepare.ts";
+import { afterNewcomers } from "./newcomers.ts";
 import { placeEveryone, unplacedRelapse } from "./otherDatacenters.ts";
 import { readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
@@ -42,7 +45,7 @@ function checkAllReadAndSeparate(context: RunbookContext): StepCheck {
 
 function unlessStrayPeer(context: RunbookContext, sinceMs: number, check: StepCheck): StepCheck {
   if (raftState(context, sinceMs) !== "strayPeer" || !hasSharedRaft(context.journal.case)) return check;
-  const stray = msg`Raft has an unknown peer, which may be a server of the other side. Don't add or remove any rule yet. Run \`lanekeeper check-pool\` to find that peer.`;
+  const stray = msg`Raft has a peer that is on neither side, and may be a server of the other one. Don't add or remove any rule yet. \`${listPeers(context.journal.case.poolKind)}\` names it. If it runs, let Lanekeeper read a member list that has it, and say its side. If it is gone for good, force-leave it on the side that lists it.`;
   return { isDone: false, progress: msg`Raft has an unknown peer`, missing: [stray, ...check.missing] };
 }
 
@@ -153,20 +156,24 @@ function unseenDamage({ case: runbookCase, data }: Journal): Message[] {
 
 export function poolsRunbook(runbookCase: RunbookCase): Runbook {
   const readAll = { ...evidence(runbookCase), check: checkAllReadAndSeparate };
+  const block = [
+    ...[readAll, placeEveryone, isolate(runbookCase)].map((step) => afterNewcomers(step)),
+    afterNewcomers(waitFailed(runbookCase), (_, { failedSinceMs }) => failedSinceMs === undefined),
+  ];
   const clean = [
-    waitFailed(runbookCase),
     forceLeave,
-    raftPeers(runbookCase),
+    afterNewcomers(raftPeers(runbookCase), isServer),
     ...(wanCaseOf(runbookCase) === undefined ? [] : [leaveWan]),
   ];
   const finish = [cause, liftAndPrune, watchBothPools];
 
   return {
-    // Whoever has the rules in hand applies them first. The joins need only be gone before the rules are.
+    // Whoever has the rules in hand applies them first. The joins need only be gone before the rules are. Such rules can't
+    // be extended to a newcomer.
     steps:
       runbookCase.givenRules === undefined
-        ? [freeze(runbookCase), readAll, placeEveryone, isolate(runbookCase), ...clean, ...finish]
-        : [isolate(runbookCase), lanes, ...clean, freeze(runbookCase), ...finish],
+        ? [freeze(runbookCase), ...block, ...clean, ...finish]
+        : [isolate(runbookCase), lanes, waitFailed(runbookCase), ...clean, freeze(runbookCase), ...finish],
     relapse: (context) =>
       isolationRelapse(context) ??
       mergedRelapse(context) ??

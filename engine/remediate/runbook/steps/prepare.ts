@@ -12,9 +12,11 @@ import { freshMs } from "../../waitTimes.ts";
 import { findJoinsCommand, joinSettingsText, listMembersCommand, WHICH_TOKEN } from "./productText.ts";
 
 export function freeze(runbookCase: RunbookCase): RunbookStep {
-  // The runbooks for a shared Raft have a step for the copy.
-  const isCopied = runbookCase.kind === "raft" || runbookCase.hasForeignPeers === true;
-  const copy = !isCopied && hasSharedRaft(runbookCase) ? copyFirst(runbookCase.poolKind) : "";
+  // The runbooks for a shared Raft have a step for the copy. With the user's own rules, this step comes after Raft was seen apart.
+  const { kind, hasForeignPeers = false, givenRules } = runbookCase;
+  const isAtRisk =
+    hasSharedRaft(runbookCase) && kind !== "raft" && !hasForeignPeers && givenRules === undefined;
+  const copy = isAtRisk ? copyFirst(runbookCase.poolKind) : "";
 
   return {
     id: "freeze",
@@ -94,13 +96,11 @@ export function unreadRaft(context: RunbookContext, sinceMs: number): Message[] 
   ];
 }
 
-export const NEW_RUNBOOK = msg`If a member is listed here that is on neither side, start a new runbook that gives it one.`;
-
 export const lanes: RunbookStep = {
   id: "lanes",
   title: msg`Give every member a side`,
   why: msg`A single missing member keeps the pools connected.`,
-  instruction: NEW_RUNBOOK,
+  instruction: msg`If a member is listed here that is on neither side, start a new runbook that gives it one.`,
   doneWhen: msg`no list names a member that is on neither side.`,
   otherwise: msg`A runbook can't take in new members, because its rules must name them all.`,
   goBack: msg`Nothing was changed.`,

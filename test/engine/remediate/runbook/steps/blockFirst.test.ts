@@ -6,7 +6,8 @@ import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts
 import { runbookMerge } from "../../../../../engine/remediate/runbook/screens/runbookMerge.ts";
 import { runbookView } from "../../../../../engine/remediate/runbook/screens/runbookView.ts";
 import type { RunbookView } from "../../../../../engine/view/separation/runbookPage.ts";
-import { caseOfRules } from "../../../../../engine/remediate/runbook/state/case.ts";
+import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
+import { caseOfRules, type RunbookCase } from "../../../../../engine/remediate/runbook/state/case.ts";
 import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/state/observation.ts";
 import type { MemberState } from "../../../../../engine/view/pool/poolView.ts";
@@ -134,6 +135,18 @@ it("begins with the rules that the user took, which count as applied only once t
 
   repair.block({ cache: "failed", queue: "failed" });
   expect(repair.state.journal.verified.isolate).toBeDefined();
+});
+
+it("asks for no copy of Raft at its end, when the servers are long apart", () => {
+  const servers = roster(POOL.members.map(({ id, name, ip }) => member({ id, name, ip, isServer: true })));
+  const instructions = (opened: RunbookCase | undefined): string =>
+    JSON.stringify(opened && runbookOf(opened).steps.map(({ instruction }) => instruction));
+  const opened = caseOfRules(servers, SIDES, OPTIONS, RULES);
+  const { givenRules, ...withoutRules } = opened ?? expect.fail("no runbook");
+
+  expect(givenRules).toBe(RULES);
+  expect(instructions(opened)).not.toContain("Copy Raft's folder");
+  expect(instructions(withoutRules)).toContain("Copy Raft's folder");
 });
 
 it("isn't offered where the servers may share Raft", () => {

@@ -1,0 +1,180 @@
+/** Two clusters called dc1 with a Raft each, as their agents print them. A server is replaced while they are separated. */
+import { expect, it } from "vitest";
+import { textOf } from "../../../../../engine/base/message.ts";
+import { membersAgainstRest } from "../../../../../engine/diagnose/census/sides.ts";
+import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
+import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
+import { openCase, type CaseMember } from "../../../../../engine/remediate/runbook/state/case.ts";
+import {
+  openJournal,
+  reopeningOf,
+  toStoredJournal,
+  type Journal,
+} from "../../../../../engine/remediate/runbook/state/journal.ts";
+import { member, roster } from "../../firewall/rosters.ts";
+
+const NOW = 1_790_000_000_000;
+const FIRST = ["a1", "a2", "a3", "b1", "b2", "b3"];
+
+class Repair {
+  /** The address of each agent that runs. */
+  readonly running = new Map(FIRST.map((name) => [name, ipOf(name)]));
+  /** How each side lists the other. */
+  across = "alive";
+  /** Peers of side A's Raft that no member list has. */
+  ghosts: string[] = [];
+  journal: Journal;
+  private nowMs = NOW;
+
+  constructor() {
+    const pool = roster(FIRST.map((name, id) => member({ id, name, ip: ipOf(name), isServer: true })));
+    const options = { firewallFormat: "nftables", findings: [], kind: "pools", nowMs: NOW } as const;
+    const opened = openCase(pool, membersAgainstRest("b", [3, 4, 5]), options);
+    if (!opened.ok) throw new Error(opened.error);
+    this.journal = openJournal(opened.value, NOW);
+    this.use((driver) => driver.answer("freeze", "done"));
+  }
+
+  get status() {
+    return new RunbookDriver(this.journal, this.nowMs).state().status;
+  }
+
+  get questions(): string[] {
+    return (this.status.check.unplaced ?? []).map(({ question }) => textOf(question));
+  }
+
+  /** Each use is a command of its own, so the journal is stored in between. */
+  use<Value>(act: (driver: RunbookDriver) => Value): Value {
+    this.nowMs += 1_000;
+    const driver = new RunbookDriver(this.journal, this.nowMs);
+    const value = act(driver);
+    driver.advance();
+    const stored = parseJournal(JSON.stringify(toStoredJournal(driver.journal)));
+    if (!stored.ok) throw new Error(stored.error);
+    this.journal = stored.value;
+    return value;
+  }
+
+  read(afterSeconds = 0): this {
+    this.nowMs += afterSeconds * 1_000;
+    this.use((driver) => {
+      for (const agent of this.running.keys())
+        driver.paste({ text: this.outputOf(agent), name: agent, agent, atMs: driver.nowMs });
+    });
+    return this;
+  }
+
+  commands(): string {
+    return JSON.stringify(this.use((driver) => driver.show(() => true)));
+  }
+
+  block(): this {
+    this.commands();
+    this.use((driver) => driver.answer("isolate", "done"));
+    return this;
+  }
+
+  replace(old: string, name: string, ip: string): this {
+    this.running.delete(old);
+    this.running.set(name, ip);
+    this.use((driver) => driver.markStopped(FIRST.indexOf(old)));
+    return this;
+  }
+
+  private outputOf(agent: string): string {
+    const isOwn = (name: string): boolean => name[0] === agent[0];
+    const table = (...rows: string[][]): string[] =>
+      rows.map((cells) => cells.map((cell) => cell.padEnd(18)).join(""));
+    const members = [...this.running].map(([name, ip]) => [
+      ...[name, `${ip}:8301`, isOwn(name) ? "alive" : this.across],
+      ...["server", "1.8.7", "2", "dc1", "<all>"],
+    ]);
+    const ghosts = isOwn("a") ? this.ghosts.map((name) => [name, ipOf(name)] as const) : [];
+    const peers = [...this.running, ...ghosts]
+      .filter(([name]) => isOwn(name))
+      .map(([name, ip], at) => [name, `id-${name}`, `${ip}:8300`, at ? "follower" : "leader", "true", "3"]);
+    return [
+      ...table(["Node", "Address", "Status", "Type", "Build", "Protocol", "DC", "Segment"], ...members),
+      "",
+      ...table(["Node", "ID", "Address", "State", "Voter", "RaftProtocol"], ...peers),
+    ].join("\n");
+  }
+}
+
+function ipOf(name: string): string {
+  return `10.${name.startsWith("a") ? 1 : 2}.0.${name.slice(1)}`;
+}
+
+it("asks for the side of a new server before it offers rules, which then name it", () => {
+  const repair = new Repair().replace("a3", "a4", "10.1.0.44").read();
+  expect(repair.questions).toEqual(["Which side does a4 (10.1.0.44) belong to?"]);
+  expect(repair.commands()).toBe("[]");
+
+  expect(repair.use((driver) => driver.place("a4", "a"))).toBe(true);
+  expect(repair.read().status.current?.id).toBe("isolate");
+  expect(repair.commands()).toContain("10.1.0.44");
+});
+
+it("offers no rules if the new server votes on one side, and is said to be of the other", () => {
+  const repair = new Repair().replace("a3", "a4", "10.1.0.44").read();
+  repair.use((driver) => driver.place("a4", "b"));
+
+  expect(repair.read().journal.case.kind).toBe("raft");
+  expect(repair.commands()).not.toContain("rules.sh");
+});
+
+it("has the rules applied again for an agent that joins before the sides have lost each other", () => {
+  const repair = new Repair().read().block().replace("a3", "a4", "10.1.0.44").read();
+  expect(repair.status.current?.id).toBe("waitFailed");
+  repair.use((driver) => driver.place("a4", "a"));
+
+  expect(repair.status.current?.id).toBe("isolate");
+  expect(reopeningOf(repair.journal)?.reopenedFor).toContain("The rules now name a4 too");
+  expect(repair.commands()).toContain("10.1.0.44");
+});
+
+it.each([
+  ["a new name", "a4", ["a1", "a2", "a3", "b1", "b2", "b3", "a4"]],
+  ["the old name", "a3", FIRST],
+])("goes on behind the block once a replacement with %s has a side", (_, name, members) => {
+  const repair = new Repair().read().block();
+  repair.across = "failed";
+  repair.read().read(120).replace("a3", name, "10.1.0.44").across = "left";
+  expect(repair.read().status.current?.id).toBe("raftPeers");
+  expect(repair.questions).toEqual([`Which side does ${name} (10.1.0.44) belong to?`]);
+
+  repair.use((driver) => driver.place(name, "a"));
+  expect(repair.read().status.current?.id).toBe("leaveWan");
+  expect(repair.journal.case.members.map((each) => each.name)).toEqual(members);
+});
+
+it("no longer asks about an agent that has gone again", () => {
+  const repair = new Repair().read();
+  repair.running.set("a4", "10.1.0.44");
+  expect(repair.read().questions).toHaveLength(1);
+
+  repair.running.delete("a4");
+  expect(repair.read().questions).toEqual([]);
+});
+
+it("says how to go on from a peer that no member list has", () => {
+  const repair = new Repair();
+  repair.ghosts = ["a7"];
+  const { check, current } = repair.read().status;
+
+  expect([current?.id, repair.commands()]).toEqual(["evidence", "[]"]);
+  expect(textOf(check.missing[0] ?? "")).toMatch(/raft list-peers.*If it runs.*If it is gone for good/);
+});
+
+it("keeps what was said of another datacenter's server", () => {
+  const repair = new Repair();
+  const ams: CaseMember = { ...member({ id: 6, name: "s1.ams", ip: "10.3.0.1", isServer: true }), side: "a" };
+  repair.journal = { ...repair.journal, case: { ...repair.journal.case, federated: [ams] } };
+  repair.use((driver) => driver.markStopped(6));
+  repair.running.set("a4", "10.1.0.44");
+  repair.read().use((driver) => driver.place("a4", "a"));
+
+  const { case: runbookCase, said } = repair.journal;
+  expect([runbookCase.members[6]?.name, runbookCase.federated?.[0]?.id]).toEqual(["a4", 7]);
+  expect(said.flatMap((each) => each.member ?? [])).toEqual([7]);
+});
