@@ -8,6 +8,7 @@ import {
   type ClusterAccess,
 } from "../../io/network/access/clusterAccess.ts";
 import { provedServers } from "../../io/network/rememberedServers.ts";
+import type { RunbookMerge } from "../../incidents/merges.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import { isGiven, type PoolAddress } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productThatMayNeedTls } from "../../observe/cluster/raftApi.ts";
@@ -19,6 +20,8 @@ import { isTokenRefused } from "../../view/members/poolFacts.ts";
 import type { Condition } from "../../view/report/background.ts";
 import type { AttachRequest, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
+import { hasMemberOf } from "../../view/separation/knownMerge.ts";
+import { blockedMerge } from "../advice/openRunbook.ts";
 import type { ClusterFolder } from "../state/clusterFolder.ts";
 import { addressOfRequest, LocalSession } from "./localSession.ts";
 import type { Attacher } from "./poolConnection.ts";
@@ -71,6 +74,8 @@ export class WatchedCluster {
   readonly raftApis: LocalSession[] = [];
   /** The APIs for Raft that have failed, although they are at a server of the pool that `guest` reads. */
   private readonly failedRaftApis: { guest: LocalSession; pool: PoolAddress; problem: PoolProblem }[] = [];
+  /** For one look: the merge that the runbook in this folder separates, which may be of another cluster. */
+  private runbook: RunbookMerge | undefined;
   private started: readonly LocalSession[] = [];
   private phase: "opening" | "open" | "ended" = "opening";
   private timer: NodeJS.Timeout | undefined;
@@ -78,10 +83,13 @@ export class WatchedCluster {
   /** Resolves when every address has answered or failed. The caller must `end` it. */
   static async open(access: ClusterAccess, options: WatchOptions = {}): Promise<WatchedCluster> {
     const cluster = new WatchedCluster(access, options);
+    if (options.isWatching !== true && options.isOnePool !== true) cluster.runbook = await blockedMerge();
     await Promise.all(cluster.given.map((session) => session.settled()));
     await cluster.addRaftApi();
     await cluster.readFurtherPools();
     if (access.named === undefined) cluster.noteSharedPools();
+    if (cluster.runbook?.cure !== undefined && cluster.given.some((session) => cluster.isInRunbook(session)))
+      cluster.notes.push(t`using the runbook in ./unmix`);
 
     cluster.phase = "open";
     return cluster;
@@ -181,7 +189,15 @@ export class WatchedCluster {
       areStoredAsOne: (a, b) => isOneCluster === true && isOwn(a) && isOwn(b),
       wereApart: (a, b) => state?.wereApart(a, b) === true,
       isStored: () => true,
+      runbooksOf: (aliases) =>
+        this.runbook && this.given.some((each) => aliases.includes(each.pool.id) && this.isInRunbook(each))
+          ? [this.runbook]
+          : [],
     };
+  }
+
+  private isInRunbook({ view }: LocalSession): boolean {
+    return view !== undefined && this.runbook !== undefined && hasMemberOf(this.runbook, view);
   }
 
   /** Only the addresses that the user gave are tried again, or read in the command's own way. */

@@ -193,6 +193,15 @@ export function isPoolOf({ plane, datacenters }: KnownMerge, view: PoolView): bo
   return plane === "wan" || own === "" || datacenters.length === 0 || datacenters.includes(own);
 }
 
+/** Whether the view lists a member of either side at the same address. Names alone repeat from cluster to cluster. */
+export function hasMemberOf({ sides }: Pick<KnownMerge, "sides">, view: PoolView): boolean {
+  const ids = idsByName(view);
+  const listed = allAddresses(view);
+  return sides.some(({ members, addresses = [] }) =>
+    members.some((name, at) => Boolean(addresses[at]) && addresses[at] === listed[ids.get(name) ?? -1]),
+  );
+}
+
 /** The side that has these rows of a view. */
 export function toKnownSide(view: PoolView, name: string, rows: readonly MemberId[]): KnownSide {
   const members = rows.map((id) => memberName(view, id));

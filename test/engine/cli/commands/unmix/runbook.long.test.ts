@@ -22,6 +22,7 @@ import {
   findStoredCluster,
   type ClusterIndex,
 } from "../../../../../engine/service/state/folderIndex.ts";
+import { blockedMerge } from "../../../../../engine/service/advice/openRunbook.ts";
 import { startJournal } from "../../../../../engine/incidents/journal.ts";
 import { FolderStore } from "../../../../../engine/io/files/stateFolder.ts";
 import type { StoredParts } from "../../../../../engine/observe/monitor/store.ts";
@@ -350,7 +351,22 @@ describe("a runbook's memory", () => {
     const row = ["new-1", "10.1.0.99:8301", "alive", "client", "1.8.7", "2", "dc1", "<all>"];
     save(file, `${readFileSync(file, "utf8")}${row.map((cell) => cell.padEnd(16)).join("")}\n`);
     await next([first]);
-    expect(await next(others)).toContain('"new-1" is on no side');
+    expect(await next(others)).toContain("Which side does new-1 (10.1.0.99) belong to?");
+  });
+
+  it("tells a check of its sides from when rules may be in place, until agents have forgotten them", async () => {
+    await plan();
+    await sayDone();
+    expect(await blockedMerge(folder)).toBeUndefined();
+
+    await next(lists("alive"));
+    expect((await blockedMerge(folder))?.sides.map(({ members }) => members)).toEqual([
+      ["srv-1", "web-1"],
+      ["srv-9", "edge-1"],
+    ]);
+
+    pass(4 * 24 * 3_600_000);
+    expect(await blockedMerge(folder)).toBeUndefined();
   });
 
   it("reads a folder with one file for each agent", async () => {
