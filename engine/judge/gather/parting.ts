@@ -58,8 +58,10 @@ export function partingOf(merge: KnownMerge, lists: SideLists, view: PoolView, n
   const mixed = quietMs < HEALED_MS && !isOneAgain ? "partlyApart" : "onePool";
   const stage = isMixed ? mixed : apart;
 
-  const near = stage === "partlyApart" ? withoutLeaks(lists.near) : lists.near;
-  const far = stage === "partlyApart" ? withoutLeaks(lists.far) : lists.far;
+  // What crossed before the last host had its rules, or when they were undone, takes a moment to be refuted.
+  const mayHaveLeaked = quietMs < HEALED_MS;
+  const near = mayHaveLeaked ? withoutLeaks(lists.near) : lists.near;
+  const far = mayHaveLeaked ? withoutLeaks(lists.far) : lists.far;
   const reached = stage === "partlyApart" ? stillReached(merge, { ...lists, near, far }, nowMs) : undefined;
   const isSettling = quietMs < AFTERMATH_MS;
   const nearExcused = near.isCurrent ? running(near, notFailed(near, isSettling)) : [];

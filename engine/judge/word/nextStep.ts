@@ -18,7 +18,7 @@ import { isKind, isListedDown, isListedFailed } from "../../view/kinds/problemKi
 import { datacentersIn, whereIs } from "../../view/kinds/subject.ts";
 import type { Hints } from "../../view/report/inputs.ts";
 import { isUrgent, type Step, type StepPart } from "../../view/kinds/reportParts.ts";
-import type { Problem } from "../../view/report/report.ts";
+import { asksAboutMerge, type Problem } from "../../view/report/report.ts";
 import { placeOf, type Survey } from "../../view/cluster/survey.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { ifReplaced } from "../../view/text/replacedServers.ts";
@@ -56,7 +56,7 @@ export function nextStep(problems: readonly Problem[], context: StepContext, com
   const atRisk = isOfFirstOnly ? problems.filter((each) => mayBeHarmed(each, first)) : problems;
   const urgent = own.some(isUrgent) ? [] : urgentParts(atRisk, first, commands);
   const remedies = [...toOpenPorts(first, cluster, commands), ...remediesFor(first, problems, survey)];
-  const step = [...urgent, ...own].map((part) => withSource(part, commands));
+  const step = [...urgent, ...ifBlocked(first, problems), ...own].map((part) => withSource(part, commands));
 
   // Only the user can settle a suspected merge, so offer a command for each answer.
   if (isMergeInDoubt(first))
@@ -72,7 +72,9 @@ export function nextStep(problems: readonly Problem[], context: StepContext, com
   // Also advise on missing servers, unless the first problem must be repaired before anything else.
   if (!isOfFirstOnly && !holdsUpRepairs(first)) step.push(...forMissingServers(problems, commands));
   if (first.finding !== undefined)
-    return isMerge(first.finding) ? [...step, ...run(msg`Then separate them:`, commands.separate)] : step;
+    return isMerge(first.finding) && first.merge?.cure === undefined
+      ? [...step, ...run(msg`Then separate them:`, commands.separate)]
+      : step;
 
   // The problem has no finding. Removing failed members is safe to suggest only if the whole member list was read, and every
   // problem is either a member that is down, or something that couldn't be checked.
@@ -84,6 +86,15 @@ export function nextStep(problems: readonly Problem[], context: StepContext, com
       : withoutFinding(first, commands)),
     ...remedies,
   ];
+}
+
+/** Behind firewall rules, the other side of a merge looks like a network that is down. To repair that would merge the pools again. */
+function ifBlocked(first: Problem, problems: readonly Problem[]): Step {
+  if (!isKind(first, "networkDown", "clientsDown", "manyLeftovers")) return [];
+  const here = whereIs(first.subject);
+  const isHere = ({ subject }: Problem): boolean => whereIs(subject).every((name) => here.includes(name));
+  const text = msg`They may be another cluster's members. If you have blocked them, keep the rules, and change no route.`;
+  return problems.some((each) => asksAboutMerge(each) && isHere(each)) ? [{ text, caution: "always" }] : [];
 }
 
 /**

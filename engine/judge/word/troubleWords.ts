@@ -64,7 +64,6 @@ const FINDINGS: Readonly<Partial<Record<ProblemKind, (words: Words) => Message>>
   udpBlocked: ({ place, who, count }) =>
     count === 0 ? msg`UDP is blocked between members of ${place}` : msg`UDP is blocked at ${who} in ${place}`,
   tcpBlocked: ({ place, who }) => msg`TCP is blocked at ${who} in ${place}`,
-  manyLeftovers: ({ place, count }) => msg`${count} clients of ${place} are down`,
   notReporting: ({ place, who }) => msg`${who} may no longer reach the servers of ${place}`,
   vanished: ({ place, who }) => msg`Peer ${who} is missing from ${place}`,
   strayInstance: ({ place, who, count }) =>
@@ -148,6 +147,7 @@ function ofFinding(
   )
     return withoutTechnical(sentence);
   if (kind === "pools" || kind === "raft") return merged(kind, isCertain, place, sides);
+  if (kind === "manyLeftovers") return msg`${leftoversIn(problem, place, survey)} are down`;
   if (kind === "noLeader" && subject.kind === "members")
     return msg`Server ${whoWhere} knows no leader, so writes through it fail`;
 
@@ -257,6 +257,14 @@ export function located(problem: Problem, { clusters }: Survey): Message {
 function withIp(who: Message, { kind, ips, names: [name = "", another] }: Problem): Message {
   const ip = another === undefined && kind !== "suspect" ? ips?.get(name) : undefined;
   return !ip || name.includes(ip) ? who : msg`${who} (${ip})`;
+}
+
+/** A whole network may also have had servers, which Autopilot has marked as left, so that they don't count as down. */
+function leftoversIn({ finding, names }: Problem, place: Message, { down }: Survey): Message {
+  const clients = new Set(down.flatMap(({ name, isServer }) => (isServer ? [] : name)));
+  return finding?.kind === "networkDown" && !names.every((name) => clients.has(name))
+    ? msg`${names.length} members of ${place}`
+    : msg`${names.length} clients of ${place}`;
 }
 
 /** `Client web-7 (10.1.0.57)`, `2 members of fra` */

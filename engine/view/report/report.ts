@@ -298,8 +298,17 @@ export function suspectedSplit({ problems }: Pick<Report, "problems">): Problem 
  */
 export function divisionsIn({ problems, notes, explained, accepted }: Report): Problem[] {
   return [...problems, ...notes, ...explained, ...accepted.flatMap((each) => each.problems)].filter(
-    (problem) => hasNature(problem, "merge", "question", "split") || isKind(problem, "pastMerge", "oneApart"),
+    (problem) =>
+      hasNature(problem, "merge", "split") ||
+      isKind(problem, "pastMerge", "oneApart") ||
+      asksAboutMerge(problem),
   );
+}
+
+/** Whether the problem is a sign that some members are another cluster's, which only the user can settle. */
+export function asksAboutMerge(problem: Problem): boolean {
+  const { kind, check, status } = problem;
+  return hasNature(problem, "question") || (kind === "gap" && check === "merges" && status === "warning");
 }
 
 export function problemsIn({ problems }: Report, datacenter: string): Problem[] {

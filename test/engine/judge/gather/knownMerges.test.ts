@@ -271,6 +271,16 @@ describe("while the rules go on", () => {
     expect(watch.problems.slice(1)).toEqual(["failed: cache-3"]);
   });
 
+  it("an accusation that outlasts the hole is no split, unless it stays", () => {
+    const watch = merged(...QUEUE);
+    withHole(watch).watch(30);
+    watch.block().set("queue", "failed", ["queue-2"]).watch(30);
+    expect(watch.problems).toEqual(["pastMerge: queue-1 queue-2"]);
+
+    watch.watch(45);
+    expect(watch.problems.length).toBeGreaterThan(1);
+  });
+
   it("members that have died on their own side don't put the blame on the survivor", () => {
     const watch = merged(...QUEUE);
     for (const side of ["cache", "queue"] as const) watch.set(side, "failed", ["cache-2", "cache-3"]);
