@@ -54,7 +54,16 @@ export function areTwoSets(servers: Members, furtherDead = 0): boolean {
   return running > 0 && (servers.map(setSize).every(fits) || setsByTags(servers).length > 1);
 }
 
-/** The same, however many of them run. */
+/** Without the newest server, if a watch has seen it join alone. Another cluster's servers come together. */
+export function withoutAdded(pool: MemberList, servers: Members): Members {
+  const [newest, next] = servers.toSorted((a, b) => seenAt(b) - seenAt(a));
+  if (newest === undefined || next === undefined || seenAt(newest) - seenAt(next) <= WAVE_MS) return servers;
+  return isAfterPause(seenAt(newest), pool.pauses ?? [])
+    ? servers
+    : servers.filter((each) => each !== newest);
+}
+
+/** The same as `areTwoSets`, however many of them run. */
 export function wereTwoSets(servers: Members): boolean {
   return servers.some((server) => servers.length >= 2 * setSize(server)) || setsByTags(servers).length > 1;
 }

@@ -21,6 +21,7 @@ import {
   secondSetAmong,
   secondSetSince,
   sidesOfArrival,
+  withoutAdded,
   withoutSecondSet,
 } from "../census/serverCount.ts";
 import { inFull, inReport } from "../steps/stepParts.ts";
@@ -100,9 +101,9 @@ export function censusOf(
   if (doubled.length > 0) return { ...census, question: askAboutServers(pool, doubled, evidence) };
 
   // A finished replacement must pass, so servers that have left raise no question.
-  const left = enoughForTwo(pool, evidence, lanes).flatMap((set) =>
-    set.filter(({ state }) => hasLeft(state)),
-  );
+  const left = enoughForTwo(pool, evidence, lanes)
+    .filter((set) => areTwoSets(withoutAdded(pool, set)))
+    .flatMap((set) => set.filter(({ state }) => hasLeft(state)));
   if (left.length > 0) return { ...census, leftOfTwoSets: left.map(({ name }) => name) };
 
   // Five servers that expect three run, and gossip has forgotten what node-6 was.

@@ -91,3 +91,15 @@ it("asks first about groups that have names", () => {
   const censuses = censusesOf(poolsOf(evidence([servers(6), named]), []));
   expect(censuses.map(({ question }) => question?.sides.length)).toEqual([2, 0]);
 });
+
+it.each([
+  ["was seen to join alone", 600_000, undefined],
+  ["was there from the start", 0, ["srv-4", "srv-5", "srv-6"]],
+])("beside three servers that left, whether a fourth makes two sets: it %s", (_, laterMs, inDoubt) => {
+  const members = servers(7).map((member, at): Member => ({
+    ...member,
+    state: at >= 3 && at < 6 ? "left" : "alive",
+    firstSeenMs: START_MS + (at === 6 ? laterMs : 0),
+  }));
+  expect(censusOf(toPool(list(members)), evidence([members])).leftOfTwoSets).toEqual(inDoubt);
+});
