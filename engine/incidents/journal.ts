@@ -164,6 +164,7 @@ export function startJournal(watch: string, earlier: readonly ClusterJournal[] =
           (tracking.accepted ?? []).map(({ readAtMs: _at, ...each }) => each),
         ),
         merges: distinctMerges(earlier.flatMap(({ tracking }) => tracking.merges ?? [])),
+        deadClients: earlier.flatMap(({ tracking }) => tracking.deadClients ?? []),
       },
       earlier.flatMap(({ tracking }) => tracking.open),
     ),
@@ -261,7 +262,11 @@ function withDoubts(
   const before = journal.doubts ?? startTracking(`${watch}/doubt`);
   const heirs = new Map(before.open.map((doubt) => [doubt.id, heirOf(doubt.symptoms)?.id]));
   const lasting = before.open.filter(({ id }) => heirs.get(id) === undefined);
-  const doubts = { ...track({ ...before, open: lasting }, report, nowMs, isDoubt).tracking, merges: [] };
+  const doubts = {
+    ...track({ ...before, open: lasting }, report, nowMs, isDoubt).tracking,
+    merges: [],
+    deadClients: [],
+  };
 
   const withEarliestStart = (incident: Incident): Incident => {
     const starts = before.open.flatMap(({ id, startedAtMs }) =>

@@ -19,6 +19,7 @@ import { countsServers, hasTwoSides, isMerge } from "../view/kinds/findingKinds.
 import { hasNature, isPeering } from "../view/kinds/problemKinds.ts";
 import { isActive, takesPart } from "../view/members/memberStates.ts";
 import type { Report } from "../view/report/report.ts";
+import { runningClients } from "../view/cluster/deadClients.ts";
 import { leadershipOf } from "../view/cluster/survey.ts";
 import { fullName, whereIs, withoutDatacenter } from "../view/kinds/subject.ts";
 import { shownName, stateOf, type MemberId } from "../view/pool/poolView.ts";
@@ -281,13 +282,4 @@ function stateIn({ view }: WholeCluster, row: MemberId | undefined) {
 
 function wasRemoved(row: MemberId | undefined, whole: WholeCluster): boolean {
   return row !== undefined && whole.placesOf(row).some(({ view, id }) => view.columns.wasRemoved[id] === 1);
-}
-
-function runningClients(datacenter: string, { view }: WholeCluster): number {
-  let count = 0;
-  for (let row = 0; row < view.count; row += 1) {
-    const isThere = datacenter === "" || shownDatacenter(view, row) === datacenter;
-    if (isActive(stateOf(view.columns.state[row])) && isThere && !isServer(view, row)) count += 1;
-  }
-  return count;
 }

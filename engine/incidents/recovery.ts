@@ -224,8 +224,8 @@ function keepsOpen(problem: Problem, symptom: Symptom & SeenRemovals): boolean {
   }
   // While the user is still being asked whether the members are one pool or two, a merge of two pools isn't over.
   if (problem.kind === "question") return symptom.topic === "merge";
-  // That members have just come back, or were just suspected, doesn't keep a symptom open.
-  if (isKind(problem, "returned", "unsteady") || !isOneTrouble(symptom, other)) return false;
+  // That members have just come back, or were just suspected, doesn't keep a symptom open. `fateOf` judges forgotten ones.
+  if (isKind(problem, "returned", "unsteady", "forgotten") || !isOneTrouble(symptom, other)) return false;
 
   // After a mass failure, the clients stay listed as failed for days, even once replaced. That doesn't keep it open.
   if (isWaveKind(symptom.kind)) return false;

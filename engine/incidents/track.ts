@@ -16,7 +16,7 @@
  * long a problem must last before it counts, and `recovery.ts` when it is over.
  */
 import { msg } from "../base/message.ts";
-import type { Background, Condition } from "../view/report/background.ts";
+import type { Background, Condition, DeadClient } from "../view/report/background.ts";
 import { countsServers } from "../view/kinds/findingKinds.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";
@@ -33,6 +33,7 @@ import { leadershipOf } from "../view/cluster/survey.ts";
 import { fullName, whereIs } from "../view/kinds/subject.ts";
 import { LISTED_MS } from "../view/members/timings.ts";
 import { withProgress, withoutLapsed, type Acceptance } from "./acceptances.ts";
+import { deadClientsAfter } from "./deadClients.ts";
 import type { Incident, IncidentEvent, Tracked } from "./incident.ts";
 import { clientCountOf, fateOf, removedOf, serverListOf } from "./missing.ts";
 import { readingsBehind, recoveryOf } from "./recovery.ts";
@@ -76,6 +77,8 @@ export interface Tracking {
   readonly accepted?: readonly Acceptance[];
   /** The accidental merges of two pools that aren't undone yet. Absent in what releases up to 0.4 have stored. */
   readonly merges?: readonly KnownMerge[];
+  /** Absent in what releases up to 0.6 have stored. */
+  readonly deadClients?: readonly DeadClient[];
 }
 
 interface Pending extends Symptom {
@@ -105,7 +108,7 @@ export function startTracking(watch: string, accepted: readonly Condition[] = []
 }
 
 /** What `makeReport` must know of the past: the accepted conditions, and the clients of ongoing mass failures ("waves"). */
-export function backgroundOf({ open, accepted = [], merges = [] }: Tracking): Background {
+export function backgroundOf({ open, accepted = [], merges = [], deadClients = [] }: Tracking): Background {
   const waves = open.flatMap(({ symptoms }) => symptoms).filter(({ kind }) => isWaveKind(kind));
   const namesIn = (some: readonly Symptom[]): string[] => [
     ...new Set(
@@ -118,6 +121,7 @@ export function backgroundOf({ open, accepted = [], merges = [] }: Tracking): Ba
     inWaves: namesIn(waves),
     ...(samples.length > 0 && { samples }),
     ...(merges.length > 0 && { merges }),
+    ...(deadClients.length > 0 && { deadClients }),
   };
 }
 
@@ -144,8 +148,8 @@ export function track(
     const joined =
       incidentFor(problem, symptom, sinceMs, incidents) ??
       incidentOfEffect(problem, sinceMs, report, incidents);
-    const isKnown = isExplained(problem, incidents) || isRefusalOfCutOffAgent(problem, incidents, report);
-    if (joined === undefined && isKnown) continue;
+    const isEffect = isExplained(problem, incidents, pending);
+    if (joined === undefined && (isEffect || isRefusalOfCutOffAgent(problem, incidents, report))) continue;
 
     // Wait longer if the problem may only come from member lists that lag behind a repair (see `Pending`).
     const isAftermath =
@@ -182,6 +186,7 @@ export function track(
       rowsRead: withRowsRead(before.rowsRead, report),
       accepted: withoutLapsed(before.accepted ?? [], report, nowMs),
       merges: mergesAfter(before.merges ?? [], report, nowMs),
+      deadClients: deadClientsAfter(before.deadClients ?? [], report, nowMs),
     },
     // An event's incident has all that this report has added to it.
     events: [
@@ -378,10 +383,15 @@ function incidentOfEffect(
 /**
  * Whether the problem's cause already has an open incident. The problem then gets its own only if it outlasts the
  * cause. A merge doesn't count as a cause here, because it can last for hours and would hide its effects all that time.
+ * What an agent that is cut off says of other datacenters also waits while its own cut is `pending`.
  */
-function isExplained({ explainedBy }: Problem, incidents: readonly Incident[]): boolean {
+function isExplained(problem: Problem, incidents: readonly Incident[], pending: readonly Symptom[]): boolean {
+  const { explainedBy } = problem;
   if (explainedBy === undefined || isOrWasMerge(explainedBy)) return false;
-  return incidents.some((each) => belongsTo(each, symptomOf(explainedBy)));
+
+  const cause = symptomOf(explainedBy);
+  const isAwaited = isWordOfCutOffAgent(problem) && pending.some((each) => isSameSymptom(each, cause));
+  return isAwaited || incidents.some((each) => belongsTo(each, cause));
 }
 
 function openIncident(

@@ -41,7 +41,7 @@ import { federatedNews } from "./gather/otherDatacenters.ts";
 import { headlineOf } from "./word/headline.ts";
 import { withKnownCauses } from "./word/knownCauses.ts";
 import { withLeftovers } from "./explain/leftovers.ts";
-import { joinStates } from "./gather/memberStates.ts";
+import { forgottenClients, joinStates } from "./gather/memberStates.ts";
 import { nextStep } from "./word/nextStep.ts";
 import { withProblemLines } from "./word/problemLines.ts";
 import { withoutBlame } from "./gather/offWan.ts";
@@ -145,12 +145,13 @@ function isBuiltIn({ cluster, examined }: Readings): boolean {
 
 /** Lists the reasons from everything that was read. One trouble may still be listed several times. */
 function gather(readings: Readings): Gathered {
-  const { cluster, links, pings, gaps = [] } = readings;
+  const { cluster, links, pings, background, gaps = [] } = readings;
   const { reasons, survey } = withLinks(gatherMembers(readings), links);
   const home = (cluster === undefined ? survey : surveyPool(cluster.own)).clusters;
+  const forgotten = cluster === undefined ? [] : forgottenClients(background?.deadClients ?? [], cluster);
 
   const current = withServers(
-    { reasons: [...reasons, ...gaps, ...peeringProblems(survey)], survey: { ...survey, home } },
+    { reasons: [...reasons, ...forgotten, ...gaps, ...peeringProblems(survey)], survey: { ...survey, home } },
     home,
   );
   return pings === undefined ? current : withEarlierPings(current, pings);

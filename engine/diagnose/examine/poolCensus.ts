@@ -188,7 +188,13 @@ function askAboutArrival(pool: Pool, set: SecondSet): CensusView {
   const { id, came } = set;
   const names = listed(came);
   const step = copyUnlessAdded(pool.product, names);
-  const sentence = msg`A second whole set of servers has joined: ${names}. Did you add ${came.length}{it|them}? If not, two clusters have merged.`;
+  const rest = sides.came.filter(({ state }) => !hasLeft(state));
+  const sentence = joinMessages([
+    msg`A second whole set of servers has joined: ${names}. Did you add ${came.length}{it|them}? If not, two clusters have merged.`,
+    rest.length === 0 || rest.some(({ name }) => came.includes(name))
+      ? ""
+      : msg`Those servers are gone, but ${namesOf(rest)} came with them, and ${rest.length}{is|are} still listed.`,
+  ]);
   const listedSides = [sides.own, sides.came].filter((members) => members.length > 0);
   const groups = listedSides.map((members) => {
     const selector = selectorFor(members, pool.members, []);

@@ -4,6 +4,7 @@ import { joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf, rpcPortOf } from "../../base/products.ts";
 import { withoutDatacenter } from "../../view/kinds/subject.ts";
 import { noLeaderSentence } from "../../view/pool/raft.ts";
+import type { ExpectedServers } from "../../view/pool/serverList.ts";
 import { SETTLED_MS } from "../../view/members/timings.ts";
 import { isClient, isPresent, isWanSelf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
@@ -22,7 +23,15 @@ import {
   whoIsDown,
   whomToStart,
 } from "./serverWords.ts";
-import { knownVoters, lacksLeader, missingServers, peersOf, summaryOf, type Servers } from "./servers.ts";
+import {
+  isStillVoter,
+  knownVoters,
+  lacksLeader,
+  missingServers,
+  peersOf,
+  summaryOf,
+  type Servers,
+} from "./servers.ts";
 import { sortedNames, type Tally } from "../model/tally.ts";
 
 export function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
@@ -147,26 +156,30 @@ export function serversDown(tally: Tally): NamedDetection[] {
   });
 }
 
-/** Whether the list has at least half of the servers as down, and the leader is one of those. */
+/** Whether the list has at least half of the voters as down, and the leader is one of those. */
 function isListOfMinority({ pool }: Tally, { running, down, raft }: Servers): boolean {
-  if (running.length === 0 || running.length > down.length || isWanPool(pool.kind, pool.plane)) return false;
+  const voters = down.filter((server) => isStillVoter(server, raft));
+  if (running.length === 0 || running.length > voters.length || isWanPool(pool.kind, pool.plane))
+    return false;
   return down.some(({ name }) => name === raft?.leader);
 }
 
 /**
- * A follower names a dead leader for a few more seconds, so the cut is in doubt until a request reaches the leader: through
- * the asked agent, or at the leader's own API.
+ * A follower names a dead leader for a few more seconds, and gossip finds one that is back only after Raft has. So the cut is
+ * in doubt until it has lasted, and a request reaches the leader: through the asked agent, or at the leader's own API.
  */
 function minorityCutOff(tally: Tally, { running, down, attempts, raft }: Servers): NamedDetection {
   const names = sortedNames(running);
   const isReached =
     attempts.some(({ proof }) => proof?.outcome === "reached") ||
     raft?.answers.some(({ apiHost, leader }) => leader && ipOf(leader) === apiHost);
+  const hasLasted =
+    raft?.isRecent === false && down.some((server) => server.name === raft.leader && hasSettled(server));
   const evidence = msg`${names.length}{It lists|They list} the other servers as failed, but one of those is the leader.`;
 
   return {
     ...cutOff(tally, names[0] ?? "", evidence),
-    ...(isReached ? { affected: sortedNames(down) } : { certainty: "possible" }),
+    ...(isReached && hasLasted ? { affected: sortedNames(down) } : { certainty: "possible" }),
     ...(names.length > 1 && {
       members: names,
       sentence: msg`${tally.described(names)} run, but are probably cut off from the other servers.`,
@@ -185,13 +198,16 @@ function isPlannedWork(servers: Servers): boolean {
   return down.every((server) => left.includes(server) || !hasSettled(server));
 }
 
-function justLeft({ cluster, down, states }: Servers): HealthMember[] {
-  const { servers = [] } = states.expectedServers?.find(({ datacenter }) => datacenter === cluster) ?? {};
-  // The monitor's list outlasts a restart of the watch, and a move to another agent.
-  const names = servers.filter(({ mayBeRestarting }) => mayBeRestarting).map(({ name }) => name);
-  return down.filter(
-    ({ name, mayBeRestarting }) => mayBeRestarting || names.includes(withoutDatacenter(name, [cluster])),
-  );
+/** The monitor's list decides. It knows of gaps in the watch, and outlasts a restart and a move to another agent. */
+function justLeft(servers: Servers): HealthMember[] {
+  return servers.down.filter((server) => {
+    const name = withoutDatacenter(server.name, [servers.cluster]);
+    return (listOf(servers)?.servers.find((each) => each.name === name) ?? server).mayBeRestarting;
+  });
+}
+
+function listOf({ cluster, states }: Servers): ExpectedServers | undefined {
+  return states.expectedServers?.find(({ datacenter }) => datacenter === cluster);
 }
 
 /** A finding that is only possible is a warning, and alerts nobody. */
@@ -247,13 +263,19 @@ function outsideWan(tally: Tally, servers: Servers): NamedDetection {
 }
 
 /** Whether the shortage of servers has lasted long enough to rule out a restart or a cluster that is starting. */
-function isLasting({ down, running }: Servers): boolean {
-  return down.length > 0 ? down.some(hasSettled) : running.every(hasSettled);
+function isLasting(servers: Servers): boolean {
+  const { down, running, size } = servers;
+  if (down.length > 0) return down.some(hasSettled);
+
+  // An agent that has restarted has forgotten a server that is restarting too.
+  const recent = listOf(servers)?.servers.filter(({ isLongGone }) => !isLongGone) ?? [];
+  return running.every(hasSettled) && recent.length < size;
 }
 
 /** Whether there may be an extra server, added as a replacement: the expected number run, and none was seen to go. */
-function isOneTooMany({ cluster, running, expected, down, states }: Servers): boolean {
-  if (states.expectedServers?.some(({ datacenter }) => datacenter === cluster)) return false;
+function isOneTooMany(servers: Servers): boolean {
+  const { running, expected, down } = servers;
+  if (listOf(servers) !== undefined) return false;
   const isOld = ({ state, forMs }: HealthMember): boolean => state === "left" && forMs === undefined;
   return running.length >= Math.max(3, expected) && expected > 0 && down.every(isOld);
 }

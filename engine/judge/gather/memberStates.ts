@@ -24,6 +24,9 @@ import {
 } from "../../view/members/poolFacts.ts";
 import { isKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { roleOf, rpcAddressOf } from "../../view/members/role.ts";
+import { fateOfClient } from "../../view/cluster/deadClients.ts";
+import type { DeadClient } from "../../view/report/background.ts";
+import { CLI, withValues } from "../../view/text/commandWords.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
 import {
@@ -46,6 +49,7 @@ import type { MentionedMember, Reason } from "../reason.ts";
 const STATES = {
   failed: (who, count) => msg`${who} ${count}{has|have} failed.`,
   leftovers: (who, count) => msg`${who} ${count}{has|have} failed.`,
+  forgotten: (who, count) => msg`${who} failed, and no agent lists ${count}{it|them} any more.`,
   suspect: (who, count) => msg`${who} ${count}{is|are} suspected.`,
   offWan: (who, count) => msg`${who} ${count}{runs, but is|run, but are} out of reach over the WAN.`,
   serverCrashed: (who, count) =>
@@ -92,6 +96,15 @@ export function statesInCluster(cluster: WholeCluster): Reason[] {
     ...returned.flatMap((place) => stateReason("returned", place, cluster)),
     ...pools.filter(({ isStale }) => !isStale).flatMap((pool) => unsteadyIn(pool, cluster)),
   ];
+}
+
+/** The reasons for the clients that a watch saw fail, and that the agents have forgotten. */
+export function forgottenClients(clients: readonly DeadClient[], cluster: WholeCluster): Reason[] {
+  const text = msg`An agent that restarts forgets the dead. Start the client again. If it is gone for good, ${withValues(CLI.endAbsence, "NAME")}.`;
+  return clients
+    .filter((client) => fateOfClient(client, cluster) === "forgotten")
+    .map(({ name, datacenter }) => ({ name, cluster: datacenter, isServer: false, isClient: true }))
+    .map((member) => ({ ...aboutMembers("forgotten", [member]), member, step: [{ text }] }));
 }
 
 /** The reason for a member's state in one pool. Empty if the member is no longer listed. */

@@ -37,13 +37,15 @@ export function federatedProblems(cluster: WholeCluster): Reason[] {
       ...(areClientsCounted ? inState("failed", datacenter.failedClients, view, cluster) : []),
     ];
   });
-  return [...ofListed, ...unlisted.flatMap((name) => (isInWan(name, cluster) ? [] : notListed(name)))];
+  return [...ofListed, ...unlisted.flatMap((name) => (isAccountedFor(name, cluster) ? [] : notListed(name)))];
 }
 
-/** A WAN list that has the datacenter's servers, even as left, shows what has become of it. */
-function isInWan(name: string, { pools }: WholeCluster): boolean {
+/** A WAN list that has the datacenter's servers, even as left, shows what has become of it. So does a removal that we saw. */
+function isAccountedFor(name: string, { pools }: WholeCluster): boolean {
   return pools.some(
-    ({ view }) => view.info.plane === "wan" && allIds(view).some((id) => memberDatacenter(view, id) === name),
+    ({ view }) =>
+      view.removedDatacenters?.includes(name) ||
+      (view.info.plane === "wan" && allIds(view).some((id) => memberDatacenter(view, id) === name)),
   );
 }
 

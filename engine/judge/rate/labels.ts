@@ -28,6 +28,7 @@ const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message, count: number)
   serverCrashed: (who) => msg`${who} failed`,
   failed: (who) => msg`${who} failed`,
   leftovers: (_, count) => msg`${count}{1 leftover|# leftovers}`,
+  forgotten: (who) => msg`${who} failed`,
   suspect: (who) => msg`${who} suspect`,
   serverLeft: (who) => msg`${who} just left`,
   returned: (who) => msg`${who} came back`,

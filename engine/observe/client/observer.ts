@@ -94,7 +94,7 @@ export class Observer {
     const failedAtMs = new Map(memory.failedAtMs);
     this.viewBuilder = new ViewBuilder(info, failedAtMs);
     this.accusations = new Accusations(this.viewBuilder);
-    this.removals = new Removals(this.viewBuilder);
+    this.removals = new Removals(this.viewBuilder, memory.removedDatacenters);
     this.contact = new Contact(this.viewBuilder);
     this.findings = new LiveFindings(this.viewBuilder, this.contact, memory);
     this.raft = new KnownRaft(this.viewBuilder, this.findings, failedAtMs);

@@ -27,6 +27,8 @@ import {
 export interface ClusterReading extends ServerReading {
   readonly leftGracefully: readonly string[];
   readonly pruned: readonly string[];
+  /** The watch has just had a gap, so a server that is gone now may have gone in any way. */
+  readonly isAfterGap?: boolean;
   /** Pools may have merged, so a new server may be another cluster's. */
   readonly mayBeMerged: boolean;
   /** A second whole set of servers that came at once, and seems to have taken over from the first. */
@@ -100,11 +102,12 @@ function nextState(server: KnownServer, reading: ClusterReading, nowMs: number):
   }
   if (isRetired(server)) return server;
 
-  const hasLeft =
-    seen?.state !== "failed" && (server.state === "left" || reading.leftGracefully.includes(name));
+  const wentUnseen = server.state === "running" ? reading.isAfterGap : server.wentUnseen;
+  const isGraceful = server.state === "left" || (!wentUnseen && reading.leftGracefully.includes(name));
   return {
     ...server,
-    state: hasLeft ? "left" : "crashed",
+    state: isGraceful && seen?.state !== "failed" ? "left" : "crashed",
+    ...(wentUnseen && { wentUnseen }),
     ...(server.state === "running" && { sinceMs: nowMs }),
     ...(reading.pruned.includes(name) && { isPruned: true }),
   };

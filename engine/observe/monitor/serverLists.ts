@@ -5,6 +5,7 @@ import { isKind } from "../../view/kinds/problemKinds.ts";
 import { fullName, withoutDatacenter } from "../../view/kinds/subject.ts";
 import { shownDatacenter } from "../../view/members/datacenters.ts";
 import { looksMerged } from "../../view/members/poolFacts.ts";
+import { SETTLED_MS } from "../../view/members/timings.ts";
 import type { FederatedDatacenter } from "../../view/pool/otherDatacenters.ts";
 import { idsWith, memberName, type MemberId, type PoolView } from "../../view/pool/poolView.ts";
 import type { SeenServer, ServerList, ServerReading } from "../../view/pool/serverList.ts";
@@ -16,10 +17,16 @@ import type { Store, StoredServers } from "./store.ts";
 /** A WAN pool needs longer than this to miss a crashed server. Source: memberlist config.go, DefaultWANConfig. */
 const WAN_SUSPICION_MS = 30_000;
 
+/** After a gap in the watch, old answers and a move to another agent can make a crash look like a leave for this long. */
+const AFTER_GAP_MS = 2 * WAN_SUSPICION_MS;
+
 export class ServerLists {
   private all: readonly StoredServers[];
   /** When each agent last answered us itself, by `name.datacenter`. An entry lasts for `WAN_SUSPICION_MS`. */
   private readonly heardAtMs = new Map<string, number>();
+
+  /** By cluster: when it was last followed, and when the latest gap in that ended. */
+  private readonly rounds = new Map<string, { readonly atMs: number; readonly resumedAtMs: number }>();
 
   constructor(private readonly store: Store) {
     this.all = store.read("servers") ?? [];
@@ -35,13 +42,14 @@ export class ServerLists {
    * of addresses that the cluster may have had before.
    */
   follow(pools: readonly string[], earlier: readonly string[], report: Report, nowMs: number): void {
+    const isAfterGap = this.isAfterGap(pools[0] ?? "", nowMs);
     if (report.whole === undefined) return;
 
     const known = this.find([...pools, ...earlier]);
     const lists = new Map(known?.lists.map((list) => [list.datacenter, list]));
     for (const reading of this.readingsOf(report.whole, mayHaveOtherServers(report), nowMs)) {
       const list = lists.get(reading.datacenter) ?? (reading.mayBeMerged ? undefined : firstList(reading));
-      if (list !== undefined) lists.set(list.datacenter, nextList(list, reading, nowMs));
+      if (list !== undefined) lists.set(list.datacenter, nextList(list, { ...reading, isAfterGap }, nowMs));
     }
 
     const others = this.all.filter((each) => each !== known && !each.pools.some((id) => pools.includes(id)));
@@ -74,6 +82,15 @@ export class ServerLists {
 
   forget(poolId: string): void {
     this.all = this.all.filter(({ pools }) => !pools.includes(poolId));
+    this.rounds.delete(poolId);
+  }
+
+  /** Notes a round. There is a gap if this process was frozen, or its machine slept. */
+  private isAfterGap(poolId: string, nowMs: number): boolean {
+    const last = this.rounds.get(poolId) ?? { atMs: nowMs, resumedAtMs: -Infinity };
+    const resumedAtMs = nowMs - last.atMs >= SETTLED_MS ? nowMs : Math.min(last.resumedAtMs, nowMs);
+    this.rounds.set(poolId, { atMs: nowMs, resumedAtMs });
+    return nowMs - resumedAtMs < AFTER_GAP_MS;
   }
 
   private find(poolIds: readonly string[]): StoredServers | undefined {
@@ -121,8 +138,9 @@ export class ServerLists {
   }
 }
 
-function mayHaveOtherServers({ problems, notes }: Report): boolean {
-  return [...problems, ...notes].some(
+/** A stray agent hides the question about a second set of servers, but doesn't answer it. */
+function mayHaveOtherServers({ problems, notes, explained }: Report): boolean {
+  return [...problems, ...notes, ...explained].some(
     (problem) => problem.merge !== undefined || isKind(problem, "pools", "raft") || isAboutArrival(problem),
   );
 }
@@ -138,16 +156,27 @@ function shortName(view: PoolView, id: MemberId, datacenter: string): string {
 }
 
 /** Another datacenter, as its Autopilot shows it. */
-function forwardedReading({ name, unread, servers, size }: FederatedDatacenter): ServerReading[] {
+function forwardedReading(datacenter: FederatedDatacenter): ServerReading[] {
+  const { name, unread, size, leftGracefully = [] } = datacenter;
+  // Those that are there as left come from the list itself.
+  const servers = datacenter.servers.filter(({ state }) => state !== "left");
   if (unread !== undefined || servers.length === 0) return [];
 
   const seen = servers.map(({ node, address, state, voter }): SeenServer => ({
     name: withoutDatacenter(node, [name]),
     ip: ipOf(address),
     state,
-    isVoter: voter && state !== "left",
+    isVoter: voter,
     isDown: state !== "alive",
   }));
   const isHealthy = servers.some(({ leader }) => leader) && servers.every(({ state }) => state !== "failed");
-  return [{ datacenter: name, size: Math.max(size, seen.length), expected: 0, isHealthy, servers: seen }];
+  const left = leftGracefully.map((node): SeenServer => ({
+    name: node,
+    ip: "",
+    state: "left",
+    isVoter: false,
+    isDown: false,
+    leave: "graceful",
+  }));
+  return [{ datacenter: name, size, expected: 0, isHealthy, servers: [...seen, ...left] }];
 }

@@ -180,6 +180,7 @@ function federatedSchema(texts: Texts) {
         unread: v.optional(v.picklist(["stranger", "unproved", "refused", "failed"])),
         servers: v.array(server),
         size: number,
+        leftGracefully: v.optional(names),
         mayFail: count,
         failedClients: names,
         failedAtMs: v.optional(v.array(number)),
@@ -362,6 +363,9 @@ export function factsSchema(treatment: TextTreatment) {
         accepted: v.array(conditionSchema(texts)),
         inWaves: names,
         samples: v.optional(names),
+        deadClients: v.optional(
+          v.array(v.object({ name, datacenter: texts.datacenter, sinceMs: number, clients: number })),
+        ),
         merges: v.optional(v.array(mergeSchema(texts))),
       }),
     ),

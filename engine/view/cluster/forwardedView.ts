@@ -107,7 +107,13 @@ function serverRows({ name, servers, unread }: FederatedDatacenter, wan: PoolVie
   const ofRaft = servers.map(({ node, id, address, state, isDown }): Row => {
     // Autopilot removes a crashed server just like one that leaves, so a server that stays away is shown as failed.
     const shown = isDown ? "failed" : state;
-    const tags = { role: CONSUL.roles.server, dc: name, id, addr: ipOf(address), port: `${portIn(address)}` };
+    const tags = {
+      role: CONSUL.roles.server,
+      dc: name,
+      ...(id && { id }),
+      addr: ipOf(address),
+      port: `${portIn(address)}`,
+    };
     return { name: node, state: unread === undefined ? shown : "unknown", tags };
   });
 

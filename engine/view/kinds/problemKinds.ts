@@ -69,6 +69,8 @@ const ROWS = {
    * and they aren't part of a mass failure that is still being reported.
    */
   leftovers: { ...LISTED_DOWN, rank: 6 },
+  /** Clients that we saw fail, and that the agents have forgotten since. */
+  forgotten: { ...MEMBERS_WARNING, nature: "absence", rank: 6 },
   suspect: { ...LISTED_DOWN, rank: 7 },
   /** One pool of the cluster is silent, while others answer. */
   unheard: { ...UNREAD, rank: 8 },

@@ -23,11 +23,10 @@ export interface FederatedDatacenter {
   /** Why the latest attempt to read this datacenter failed; `servers` are then the last known ones. Absent on success. */
   readonly unread?: WhyUnread;
   readonly servers: readonly FederatedServer[];
-  /**
-   * How many voters it should have. The datacenter's `bootstrap_expect` can't be read remotely, so this is an estimate,
-   * and always odd.
-   */
+  /** How many voters it should have, by the monitor's list. Without one, Autopilot's voters, rounded up to an odd number. */
   readonly size: number;
+  /** The servers that were seen to leave gracefully, and haven't returned. */
+  readonly leftGracefully?: readonly string[];
   /** How many more servers may fail before the quorum is lost, according to Autopilot. */
   readonly mayFail: number | undefined;
   readonly failedClients: readonly string[];
@@ -52,7 +51,7 @@ export type WhyUnread = "stranger" | "unproved" | "refused" | "failed";
 export interface FederatedServer extends RaftPeer {
   /** `left`: Raft has dropped it, which Autopilot also does after a crash. */
   readonly state: "alive" | "failed" | "left";
-  /** True if the server has been gone for longer than a restart takes, or since before we first read its datacenter. */
+  /** It has been gone for longer than a restart takes, or for an unknown time. */
   readonly isDown: boolean;
 }
 

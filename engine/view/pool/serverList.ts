@@ -31,6 +31,8 @@ export interface KnownServer {
   readonly state: "running" | "crashed" | "left" | "replaced" | "removed";
   /** When it was seen to go or to come. Absent if that was before the first reading. */
   readonly sinceMs?: number | undefined;
+  /** It went during a gap in the watch, so it counts as crashed, however it is listed. */
+  readonly wentUnseen?: boolean | undefined;
   /** Somebody has pruned it, as with `force-leave -prune`. */
   readonly isPruned?: boolean | undefined;
 }

@@ -27,6 +27,16 @@ export interface Background {
   readonly samples?: readonly string[];
   /** The known cases of two pools having joined by mistake: those reported earlier, and those being separated now. */
   readonly merges?: readonly KnownMerge[];
+  readonly deadClients?: readonly DeadClient[];
+}
+
+/** A client that a watch saw fail, and that isn't known to be back, replaced or removed. */
+export interface DeadClient {
+  readonly name: string;
+  readonly datacenter: string;
+  readonly sinceMs: number;
+  /** How many clients its datacenter had, including this one. */
+  readonly clients: number;
 }
 
 export const NO_BACKGROUND: Background = { accepted: [], inWaves: [] };

@@ -99,6 +99,7 @@ const UNSETTLED = [
   "pastMerge",
   "election",
   "serverLeft",
+  "forgotten",
   "peerReplaced",
   "oneApart",
   "returned",

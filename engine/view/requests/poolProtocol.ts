@@ -184,6 +184,8 @@ export interface PoolMemory {
   readonly failedAtMs?: readonly (readonly [string, number])[];
   /** The failed clients in whose place new ones have come. A new watch couldn't tell that from a wave. */
   readonly replaced?: readonly string[];
+  /** The datacenters that were seen to be removed. Raft keeps them on record for an hour. */
+  readonly removedDatacenters?: readonly string[];
   /** Of a pool that forgets its dead. */
   readonly peers?: KnownPeers;
   /** The names of Lanekeeper's own members. Soon after one has left, gossip no longer has its tags. */

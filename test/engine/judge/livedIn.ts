@@ -30,6 +30,8 @@ export class LivedIn {
   private pools = new Map<Plane, Observer>();
   private tracking = startTracking("watch");
   private readonly servers = new ServerLists(storeInRam());
+  private hasAgentRun = true;
+  private leftGracefully: readonly string[] = [];
   private nowMs = Date.UTC(2026, 0, 1);
 
   constructor(clients: number, ...otherDatacenters: string[]) {
@@ -49,6 +51,23 @@ export class LivedIn {
     return this;
   }
 
+  /** The agent shows that these servers have left gracefully. */
+  leave(...names: string[]): this {
+    this.leftGracefully = names;
+    return this.set("left", ...names);
+  }
+
+  freeze(seconds: number): this {
+    this.nowMs += seconds * 1_000;
+    return this;
+  }
+
+  /** The agent restarts, and so no longer lists them. */
+  forget(...names: string[]): this {
+    this.hasAgentRun = false;
+    return this.prune(...names);
+  }
+
   /** Starts a new process with these values of `--accept`. It inherits the open incidents. */
   restart(...accepted: string[]): this {
     const info = { kind: "consul", environment: "unknown", attach: "api", encrypted: true } as const;
@@ -57,7 +76,11 @@ export class LivedIn {
       observer.contact.intervalMs = ROUND_S * 1_000;
       this.pools.set(plane, observer);
     }
-    this.tracking = takeOverIncidents(startTracking("watch", conditionsOf(...accepted)), this.tracking.open);
+    const { open, deadClients = [] } = this.tracking;
+    this.tracking = takeOverIncidents(
+      { ...startTracking("watch", conditionsOf(...accepted)), deadClients },
+      open,
+    );
     return this;
   }
 
@@ -70,6 +93,7 @@ export class LivedIn {
     this.nowMs += ROUND_S * 1_000;
     const [lan, wan] = [...this.pools].map(([plane, observer]) => this.read(plane, observer));
     assert(lan && wan);
+    this.hasAgentRun = true;
 
     const serverLists = this.servers.of(["lan"]);
     const background = backgroundOf(this.tracking);
@@ -106,7 +130,15 @@ export class LivedIn {
     });
 
     const self = plane === "wan" ? "srv-1.fra" : "srv-1";
-    const rest = { partial: undefined, isEncrypted: true, problems: [], coordinates: [] };
+    const { hasAgentRun, leftGracefully } = this;
+    const rest = {
+      hasAgentRun,
+      leftGracefully,
+      partial: undefined,
+      isEncrypted: true,
+      problems: [],
+      coordinates: [],
+    };
     const expectedServers = this.servers.of(["lan"]).map((list) => expectedAt(list, this.nowMs));
     observer.findings.handleExpectedServers(expectedServers);
     observer.handleReading(this.nowMs, { reporter: "http://10.1.0.1:8500", self, members, ...rest });

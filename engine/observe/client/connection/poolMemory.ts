@@ -1,6 +1,6 @@
 /**
  * What a watch keeps of a pool for its next start: a few members to ask, when members failed, which of them were replaced,
- * which peers are missing, the sides of a merge, and a second set of servers.
+ * which peers are missing, which datacenters were removed, the sides of a merge, and a second set of servers.
  */
 import { ipOf } from "../../../base/hostPort.ts";
 import { hasRaft } from "../../../base/products.ts";
@@ -84,14 +84,17 @@ export function memoryOfApi(view: PoolView, seedHost: string, before?: PoolMemor
 }
 
 /** What no later list will show, whether it is read by gossip or through an API. */
-function pastOf(view: PoolView): Pick<PoolMemory, "secondSet" | "failedAtMs" | "replaced" | "peers"> {
-  const { census, replaced, peers } = view;
+function pastOf(
+  view: PoolView,
+): Pick<PoolMemory, "secondSet" | "failedAtMs" | "replaced" | "peers" | "removedDatacenters"> {
+  const { census, replaced, peers, removedDatacenters } = view;
   const failedAtMs = failuresIn(view).filter(([, atMs]) => atMs > 0);
   return {
     secondSet: census?.secondSet,
     ...(failedAtMs.length > 0 && { failedAtMs }),
     ...(replaced && { replaced }),
     ...(peers && { peers }),
+    ...(removedDatacenters && { removedDatacenters }),
   };
 }
 

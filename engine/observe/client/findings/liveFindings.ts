@@ -21,6 +21,7 @@ import { examine } from "../../../diagnose/examine/examine.ts";
 import { isWanCut, type Finding } from "../../../diagnose/model/finding.ts";
 import { poolsOf, type Pool } from "../../../diagnose/model/pools.ts";
 import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
+import { fullName } from "../../../view/kinds/subject.ts";
 import { isOnePartition } from "../../../view/members/poolFacts.ts";
 import type { SecondSet } from "../../../view/pool/census.ts";
 import type { Surprise } from "../../../view/pool/clusterIds.ts";
@@ -254,7 +255,8 @@ export class LiveFindings {
       reporters.every(({ partial }) => partial !== undefined) &&
       !isOnePartition({ problems: this.viewBuilder.get("problems") });
     const { pauses } = this.contact;
-    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses, earlierVoters: this.voters };
+    const earlierVoters = this.earlierVoters();
+    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses, earlierVoters };
     const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
     this.gaps = gaps;
     const evidence = {
@@ -303,6 +305,14 @@ export class LiveFindings {
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
 
     if (pool !== undefined && isCensusDue) this.takeCensus(nowMs, pool, evidence);
+  }
+
+  /** The monitor's list also has the voters from before this reader's start. */
+  private earlierVoters(): Set<string> {
+    const listed = this.signals.expectedServers.flatMap(({ datacenter, servers, retired }) =>
+      [...servers.map(({ name }) => name), ...retired].flatMap((name) => [name, fullName(name, datacenter)]),
+    );
+    return new Set([...this.voters, ...listed]);
   }
 
   private takeCensus(nowMs: number, pool: Pool, evidence: Evidence): void {

@@ -21,7 +21,13 @@ export class Removals {
   private datacenters: { readonly earlier: readonly string[]; readonly last: readonly string[] } =
     NO_DATACENTERS;
 
-  constructor(private readonly viewBuilder: ViewBuilder) {}
+  /** `earlier` are the datacenters that another reader has seen removed. */
+  constructor(
+    private readonly viewBuilder: ViewBuilder,
+    earlier?: readonly string[],
+  ) {
+    if (earlier !== undefined) viewBuilder.set("removedDatacenters", earlier);
+  }
 
   /** Takes two lists of one agent in a row, as state codes. */
   handleList(before: Uint8Array, after: Uint8Array, hasAgentRun: boolean): void {

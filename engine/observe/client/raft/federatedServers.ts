@@ -1,62 +1,49 @@
 /**
- * Remembers the servers of another datacenter. Autopilot drops a crashed one within seconds, and then calls the rest healthy.
+ * Adds the monitor's list of servers to what another datacenter's Autopilot says. Autopilot drops a crashed server within
+ * seconds, and then calls the rest healthy.
  *
- *     Autopilot has      we have
- *     1, 2, 3            1, 2, 3
- *     1, 2               1, 2, and 3 as left
- *     1, 2, 4            1, 2, 4
+ *     Autopilot has      the list has      we have
+ *     1, 2, 3            1, 2, 3           1, 2, 3
+ *     1, 2               1, 2, 3           1, 2, and 3 as left
  */
-import type { Instant } from "../../../base/time.ts";
-import type { ServerHealth } from "../../../protocol/products/agentJson.ts";
-import { NEWS_MS } from "../../../view/report/background.ts";
-import type { FederatedServer } from "../../../view/pool/otherDatacenters.ts";
+import { ipOf, portIn, withPort } from "../../../base/hostPort.ts";
+import type { Federated, FederatedDatacenter, FederatedServer } from "../../../view/pool/otherDatacenters.ts";
+import type { ExpectedServers } from "../../../view/pool/serverList.ts";
 import { compareNames } from "../../../view/text/nameOrder.ts";
-import type { RaftPeer } from "../../../view/pool/raft.ts";
-import { LISTED_MS, SETTLED_MS } from "../../../view/members/timings.ts";
 
-export class FederatedServers {
-  servers: readonly FederatedServer[] = [];
-  size = 0;
-  /** By name. */
-  private goneSince = new Map<string, Instant>();
-  private voters: { readonly count: number; readonly since: Instant } | undefined;
+export function withExpectedServers(federated: Federated, lists: readonly ExpectedServers[]): Federated {
+  const datacenters = federated.datacenters.map((each) => {
+    const list = lists.find(({ datacenter }) => datacenter === each.name);
+    return list === undefined ? each : withList(each, list);
+  });
+  return { ...federated, datacenters };
+}
 
-  update(now: Instant, listed: readonly ServerHealth[]): void {
-    const since = this.voters === undefined ? -Infinity : now;
-    const running = listed.filter(({ peer, isGone }) => peer.voter && !isGone).length;
-    this.updateSize(now, listed.filter(({ peer }) => peer.voter).length);
+function withList(datacenter: FederatedDatacenter, list: ExpectedServers): FederatedDatacenter {
+  const port = portIn(datacenter.servers[0]?.address ?? "");
+  if (port === undefined) return datacenter;
 
-    const current = listed.map(
-      ({ peer, isGone }) =>
-        ({ ...peer, node: this.nameOf(peer), state: isGone ? "failed" : "alive" }) as const,
+  // A leader that has restarted has no name for a peer that has been down since.
+  const listed = datacenter.servers.map((server) => {
+    const known =
+      server.node === server.address && list.servers.find(({ ip }) => ip === ipOf(server.address));
+    return known ? { ...server, node: known.name } : server;
+  });
+  const dropped = list.servers
+    .filter(({ name }) => !listed.some(({ node }) => node === name))
+    .map(({ name, ip }): FederatedServer => {
+      const peer = { id: "", node: name, address: withPort(ip, port), voter: true, leader: false };
+      return { ...peer, state: "left", isDown: false };
+    });
+
+  const isDown = ({ node, state }: FederatedServer): boolean =>
+    state !== "alive" &&
+    list.servers.some(
+      ({ name, isLongGone, mayBeRestarting }) => name === node && isLongGone && !mayBeRestarting,
     );
-    const dropped = this.servers
-      .filter(({ id, node, voter }) => voter && !current.some((each) => each.node === node || each.id === id))
-      .filter(({ node }) => running < this.size && now - (this.goneSince.get(node) ?? now) < LISTED_MS)
-      .map((server) => ({ ...server, leader: false, state: "left" }) as const);
-
-    const all = [...current, ...dropped].sort((a, b) => compareNames(a.node, b.node));
-    const gone = all.filter(({ state }) => state !== "alive");
-    this.goneSince = new Map(gone.map(({ node }) => [node, this.goneSince.get(node) ?? since]));
-    this.servers = all.map((server) => ({
-      ...server,
-      isDown: now - (this.goneSince.get(server.node) ?? now) >= SETTLED_MS,
-    }));
-  }
-
-  /** A leader that has restarted has no name for a peer that has been down since. */
-  private nameOf({ id, node, address }: RaftPeer): string {
-    return node || (this.servers.find((known) => known.id === id)?.node ?? address);
-  }
-
-  /** While servers are replaced, there are more for a while. So a new number counts only once it has lasted: five may become three. */
-  private updateSize(now: Instant, count: number): void {
-    if (this.voters?.count !== count) this.voters = { count, since: now };
-
-    const odd = count % 2 === 0 ? count + 1 : count;
-    const stableMs = now - this.voters.since;
-    if (this.size === 0 || stableMs >= LISTED_MS) this.size = odd;
-    else if (stableMs >= NEWS_MS && count === odd)
-      this.size = count >= 3 ? count : Math.max(this.size, count);
-  }
+  const servers = [...listed, ...dropped]
+    .map((server) => ({ ...server, isDown: isDown(server) }))
+    .sort((a, b) => compareNames(a.node, b.node));
+  const failedClients = datacenter.failedClients.filter((name) => !servers.some(({ node }) => node === name));
+  return { ...datacenter, servers, size: list.size, failedClients };
 }

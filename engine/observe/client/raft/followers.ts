@@ -125,11 +125,13 @@ export class Followers {
     // If no figure has changed, it may be Autopilot that stands still.
     const isRenewed = JSON.stringify(servers) !== JSON.stringify(this.last.servers);
 
+    // The leader's own figures stand still too if its RPC port is closed.
+    const latest = Math.max(...servers.map(({ peer, index }) => (peer.voter ? index : 0)));
     const before = this.trailing;
     this.trailing = new Map();
     for (const { peer, index } of servers) {
       // At index 0, Autopilot has no figures yet, and calls the server unhealthy by itself.
-      if (!peer.voter || index === 0 || index >= (leaderIn(servers)?.index ?? 0)) continue;
+      if (!peer.voter || peer.leader || index === 0 || index >= latest) continue;
       const known = before.get(peer.address);
       const trailing = known?.index === index ? known : { index, dueAt, isStuck: false, isMoving: false };
       trailing.isMoving = this.readings > 1 && trailing !== known;

@@ -3,8 +3,10 @@ import type { Member } from "../../../diagnose/evidence/member.ts";
 import { lastElection } from "../../../protocol/products/agentFacts.ts";
 import { decodeSerfPushPull } from "../../../protocol/serf/pushPullMessage.ts";
 import type { SharedRaft } from "../../../view/cluster/sameCluster.ts";
+import type { Federated } from "../../../view/pool/otherDatacenters.ts";
 import type { LiveFindings } from "../findings/liveFindings.ts";
 import { FailureDates } from "./failureDates.ts";
+import { withExpectedServers } from "./federatedServers.ts";
 import { RaftAnswers, withShared, type RaftReport } from "./raftAnswers.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
@@ -17,6 +19,7 @@ export class KnownRaft {
   private ofServers: readonly RaftReport[] = [];
   private ofApis: readonly RaftReport[] = [];
   private shared: SharedRaft["answers"] = [];
+  private federated: Federated | undefined;
   /** The Lamport time that the pool's next user event will have, by the answers so far. */
   private eventTime = 0;
 
@@ -38,9 +41,8 @@ export class KnownRaft {
     if (read.length > 0 || isOutdated) this.viewBuilder.set("raft", read);
     if (isOutdated) this.findings.touch();
 
-    const federated = reports[0]?.federated && this.failureDates.add(nowMs, reports[0].federated);
-    if (JSON.stringify(federated) !== JSON.stringify(this.viewBuilder.get("federated")))
-      this.viewBuilder.set("federated", federated);
+    this.federated = reports[0]?.federated;
+    this.showFederated(nowMs);
 
     this.ofApis = reports;
     this.publish(nowMs);
@@ -63,6 +65,7 @@ export class KnownRaft {
       this.findings.handleSurprises(surprises),
       this.findings.handleExpectedServers(expectedServers),
     ];
+    this.showFederated(nowMs);
     if (this.publish(nowMs) || news.includes(true)) this.findings.evaluate(nowMs);
   }
 
@@ -70,6 +73,14 @@ export class KnownRaft {
   handleServers(nowMs: number, reports: readonly RaftReport[]): void {
     this.ofServers = reports;
     if (this.publish(nowMs)) this.findings.evaluate(nowMs);
+  }
+
+  private showFederated(nowMs: number): void {
+    const listed =
+      this.federated && withExpectedServers(this.federated, this.findings.signals.expectedServers);
+    const federated = listed && this.failureDates.add(nowMs, listed);
+    if (JSON.stringify(federated) !== JSON.stringify(this.viewBuilder.get("federated")))
+      this.viewBuilder.set("federated", federated);
   }
 
   /** Returns whether the answers have changed. */

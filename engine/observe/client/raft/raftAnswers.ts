@@ -60,6 +60,7 @@ export class RaftAnswers {
     const isFirstLook = this.history.size === 0;
     if (this.history.size > REPORTERS_MAX) this.history.clear();
     if (this.elections.size > REPORTERS_MAX) this.elections.clear();
+    this.forgetEarlierElections(reports);
 
     const needsNames = reports.some(({ raft, self }) => raft === undefined || self === undefined);
     const servers = needsNames ? serversAmong(listMembers()) : [];
@@ -100,6 +101,14 @@ export class RaftAnswers {
 
       return withNames({ ...answer, isRecent: nowMs - last.sinceMs < SETTLED_MS }, servers);
     });
+  }
+
+  /** Other servers are asked only while there is no leader. The same answer in the next election hasn't stood since. */
+  private forgetEarlierElections(reports: readonly RaftReport[]): void {
+    if (!reports.some(({ status, forwardedTo }) => forwardedTo === undefined && status && leaderIn(status)))
+      return;
+    for (const known of this.history.keys())
+      if (!reports.some(({ reporter }) => reporter === known)) this.history.delete(known);
   }
 
   private countElections(

@@ -103,6 +103,13 @@ describe("a server that leaves gracefully", () => {
     expect(expectedAt(list, 300_000).servers.some((each) => each.mayBeRestarting)).toBe(false);
   });
 
+  it("counts as crashed if it went during a gap in the watch", () => {
+    const afterGap = reading("a b c:leaves", { isAfterGap: true });
+    expect(after("a b c", afterGap, "a b c:leaves", 60)).toBe("3, c crashed");
+    expect(after("a b c", afterGap, "a b c", "a b c:leaves")).toBe("3, c left");
+    expect(after("a b c", "a b c:leaves", afterGap)).toBe("3, c left");
+  });
+
   it("stays so for a reader that hasn't seen how it went", () => {
     expect(after("a b c", "a b c:leaves", "a b c:left", "a b")).toBe("3, c left");
   });
@@ -155,6 +162,18 @@ describe("a watch", () => {
     consul.watch(1);
     expect(consul.prune("srv-4", "srv-5").restart().watch(3)).toEqual([]);
     expect(textOf(consul.report.headline)).toBe("Servers srv-4 and srv-5 are down");
+  });
+
+  it("gives a server no time to return if it went while the watch was frozen", () => {
+    const alertsAfter = (frozenS: number): string[] => {
+      const consul = new LivedIn(2);
+      consul.watch(1);
+      // The first answer after the gap is from before it.
+      consul.freeze(frozenS).watch(1 / 6);
+      return consul.leave("srv-3").watch(2);
+    };
+    expect(alertsAfter(0)).toEqual([]);
+    expect(alertsAfter(104)).toEqual(["opened: Server down: srv-3"]);
   });
 
   it("never names a replaced server as down", () => {

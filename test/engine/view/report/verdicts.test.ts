@@ -14,7 +14,7 @@ it("`gaps` lists the problems that it did in 0.5.0, peers that differ, and an ad
 
   const gaps = gapsIn({ ...reportOn(poolOf("lan", { fra: "s1" })), problems, notes: [] });
   expect(gaps.map(({ kind }) => kind).join(" ")).toBe(
-    "silent pastMerge election serverLeft unheard serverUnready fewServers peeringConnects peerReplaced peersDiffer earlierCheck " +
+    "silent pastMerge election serverLeft forgotten unheard serverUnready fewServers peeringConnects peerReplaced peersDiffer earlierCheck " +
       "oneApart question incomplete awaited unreached otherCluster unproved requestFailed gap returned unsteady waiting",
   );
 });

@@ -11,9 +11,16 @@
 import type { Result } from "../../../../base/result.ts";
 import type { Instant } from "../../../../base/time.ts";
 import { isFailure } from "../../../../observe/client/connection/apiProblems.ts";
-import { FederatedServers } from "../../../../observe/client/raft/federatedServers.ts";
-import type { FederatedDatacenter, WhyUnread } from "../../../../view/pool/otherDatacenters.ts";
+import type { ServerHealth } from "../../../../protocol/products/agentJson.ts";
+import { fullName } from "../../../../view/kinds/subject.ts";
+import { SETTLED_MS } from "../../../../view/members/timings.ts";
+import type {
+  FederatedDatacenter,
+  FederatedServer,
+  WhyUnread,
+} from "../../../../view/pool/otherDatacenters.ts";
 import type { PoolProblem } from "../../../../view/pool/poolView.ts";
+import { compareNames } from "../../../../view/text/nameOrder.ts";
 import type { ConsulHttp, FailedNodes } from "./consulHttp.ts";
 import type { FailedRequests } from "./failedRequests.ts";
 import { LeaderProbe } from "./leaderProbe.ts";
@@ -31,13 +38,16 @@ export interface Home {
 const CATALOG_EVERY_MS = 30_000;
 /** How often to find out whether the token reads every node. That answer lists them all. */
 const NODES_EVERY_MS = 300_000;
+const LEAVES_KEPT = 20;
 
 export class ConsulDatacenter {
   readonly probe = new LeaderProbe(
     (now) => this.askWhoLeads(now),
     (now) => this.askLeader(now),
   );
-  private readonly known = new FederatedServers();
+  private servers: readonly FederatedServer[] = [];
+  private serversReadAt: Instant = -Infinity;
+  private leftGracefully: readonly string[] = [];
   /** Why the servers couldn't be read in the last attempt; undefined if they were read. */
   private unread: WhyUnread | undefined = "failed";
   private hasOtherMesh = false;
@@ -51,7 +61,13 @@ export class ConsulDatacenter {
   constructor(
     private readonly http: Pick<
       ConsulHttp,
-      "statusIn" | "askLeaderIn" | "clusterIdIn" | "autopilotIn" | "failedNodesIn" | "showsAllNodesIn"
+      | "statusIn"
+      | "askLeaderIn"
+      | "clusterIdIn"
+      | "autopilotIn"
+      | "failedNodesIn"
+      | "showsAllNodesIn"
+      | "wanCoordinates"
     >,
     private readonly failed: FailedRequests,
     private readonly name: string,
@@ -59,14 +75,15 @@ export class ConsulDatacenter {
   ) {}
 
   get facts(): FederatedDatacenter {
-    const { name, unread, mayFail, catalog, known } = this;
-    const { servers, size } = known;
+    const { name, unread, mayFail, catalog, servers, leftGracefully } = this;
+    const voters = servers.filter(({ voter }) => voter).length;
+    const size = voters % 2 === 0 ? voters + 1 : voters;
     if (unread !== undefined)
       return { name, unread, servers, size, mayFail: undefined, failedClients: [], areClientsRead: false };
 
     const failedClients = (catalog?.names ?? []).filter((each) => !servers.some(({ node }) => node === each));
     const areClientsRead = catalog !== undefined && (catalog.isWhole || this.home?.hasAcls() === false);
-    return { name, servers, size, mayFail, failedClients, areClientsRead };
+    return { name, servers, size, leftGracefully, mayFail, failedClients, areClientsRead };
   }
 
   private async askWhoLeads(now: Instant) {
@@ -101,7 +118,7 @@ export class ConsulDatacenter {
 
     // Just after an election, Autopilot lists no servers yet.
     if (autopilot.value.servers.length === 0) return "failed";
-    this.known.update(now, autopilot.value.servers);
+    await this.takeServers(now, autopilot.value.servers);
     this.mayFail = autopilot.value.mayFail;
 
     if (now < this.catalogDueAt) return undefined;
@@ -113,6 +130,38 @@ export class ConsulDatacenter {
     if (catalog.value.isFiltered && withToken)
       this.catalog = { ...catalog.value, isWhole: await this.readsEveryNode(now) };
     return undefined;
+  }
+
+  private async takeServers(now: Instant, listed: readonly ServerHealth[]): Promise<void> {
+    const servers = listed
+      .map(({ peer, isGone }): FederatedServer => ({
+        ...peer,
+        node: peer.node || peer.address,
+        state: isGone ? "failed" : "alive",
+        isDown: isGone,
+      }))
+      .sort((a, b) => compareNames(a.node, b.node));
+    const running = runningIn(servers);
+    const gone = runningIn(this.servers).filter((name) => !running.includes(name));
+    const isInTime = now - this.serversReadAt < SETTLED_MS;
+    const left = gone.length > 0 && isInTime ? await this.outOfWan(gone, running) : [];
+
+    this.leftGracefully = [...this.leftGracefully, ...left]
+      .filter((name) => !running.includes(name))
+      .slice(-LEAVES_KEPT);
+    this.servers = servers;
+    this.serversReadAt = now;
+  }
+
+  /**
+   * Those of the servers that have left the WAN pool. One that shuts down leaves it first, whereas that pool takes over 30 s
+   * to miss a crashed one. Its coordinates show that even to a client, provided that all `running` servers have one.
+   */
+  private async outOfWan(gone: readonly string[], running: readonly string[]): Promise<string[]> {
+    const answer = await this.http.wanCoordinates();
+    const isLocated = (name: string): boolean =>
+      answer.ok && answer.value.includes(fullName(name, this.name));
+    return running.length > 0 && running.every(isLocated) ? gone.filter((name) => !isLocated(name)) : [];
   }
 
   /**
@@ -148,4 +197,8 @@ export class ConsulDatacenter {
   private ask<Value>(what: string, now: Instant, ask: () => Promise<Answer<Value>>): Promise<Answer<Value>> {
     return this.failed.ask(`${what}/${this.name}`, now, ask);
   }
+}
+
+function runningIn(servers: readonly FederatedServer[]): string[] {
+  return servers.flatMap(({ node, state }) => (state === "alive" ? node : []));
 }

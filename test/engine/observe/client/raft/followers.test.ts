@@ -27,6 +27,15 @@ it("names a follower that stands still behind the leader, but not after one read
   expect(stuckAfter([TRAILING, [3, 50, 40, 50]])).toEqual(["srv-2"]);
 });
 
+it("names a follower that stands still while the leader's own figures do too", () => {
+  expect(
+    stuckAfter([
+      [0, 40, 45, 50],
+      [3, 40, 45, 52],
+    ]),
+  ).toEqual(["srv-2"]);
+});
+
 it("names no follower that trails but moves", () => {
   expect(stuckAfter([TRAILING, [3, 90, 88, 89]])).toEqual([]);
   expect(stuckAfter([TRAILING, [3, 50, 40, 50], [8, 60, 59, 60]])).toEqual([]);

@@ -23,6 +23,9 @@ class Ams {
   accepts: "token" | "anybody" | "nobody" = "token";
   /** What has a failing check that the token may not read. */
   hidden: "service" | "node" | undefined;
+  servers = [SERVER];
+  /** The servers that have a coordinate in the WAN pool. */
+  inWan: string[] = [];
   readonly reader: ConsulDatacenter;
   private now = 0;
 
@@ -37,7 +40,7 @@ class Ams {
       askLeaderIn: () => Promise.resolve(ok(null)),
       clusterIdIn: () => Promise.resolve(typeof this.mesh === "string" ? ok([this.mesh]) : this.mesh),
       autopilotIn: (_: string, __: string, withToken: boolean) =>
-        Promise.resolve(isLetIn(withToken) ? ok({ servers: [SERVER], mayFail: 0, term: 2 }) : REFUSED),
+        Promise.resolve(isLetIn(withToken) ? ok({ servers: this.servers, mayFail: 0, term: 2 }) : REFUSED),
       failedNodesIn: (_: string, withToken: boolean) =>
         Promise.resolve(
           ok({
@@ -46,14 +49,15 @@ class Ams {
             isFiltered: Boolean(this.hidden),
           }),
         ),
+      wanCoordinates: () => Promise.resolve(ok(this.inWan)),
       showsAllNodesIn: () => Promise.resolve(isLetIn(true) ? ok(this.hidden !== "node") : REFUSED),
     };
     const home = { meshId: () => Promise.resolve(homeMesh ?? undefined), hasAcls: () => true };
     this.reader = new ConsulDatacenter(http, new FailedRequests(), "ams", home);
   }
 
-  async read() {
-    this.now += 100_000;
+  async read(afterMs = 100_000) {
+    this.now += afterMs;
     await this.reader.probe.send(this.now);
     return this.reader.facts;
   }
@@ -68,6 +72,22 @@ it("reads the servers and failed clients of a datacenter that has our mesh", asy
   });
   expect(facts.unread).toBeUndefined();
 });
+
+it.each([
+  ["has left the WAN pool too", ["ams-1.ams"], 5_000, ["ams-2"]],
+  ["is still in the WAN pool", ["ams-1.ams", "ams-2.ams"], 5_000, []],
+  ["had the time to be missed in the WAN pool", ["ams-1.ams"], 40_000, []],
+  ["is of a cluster without coordinates", [], 5_000, []],
+])(
+  "tells whether a server that Autopilot drops has left gracefully: it %s",
+  async (_, inWan, afterMs, left) => {
+    const ams = new Ams();
+    ams.servers = [SERVER, { ...SERVER, peer: { ...SERVER.peer, id: "2", node: "ams-2", leader: false } }];
+    await ams.read();
+    Object.assign(ams, { servers: [SERVER], inWan });
+    expect((await ams.read(afterMs)).leftGracefully).toEqual(left);
+  },
+);
 
 it("gives a stranger no token, even if a server of ours answers under its name later", async () => {
   const ams = new Ams();
