@@ -62,7 +62,11 @@ export class ServerTruth {
         this.settle(server, absence, voters, byServer, sight);
 
     const isPlanned = missing.length < voters.length && missing.every(([, each]) => each.isSeenLeave);
-    return missing.map(([server, absence]) => {
+    // A retired server that runs again must follow too.
+    const troubled = [...absences].filter(
+      ([server, { isOver }]) => isOver !== "yes" || byServer.get(server)?.kind === "notFollowing",
+    );
+    return troubled.map(([server, absence]) => {
       const trouble = byServer.get(server) as Trouble;
       const isKnown = this.first.includes(server) || (this.votedForS.get(server) ?? 0) > SEEN_AFTER_S;
       const isOverdue = network.nowS - absence.sinceS > LEAVE_S - RESTART_S;
@@ -72,7 +76,7 @@ export class ServerTruth {
         ...(trouble.kind === "serverLeft" && { kind }),
         ...(trouble.kind !== "notFollowing" &&
           !isKnown && { isHidden: true, isInDoubt: true, isUnlisted: true }),
-        mayBeOver: absence.isOver !== "no",
+        mayBeOver: absence.isOver !== "no" && trouble.kind !== "notFollowing",
       };
     });
   }

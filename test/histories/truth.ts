@@ -27,6 +27,8 @@ export interface Trouble {
 export type Moment = readonly Trouble[];
 
 const WAVE_MIN = 5;
+/** Members that are first listed within ten seconds came together, and lists are read every five. */
+const TOGETHER_S = 15;
 /** For the polling that sees an accepted datacenter come and go. */
 const LAPSE_SLACK_S = 60;
 
@@ -39,6 +41,7 @@ export class Truth {
   private readonly back = { forS: 0, awayS: 0, shownS: 0 };
   private acceptance: NonNullable<Trouble["acceptance"]> = "holds";
   private readonly servers: ServerTruth;
+  private mergedAtS: number | undefined;
   /** For each stopped server: the run of the asked agent that has listed it since. */
   private readonly witnesses = new Map<Host, object>();
 
@@ -142,20 +145,19 @@ export class Truth {
     const twins = home.lan.members.filter(
       ({ name, state, removal }) => TWIN.includes(name) && state !== "left" && !removal,
     );
+    if (twins.length > 0) this.mergedAtS ??= this.model.network.nowS;
     const isHidden = twins.filter((host) => !isClient(host) && core.has(host)).length < 2;
     if (twins.length > 0) troubles.push({ kind: "twinMerged", datacenter: HOME, isHidden, isInDoubt: true });
-    // An agent that was cut off when they went still tries to reach them.
-    else if (
-      [...home.lan.listOf(asked)].some(([{ name }, { status }]) => TWIN.includes(name) && status === "failed")
-    )
-      troubles.push({ kind: "twinMerged", datacenter: HOME, mayBeOver: true });
+    else if (this.mayListTwin()) troubles.push({ kind: "twinMerged", datacenter: HOME, mayBeOver: true });
 
     const clients = home.lan.members.filter((host) => isClient(host) && host.state !== "left");
     const down = clients.filter((host) => !core.has(host) || !isListedAlive(home.lan, host, asked));
     const catalog = home.raft.leader && home.raft.stateOf(home.raft.leader).replica.catalog;
     const known = down.filter((host) => home.lan.listOf(asked).has(host) || catalog?.has(host));
 
-    const missing = usualClients - (clients.length - down.length);
+    // The other cluster's clients replace none of ours.
+    const missing =
+      usualClients - clients.filter((host) => !down.includes(host) && !TWIN.includes(host.name)).length;
     if (missing >= Math.max(WAVE_MIN, usualClients / 3))
       troubles.push({ kind: "wave", datacenter: HOME, isHidden: known.length < missing });
 
@@ -163,6 +165,21 @@ export class Truth {
     if (down.length > accepted)
       troubles.push({ kind: "clientsDown", datacenter: HOME, isHidden: known.length <= accepted });
     return troubles;
+  }
+
+  /**
+   * An agent that was cut off when the other cluster went still tries to reach it. And no answer tells that cluster's
+   * clients from one of ours that joined in the same seconds.
+   */
+  private mayListTwin(): boolean {
+    const { asked, home, mergedAtS = -Infinity } = this;
+    const catalog = home.raft.leader && home.raft.stateOf(home.raft.leader).replica.catalog;
+    return [...this.model.network.hosts.values()].some((host) => {
+      const status = home.lan.statusOf(host, asked);
+      if (TWIN.includes(host.name)) return status === "failed";
+      const isListed = status === undefined ? catalog?.has(host) : status !== "left";
+      return isListed && isClient(host) && Math.abs(host.startedAtS - mergedAtS) <= TOGETHER_S;
+    });
   }
 
   private ofFarDatacenter(name: string, datacenter: Datacenter): Trouble[] {
