@@ -69,7 +69,8 @@ export class HistoryFolder {
 
       const { fromMs } = entries;
       const eventsFromMs = (events.fromMs ?? 0) > (fromMs ?? Infinity) ? events.fromMs : undefined;
-      return ok(latestOf({ entries: entries.values, events: events.values, fromMs, eventsFromMs }, sizes));
+      const log = { entries: entries.values, events: events.values, fromMs, eventsFromMs };
+      return ok(sizes === WHOLE ? log : latestOf(log, sizes));
     } catch (error) {
       return fail(t`cannot read ${this.folder}: ${reasonOf(error)}`);
     }

@@ -35,16 +35,17 @@ export function durationText(ms: number): string {
 
 // eslint-disable-next-line no-restricted-globals -- The moment is an argument; only the reader's time zone is asked for.
 const localDate = (ms: number) => new Date(ms);
+const twoDigits = (part: number): string => String(part).padStart(2, "0");
 
 /** `14:02:11` in the reader's own time. */
 export function clockText(ms: number): string {
-  return localDate(ms).toTimeString().slice(0, 8);
+  const date = localDate(ms);
+  return `${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())}:${twoDigits(date.getSeconds())}`;
 }
 
 /** `2026-11-29` in the reader's own time. */
 export function dateText(ms: number): string {
   const date = localDate(ms);
-  const twoDigits = (part: number): string => String(part).padStart(2, "0");
   return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`;
 }
 
@@ -58,7 +59,7 @@ export function zoneText(ms: number): string {
   const minutes = zoneOffsetMs(ms) / 60_000;
   if (minutes === 0) return "UTC";
   const parts = [Math.trunc(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
-  return `UTC${minutes < 0 ? "-" : "+"}${parts.map((part) => String(part).padStart(2, "0")).join(":")}`;
+  return `UTC${minutes < 0 ? "-" : "+"}${parts.map(twoDigits).join(":")}`;
 }
 
 /** `14:02:11`, with the date in front if it is not the date of `nowMs`. */
