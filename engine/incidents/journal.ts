@@ -201,7 +201,11 @@ export function continueJournal(
     .filter((entry) => !wasFirstSign(entry, open, report, nowMs))
     .map((entry) =>
       entry.kind === "incident" && entry.state !== "over"
-        ? withAcceptance(updatedEntry(entry, open, report, events, wasAway, nowMs), tracking, report)
+        ? withAcceptance(
+            updatedEntry(notAhead(entry, nowMs), open, report, events, wasAway, nowMs),
+            tracking,
+            report,
+          )
         : entry,
     );
   if (wasAway) entries.push({ kind: "unwatched", fromMs: readAtMs, toMs: nowMs });
@@ -281,6 +285,11 @@ function withDoubts(
       entry.kind === "incident" ? { ...entry, incident: heirs.get(entry.incident) ?? entry.incident } : entry,
     ),
   };
+}
+
+/** An earlier process may have had a clock that was ahead. No range that ends now would have its open entries. */
+function notAhead(entry: IncidentEntry, nowMs: number): IncidentEntry {
+  return entry.fromMs > nowMs ? { ...entry, fromMs: nowMs, concludedAtMs: nowMs } : entry;
 }
 
 function hasSymptom({ symptoms }: Incident, symptom: Symptom): boolean {

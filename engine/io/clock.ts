@@ -39,26 +39,33 @@ export const systemClock: SystemClock = { now, dateMs: () => Date.now() };
 
 /** A smaller difference, ms, is drift: correcting it would only make times jitter. */
 const CORRECTION_MS_MIN = 500;
+/** While the clock is ahead, it loses this share of the time that passes. */
+const SLOWING = 0.1;
 
 /**
  * Wall-clock time that advances with a monotonic clock. It follows the system's time when that jumps ahead,
- * such as after a sleep. It never goes back, because events are ordered by these times.
+ * such as after a sleep. It never goes back, because events are ordered and waits are measured by these times. Once the
+ * system's time was set back, it runs slower until they agree again, as a time daemon would.
  */
 export class WallClock {
   private epochMs: number;
+  private lastCounted: number;
 
   constructor(
     private readonly counted: () => number,
     private readonly calendar: () => number,
   ) {
-    this.epochMs = calendar() - counted();
+    this.lastCounted = counted();
+    this.epochMs = calendar() - this.lastCounted;
   }
 
   /** ms since 1970. */
   get ms(): number {
     const counted = this.counted();
-    const epochMs = this.calendar() - counted;
-    if (epochMs - this.epochMs >= CORRECTION_MS_MIN) this.epochMs = epochMs;
+    const aheadMs = this.epochMs + counted - this.calendar();
+    if (Math.abs(aheadMs) >= CORRECTION_MS_MIN)
+      this.epochMs -= Math.min(aheadMs, SLOWING * (counted - this.lastCounted));
+    this.lastCounted = counted;
     return this.epochMs + counted;
   }
 }

@@ -171,6 +171,20 @@ it("keeps a crash one incident through an acceptance, a restart, and the end of 
   expect(watcher.past.incidents[0]?.accepted).toMatchObject([{ acceptance: { by: "kim" } }]);
 });
 
+it("shows an incident that goes on after a restart with a clock that was set back", () => {
+  const watcher = new Watcher();
+  const down = withFinding(fra("s1 s2:failed s3 web-1"), "serversDown", /s2/);
+  watcher.see(fra(), 20);
+  watcher.restartAfter(10_800);
+  watcher.see(fra(), 20);
+  watcher.see(down, 30);
+  watcher.restartAfter(-10_800);
+  watcher.see(down, 30);
+  expect(watcher.lines).toEqual(["70- Server down: s2 (ongoing)"]);
+  watcher.see(fra(), 120);
+  expect(watcher.lines).toEqual(["70-100 Server down: s2 (recovered after 30 s)"]);
+});
+
 it("ends an accepted incident when its server is back", () => {
   const watcher = new Watcher();
   const down = withFinding(fra("s1 s2:failed s3 web-1"), "serversDown", /s2/);
