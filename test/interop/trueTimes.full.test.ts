@@ -54,13 +54,22 @@ it.skipIf(isSkipped)("of a crash, a lost quorum, and a client that flaps", { tim
       .filter((atMs) => atMs >= sinceMs);
   /** Waits for the entry's end, and compares it with the first line of `begins`, and the first of `ends` after `mendedMs`. */
   const expectTimes = async (text: RegExp, begins: RegExp, ends: RegExp, mendedMs: number): Promise<void> => {
-    const entry = await eventually(`the end of ${text}`, async () => {
-      const { out } = await user.run("sleep 3; lanekeeper history prod --format json");
-      const { entries } = JSON.parse(out) as { entries: Entry[] };
-      return entries.find(
-        (each) => text.test(each.text) && Date.parse(each.from) > sinceMs && each.state === "over",
-      );
-    });
+    let entries: Entry[] = [];
+    // A flap is recovering for ten minutes, but has its end by then.
+    const entry = await eventually(
+      () => `the end of ${text} in ${JSON.stringify(entries)}`,
+      async () => {
+        const { out } = await user.run("sleep 3; lanekeeper history prod --format json");
+        ({ entries } = JSON.parse(out) as { entries: Entry[] });
+        return entries.find(
+          (each) =>
+            text.test(each.text) &&
+            Date.parse(each.from) > sinceMs &&
+            (each.state === "over" || (each.state === "recovering" && each.text.includes("web-1"))),
+        );
+      },
+      180_000,
+    );
     const apartS = {
       from: (Date.parse(entry.from) - Math.min(...logged(begins))) / 1_000,
       to: (Date.parse(entry.to) - Math.min(...logged(ends).filter((atMs) => atMs >= mendedMs))) / 1_000,
