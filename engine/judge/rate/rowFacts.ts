@@ -84,7 +84,7 @@ const SUBJECTS: Readonly<Record<Check, Message>> = {
   wan: msg`the WAN`,
   rings: msg`the rings`,
   merges: msg`merges`,
-  network: msg`gossip ports`,
+  network: msg`whether all gossip ports are open`,
 };
 
 export function notChecked(check: Check, how?: Message): RowFacts {

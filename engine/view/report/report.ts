@@ -327,7 +327,7 @@ export function shareOf(report: Report, { info }: PoolView): Report {
   return report.shares.get(info.id) ?? report;
 }
 
-/** All that wasn't checked, such as "the leader and gossip ports"; "" if there is nothing. */
+/** All that wasn't checked, such as "the leader and whether all gossip ports are open"; "" if there is nothing. */
 export function uncheckedIn({ rows }: Report): Message {
   const all = distinct(rows.flatMap(({ omissions }) => omissions.map(({ what }) => what)));
   return all.length === 0 ? "" : listed(all, Infinity);

@@ -11,7 +11,7 @@
  *       ✖ WAN      ams  no leader
  *                  lon  5 of 5 servers, led by lon-4
  *
- *     Not checked: gossip ports; add `10.1.0.11:8301 --cidr 10.1.0.0/24`
+ *     Not checked: whether all gossip ports are open; add `10.1.0.11:8301 --cidr 10.1.0.0/24`
  */
 import {
   command,

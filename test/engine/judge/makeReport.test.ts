@@ -79,7 +79,7 @@ it("takes a few failed clients for a warning", () => {
 
     Leftovers: 2 clients failed at an unknown time, or over ten minutes ago. To accept that, add \`--accept leftovers=2\`.
 
-    Not checked: peerings and gossip ports; give \`lanekeeper check-pool\` a gossip address and --cidr
+    Not checked: peerings and whether all gossip ports are open; give \`lanekeeper check-pool\` a gossip address and --cidr
     "
   `);
 });

@@ -71,7 +71,7 @@ export function withoutCommand({ text, caution }: StepPart): string {
   return start.replace(/:$/, ".");
 }
 
-/** "Not checked: the leader and gossip ports." */
+/** "Not checked: the leader and whether all gossip ports are open." */
 function uncheckedText(report: Report): string {
   const unchecked = uncheckedIn(report);
   return unchecked === "" ? "" : t`Not checked: ${unchecked}.`;

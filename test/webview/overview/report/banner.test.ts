@@ -27,7 +27,7 @@ function bannerOf(...pools: Parameters<typeof wholeOf>) {
 
 it("says at rest what wasn't checked, and offers to check it", () => {
   expect(bannerOf(EAST)).toEqual({
-    text: "Not checked: the servers, the leader, the WAN and gossip ports.",
+    text: "Not checked: the servers, the leader, the WAN and whether all gossip ports are open.",
     main: "checks",
     further: [],
   });
