@@ -86,7 +86,7 @@ async function handleCommand(command: WorkerCommand): Promise<void> {
     case "join":
       return join();
     case "raft":
-      return pool?.setRaft?.(command.raft);
+      return connection === undefined ? pool?.setRaft?.(command.raft) : connection.shareRaft(command.raft);
     case "snapshot":
       if (pool !== undefined) sendSnapshot(pool);
       return;

@@ -36,7 +36,8 @@ class Servers {
     for (const number of numbers) {
       const agent = await startAgent(this.product, {
         name: `srv-${number}`,
-        ip: `${LOOPBACK}.1.${number}`,
+        // srv-11 gets the address of srv-1.
+        ip: `${LOOPBACK}.1.${number % 10}`,
         folder: path.join(this.folder, `srv-${number}`),
         datacenter: "fra",
         server: true,
@@ -132,22 +133,22 @@ describe.each(["consul", "nomad"] as const)("%s", (product) => {
       await sleep(RESTART_MS.announced + AWAY_MS);
       expectNoAlert("shrinking");
 
-      await servers.start(9, 10);
-      await servers.stop("SIGKILL", 9, 10);
+      await servers.start(9, 11);
+      await servers.stop("SIGKILL", 6, 9);
       await eventually("the alerts", () => Promise.resolve(alerts.length >= sources.length), 180_000);
       await sleep(2 * AWAY_MS);
-      console.log(alerts.join("\n"));
       for (const [name] of sources) {
         const own = alerts.filter((alert) => alert.startsWith(`/${name} `));
-        expect.soft(own, log).toEqual([expect.stringMatching(/srv-9.*srv-10/s)]);
+        expect.soft(own, log).toEqual([expect.stringMatching(/srv-6.*srv-9/s)]);
       }
 
       for (const [name, source] of sources) {
         const { code, out } = await user.run(
           `lanekeeper check-pool ${source} --state-dir ${name} --fail-on error 2>&1`,
         );
-        console.log(`${name}: ${code}\n${out}`);
-        expect.soft([name, code, out]).toEqual([name, 1, expect.stringMatching(/srv-9.*srv-10.*are down/s)]);
+        expect
+          .soft([name, code, out])
+          .toEqual([name, 1, expect.stringMatching(/Servers srv-6.*srv-9.*are down/)]);
       }
     },
   );

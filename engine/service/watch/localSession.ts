@@ -123,7 +123,7 @@ export class LocalSession implements MovableSession {
   }
 
   shareRaft(raft: SharedRaft): void {
-    this.reader?.setRaft?.(raft);
+    this.connection.shareRaft(raft);
   }
 
   failOver(memory: PoolMemory | undefined): Promise<ReachableAgent | undefined> {

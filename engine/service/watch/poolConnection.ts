@@ -7,6 +7,7 @@ import { attachPool } from "../../io/network/attach.ts";
 import { attachElsewhere, type MoveReason } from "../../io/network/rememberedServers.ts";
 import { isTransient } from "../../observe/client/connection/problems.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
+import type { SharedRaft } from "../../view/cluster/sameCluster.ts";
 import type { PoolProblem } from "../../view/pool/poolView.ts";
 import type { AttachRequest, PoolMemory, ReachableAgent } from "../../view/requests/poolProtocol.ts";
 
@@ -34,6 +35,7 @@ export function retryDelayMs(problem: PoolProblem): number {
 export class PoolConnection {
   reader: PoolSource | undefined;
   movedTo: ReachableAgent | undefined;
+  private shared: SharedRaft | undefined;
   private retryTimer: NodeJS.Timeout | undefined;
   private isClosed = false;
 
@@ -73,6 +75,12 @@ export class PoolConnection {
     if (attached.ok) await this.use(attached.value, address);
   }
 
+  /** A later reader gets it too. Without the list of servers, it would take one that is restarting for dead. */
+  shareRaft(raft: SharedRaft): void {
+    this.shared = raft;
+    this.reader?.setRaft?.(raft);
+  }
+
   async close(): Promise<void> {
     this.isClosed = true;
     clearTimeout(this.retryTimer);
@@ -84,6 +92,7 @@ export class PoolConnection {
 
     const former = this.reader;
     this.reader = reader;
+    if (this.shared !== undefined) reader.setRaft?.(this.shared);
     if (address !== undefined) this.noteMove(address, why);
     this.host.onReader(reader);
     await former?.detach();
