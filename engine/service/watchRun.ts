@@ -10,7 +10,7 @@ import { dependenceOf } from "../observe/cluster/clusterReader.ts";
 import type { NameComparison } from "../observe/cluster/nameComparison.ts";
 import { givenId, isGiven } from "../observe/cluster/session.ts";
 import { twoHalves } from "../observe/cluster/twoHalves.ts";
-import type { ClusterEvent, MonitoredCluster } from "../observe/monitor/monitor.ts";
+import type { ClusterEvent } from "../observe/monitor/monitor.ts";
 import { showSamePool } from "../view/cluster/sameCluster.ts";
 import { isAnswering } from "../view/members/poolFacts.ts";
 import type { PoolView } from "../view/pool/poolView.ts";
@@ -23,6 +23,7 @@ import { problemText } from "./advice/problemText.ts";
 import { ClusterAlerts } from "./alerts/clusterAlerts.ts";
 import type { OutputOptions, Outputs } from "./alerts/outputs.ts";
 import { ClusterFolder, type StateOptions } from "./state/clusterFolder.ts";
+import { LatestReports, ROUND_MS, type JudgedCluster } from "./watch/latestReports.ts";
 import type { LocalSession } from "./watch/localSession.ts";
 import { federationOptions } from "./watch/otherDatacenters.ts";
 import { retryDelayMs } from "./watch/poolConnection.ts";
@@ -47,10 +48,6 @@ export interface RunRequest extends Pick<WatchOptions, "attach" | "keepsTrying" 
   readonly names?: NameComparison | undefined;
 }
 
-export type JudgedCluster = MonitoredCluster<LocalSession>;
-
-const ROUND_MS = 1_000;
-
 export class WatchRun {
   /** Called when sessions have changed, or were added. */
   onChange = (): void => undefined;
@@ -58,11 +55,9 @@ export class WatchRun {
   onIncident: (event: ClusterEvent<LocalSession>, session: LocalSession) => void = () => undefined;
   readonly alerts: ClusterAlerts;
 
-  private judged = {
-    atMs: -Infinity,
-    views: new Set<PoolView | undefined>(),
-    clusters: [] as JudgedCluster[],
-  };
+  private readonly reports: LatestReports;
+  /** The reports that the incidents were last continued with. */
+  private inJournal: readonly JudgedCluster[] = [];
   private readonly followed = new WeakSet<LocalSession>();
   private readonly metered = new Set<string>();
   private readonly warned = new Set<string>();
@@ -114,6 +109,14 @@ export class WatchRun {
     const nameOf = (session: LocalSession): string => this.nameOf(session);
     const name = options.clusterName ?? request.pools.map((pool) => pool.name).join(", ");
     this.alerts = new ClusterAlerts(cluster, nameOf, options, request.outputs, name);
+    this.reports = new LatestReports(
+      {
+        sessions: () => cluster.list(),
+        judge: () => cluster.monitor.judge(),
+        isBusy: (clusters) => this.isBusy(clusters),
+      },
+      () => Date.now(),
+    );
   }
 
   /** Call it once the listeners are set. */
@@ -142,21 +145,14 @@ export class WatchRun {
     for (const name of names) this.request.outputs.metrics?.remove(name);
   }
 
-  /** Each cluster with its report, even before its first answer. Readings age, so a report lasts for one round at most. */
+  /** Each cluster with its report, even before its first answer. */
   clusters(): readonly JudgedCluster[] {
-    const atMs = Date.now();
-    const views = this.cluster.list().map(({ view }) => view);
-    const isFresh =
-      Math.abs(atMs - this.judged.atMs) < ROUND_MS && views.every((view) => this.judged.views.has(view));
-    if (!isFresh) this.judged = { atMs, views: new Set(views), clusters: this.cluster.monitor.judge() };
-    return this.judged.clusters;
+    return this.reports.current();
   }
 
   /** The same as of the last report, for a caller that can wait for the next round. */
   latest(): readonly JudgedCluster[] {
-    const { atMs, clusters } = this.judged;
-    // If the rounds have stalled, their last report would stay green for good.
-    return clusters.length > 0 && Date.now() - atMs < 10 * ROUND_MS ? clusters : this.clusters();
+    return this.reports.latest();
   }
 
   clusterOf({ pool }: LocalSession, clusters = this.clusters()): JudgedCluster {
@@ -196,9 +192,22 @@ export class WatchRun {
       : [];
   }
 
+  private isBusy(clusters: readonly JudgedCluster[]): boolean {
+    const { monitor } = this.cluster;
+    const { names, access } = this.request;
+    const compared = (access.named && names?.findingsOf(access.named.name, Date.now())) ?? [];
+    return compared.length + monitor.pings.size > 0 || clusters.some((each) => monitor.incidentsOf(each).length > 0);
+  }
+
   private round(): void {
-    const { cluster, alerts } = this;
     const clusters = this.clusters();
+    if (clusters !== this.inJournal) this.continueJournals(clusters);
+    this.alerts.flush(clusters);
+  }
+
+  private continueJournals(clusters: readonly JudgedCluster[]): void {
+    const { cluster, alerts } = this;
+    this.inJournal = clusters;
     for (const each of clusters) alerts.identify(each);
 
     for (const event of cluster.watch.follow(clusters, (each) => alerts.takeOver(each))) {
@@ -210,7 +219,6 @@ export class WatchRun {
 
     // An alert is stored before its incident, so that a process that dies in between has lost none.
     cluster.save(clusters.map(({ main, parts }) => [main, ...parts].filter(({ pool }) => isGiven(pool))));
-    alerts.flush(clusters);
   }
 
   /** A trouble in the WAN pool or another datacenter is told under that pool's name. */

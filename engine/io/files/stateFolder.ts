@@ -10,6 +10,7 @@ import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
 import { t } from "../../base/message.ts";
 import type { Store } from "../../observe/monitor/store.ts";
 import { reasonOf } from "./fileReason.ts";
+import { replaceFile, replaceFileInBackground } from "./replaceFile.ts";
 
 const VERSION = 1;
 
@@ -47,6 +48,8 @@ interface FolderOptions {
   readonly warn: (text: string) => void;
   /** The parts that other processes write, and that are therefore read again. */
   readonly shared?: readonly string[];
+  /** `write` returns before the disk has the file, so that a slow disk holds up no alert. The caller must `finish`. */
+  readonly isInBackground?: boolean;
 }
 
 export class FolderStore<Parts> implements Store<Parts> {
@@ -58,11 +61,15 @@ export class FolderStore<Parts> implements Store<Parts> {
   private readonly unused = new Map<string, "damaged" | "unread">();
   /** Why the latest write failed. */
   failure: string | undefined;
+  /** One file at a time is saved in the background, so they reach the disk in the order of their writes. */
+  private background: "off" | "idle" | "saving";
 
   constructor(
     readonly folder: string,
     private readonly options: FolderOptions,
-  ) {}
+  ) {
+    this.background = options.isInBackground === true ? "idle" : "off";
+  }
 
   read<Part extends keyof Parts & string>(part: Part): Parts[Part] | undefined {
     const known = this.values.get(part);
@@ -83,12 +90,14 @@ export class FolderStore<Parts> implements Store<Parts> {
 
   /** Writes what couldn't be written before. */
   flush(): void {
-    if (this.unsaved.size === 0 || !this.options.mayWrite()) return;
+    if (this.unsaved.size === 0 || this.background === "saving" || !this.options.mayWrite()) return;
     try {
       for (const part of this.unsaved) {
         if (this.untouchable.get(part) === "unreadable") this.load(part);
         if (this.untouchable.has(part)) continue;
-        this.save(part);
+        this.moveAsideUnused(part);
+        if (this.background === "idle") return void this.saveInBackground(part);
+        replaceFile(this.fileOf(part), this.textOf(part));
         this.unsaved.delete(part);
       }
       const [left] = this.unsaved;
@@ -98,13 +107,41 @@ export class FolderStore<Parts> implements Store<Parts> {
     }
   }
 
-  private save(part: string): void {
+  /** Writes at once what is still on its way, and all that follows. */
+  finish(): void {
+    this.background = "off";
+    this.flush();
+  }
+
+  private async saveInBackground(part: string): Promise<void> {
+    const saved = this.values.get(part);
+    const isWanted = (): boolean => this.background === "saving";
+    this.background = "saving";
+    const failure = await replaceFileInBackground(this.fileOf(part), this.textOf(part), isWanted).then(
+      () => undefined,
+      reasonOf,
+    );
+    if (!isWanted()) return;
+
+    this.background = "idle";
+    this.failure = failure;
+    if (failure !== undefined) return;
+    // A part that was written again meanwhile waits behind the others.
+    this.unsaved.delete(part);
+    if (this.values.get(part) !== saved) this.unsaved.add(part);
+    this.flush();
+  }
+
+  private moveAsideUnused(part: string): void {
     const file = this.fileOf(part);
-    const value = JSON.stringify(this.values.get(part)?.value);
     const why = this.unused.get(part);
     if (why !== undefined && fs.existsSync(file)) fs.renameSync(file, `${file}.${why}-${Date.now()}`);
     this.unused.delete(part);
-    replaceFile(file, `{"version":${VERSION},"hash":"${hashOf(value)}","value":${value}}\n`);
+  }
+
+  private textOf(part: string): string {
+    const value = JSON.stringify(this.values.get(part)?.value);
+    return `{"version":${VERSION},"hash":"${hashOf(value)}","value":${value}}\n`;
   }
 
   private load(part: string): unknown {
@@ -140,49 +177,6 @@ export class FolderStore<Parts> implements Store<Parts> {
 
   private fileOf(part: string): string {
     return path.join(this.folder, `${part}.json`);
-  }
-}
-
-/** Throws if it can't. The file gets the folder's owner, so that a service can read what root has written for it. */
-export function replaceFile(file: string, text: string): void {
-  const folder = path.dirname(file);
-  fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
-
-  // One name for all tries, so that kills leave no pile of them. `wx` follows no link that was put there.
-  const temporary = `${file}.new`;
-  fs.rmSync(temporary, { force: true });
-  const descriptor = fs.openSync(temporary, "wx", 0o600);
-  try {
-    fs.writeFileSync(descriptor, text);
-    if (process.getuid?.() === 0) giveToOwner(descriptor, folder);
-    fs.fsyncSync(descriptor);
-  } finally {
-    fs.closeSync(descriptor);
-  }
-  fs.renameSync(temporary, file);
-  syncFolder(folder);
-}
-
-function giveToOwner(descriptor: number, folder: string): void {
-  const { uid, gid } = fs.statSync(folder);
-  try {
-    fs.fchownSync(descriptor, uid, gid);
-  } catch {
-    // NFS with root_squash refuses. The file is then ours, which is better than none.
-  }
-}
-
-/** Without this, a power cut may undo a rename. */
-function syncFolder(folder: string): void {
-  try {
-    const descriptor = fs.openSync(folder, "r");
-    try {
-      fs.fsyncSync(descriptor);
-    } finally {
-      fs.closeSync(descriptor);
-    }
-  } catch {
-    // Windows and some shares can't sync a folder. The file is in place all the same.
   }
 }
 

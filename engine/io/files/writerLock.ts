@@ -7,7 +7,7 @@ import { readFileSync, readlinkSync, rmSync, statSync, utimesSync } from "node:f
 import { hostname } from "node:os";
 import path from "node:path";
 import { now } from "../clock.ts";
-import { replaceFile } from "./stateFolder.ts";
+import { replaceFile } from "./replaceFile.ts";
 
 const CHECK_MS = 1_000;
 const RENEW_MS = 10_000;

@@ -10,7 +10,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { t } from "../../base/message.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
-import { isStorageDown, replaceFile } from "../../io/files/stateFolder.ts";
+import { replaceFile } from "../../io/files/replaceFile.ts";
+import { isStorageDown } from "../../io/files/stateFolder.ts";
 import { linkKeyFor, masked, passFor, proofFor, type Welcome } from "../../../webview/browser/contract.ts";
 import { warn } from "../../io/log.ts";
 

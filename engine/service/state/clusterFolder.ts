@@ -93,6 +93,7 @@ export class ClusterFolder {
       mayWrite: () => this.isWriter(),
       warn: warnOnce,
       shared: ["answers"],
+      isInBackground: true,
     });
     this.alerts = new AlertFiles(folder, () => this.isStored);
     this.history = new HistoryFolder(folder);
@@ -195,6 +196,7 @@ export class ClusterFolder {
   }
 
   end(): void {
+    this.store.finish();
     this.lock?.release();
     this.alerts.release();
   }

@@ -62,6 +62,27 @@ export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
   };
 }
 
+/** What each ping or poll renews. Whatever else it shows is in the other parts, such as `raftAnswers` and `findings`. */
+const ROUTINE: ReadonlySet<string> = new Set<keyof PoolView | keyof MemberColumns>([
+  "revision",
+  "atMs",
+  "overdueAtMs",
+  "traffic",
+  "answeredPings",
+  "coordinates",
+  "raft",
+  "columns",
+  "rttMs",
+  "lastSeenMs",
+]);
+
+/** Whether the deltas from `before` to `view` have changed more than times, round trips and counters. */
+export function hasNews(before: PoolView, view: PoolView): boolean {
+  const differ = <Parts extends object>(a: Parts, b: Parts): boolean =>
+    (Object.keys(b) as (keyof Parts & string)[]).some((part) => !ROUTINE.has(part) && a[part] !== b[part]);
+  return differ(before, view) || differ(before.columns, view.columns);
+}
+
 /** The rows that the delta gives to other members. Their coordinates no longer hold. */
 function reusedRows({ name }: MemberColumns, { rows }: ViewDelta): Uint32Array {
   return rows.ids.filter((id, row) => Boolean(name[id]) && name[id] !== rows.columns.name[row]);

@@ -1,4 +1,4 @@
-import {
+import fs, {
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { FolderStore } from "../../../../engine/io/files/stateFolder.ts";
 import { WriterLock } from "../../../../engine/io/files/writerLock.ts";
 import { itOnUnix } from "../../../support/system.ts";
@@ -129,4 +129,55 @@ it("a lock that can't be written is held", () => {
   const { folder } = newFolder();
   writeFileSync(folder, "a file is in the way");
   expect(new WriterLock(folder).hold()).toBe(true);
+});
+
+describe("in the background", () => {
+  /** A disk that syncs a file only when the test lets it. */
+  function onSlowDisk() {
+    const { folder, open } = newFolder();
+    const waiting: fs.NoParamCallback[] = [];
+    const spy = vi.spyOn(fs, "fsync").mockImplementation((_descriptor, done) => void waiting.push(done));
+    onTestFinished(() => spy.mockRestore());
+    const options = { mayWrite: () => true, warn: () => undefined, isInBackground: true };
+    const sync = async (error: Error | null = null): Promise<void> => {
+      for (let done = waiting.shift(); done; done = waiting.shift()) {
+        done(error);
+        await new Promise(setImmediate);
+      }
+    };
+    return { store: new FolderStore<Record<"names" | "answers", string[]>>(folder, options), open, sync };
+  }
+
+  it("doesn't wait for the disk, and ends with the latest value of each part", async () => {
+    const { store, open, sync } = onSlowDisk();
+    store.write("names", ["web-1"]);
+    store.write("answers", ["web-9"]);
+    store.write("names", ["web-2"]);
+    expect([store.read("names"), open().read("names")]).toEqual([["web-2"], undefined]);
+
+    await sync();
+    expect([open().read("names"), open().read("answers")]).toEqual([["web-2"], ["web-9"]]);
+  });
+
+  it("has written everything when it is finished, and an older write can't undo that", async () => {
+    const { store, open, sync } = onSlowDisk();
+    store.write("names", ["web-1"]);
+    store.write("names", ["web-2"]);
+    store.finish();
+    expect(open().read("names")).toEqual(["web-2"]);
+
+    await sync();
+    expect([open().read("names"), store.failure]).toEqual([["web-2"], undefined]);
+  });
+
+  it("says why a write has failed, and tries it again", async () => {
+    const { store, open, sync } = onSlowDisk();
+    store.write("names", ["web-1"]);
+    await sync(Object.assign(new Error("no space"), { code: "ENOSPC" }));
+    expect([open().read("names"), store.failure]).toEqual([undefined, expect.any(String)]);
+
+    store.flush();
+    await sync();
+    expect([open().read("names"), store.failure]).toEqual([["web-1"], undefined]);
+  });
 });
