@@ -13,6 +13,7 @@ const PROGRAMS = [
   "check",
   "largeCheck",
   "commands",
+  "wide",
   "codec",
   "lint",
   "ansible",

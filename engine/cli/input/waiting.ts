@@ -39,6 +39,8 @@ export async function whileReading<Read>(
   const timer = setTimeout(() => void look(), FIRST_LOOK_MS);
   const onRequest = (message: unknown): void => {
     const { request } = message as { request: ClientRequest };
+    // Under `--all`, the reading of each cluster listens to it.
+    request.setMaxListeners(0);
     open.add(request.once("close", () => open.delete(request) && show()));
     show();
   };

@@ -1,5 +1,6 @@
 /** The members that firewall rules are made for, from a live view, pasted lists or agent configs. */
 import { parseHostPort } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import type { Evidence, RaftConfiguration, TextLine } from "../../diagnose/evidence/evidence.ts";
 import { placedByName, type Member, type RosterMember } from "../../diagnose/evidence/member.ts";
@@ -43,7 +44,7 @@ export interface ReportedList {
 }
 
 /** The members of a live view, without those that were reaped. */
-export function rosterOfView(view: PoolView): Roster {
+export const rosterOfView = memoize((view: PoolView): Roster => {
   const pool = toPool(new ViewReader().list(view));
   const kind = kindOf([pool]) ?? view.info.kind;
   const isPartial = isIncomplete(view);
@@ -68,7 +69,7 @@ export function rosterOfView(view: PoolView): Roster {
     ...(limit && { exceededLimit: limit }),
     ...(testCluster && { testCluster }),
   };
-}
+});
 
 /** Completes members without an address from `others`. After isolation, gossip soon keeps only their names. */
 export function placed(roster: Roster, others: readonly Roster[]): Roster {

@@ -18,6 +18,8 @@ export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides
   const { members } = roster;
   // Serf pools without tags merge without any sign, so the groups that the census shows are all there is to go by.
   const isUnmarked = view.census !== undefined && roster.kind === "serf";
+  if (merge === undefined && sidesInQuestion === undefined && !isUnmarked) return {};
+
   const choice = likelySides(view, roster);
   const chosen = choice && (merge !== undefined || isUnmarked) ? [choice.a.selector, choice.b.selector] : [];
   const [a, b] = sidesInQuestion ?? chosen;

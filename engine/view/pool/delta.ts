@@ -7,6 +7,7 @@
  * for a new snapshot; `poolMirror.ts` does that.
  */
 import { assert } from "../../base/assert.ts";
+import { areSame } from "../../base/collections.ts";
 import {
   copyColumn,
   copyColumns,
@@ -17,7 +18,7 @@ import {
   type MemberColumns,
   type Numbers,
 } from "./columns.ts";
-import type { Coordinate, MemberId, PoolView, TagSet } from "./poolView.ts";
+import type { Coordinate, MemberId, PoolView, Reporter, TagSet } from "./poolView.ts";
 
 /** The changed rows, complete: `columns` has one entry per id, in the order of `ids`. */
 export interface ChangedRows {
@@ -62,25 +63,36 @@ export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
   };
 }
 
+type Field = keyof PoolView | keyof MemberColumns | keyof Reporter;
+
 /** What each ping or poll renews. Whatever else it shows is in the other parts, such as `raftAnswers` and `findings`. */
-const ROUTINE: ReadonlySet<string> = new Set<keyof PoolView | keyof MemberColumns>([
+const ROUTINE: readonly Field[] = [
   "revision",
   "atMs",
+  "answeredAtMs",
   "overdueAtMs",
   "traffic",
   "answeredPings",
   "coordinates",
   "raft",
-  "columns",
   "rttMs",
   "lastSeenMs",
-]);
+];
 
 /** Whether the deltas from `before` to `view` have changed more than times, round trips and counters. */
 export function hasNews(before: PoolView, view: PoolView): boolean {
-  const differ = <Parts extends object>(a: Parts, b: Parts): boolean =>
-    (Object.keys(b) as (keyof Parts & string)[]).some((part) => !ROUTINE.has(part) && a[part] !== b[part]);
-  return differ(before, view) || differ(before.columns, view.columns);
+  return !(
+    areAlike(before, view, ["columns", "reporters", "problems"]) &&
+    areAlike(before.columns, view.columns) &&
+    areSame(before.reporters, view.reporters, areAlike) &&
+    areSame(before.problems, view.problems)
+  );
+}
+
+/** A delta keeps the values that it doesn't change, so identical ones are enough. */
+function areAlike<Parts extends object>(a: Parts, b: Parts, apartFrom: readonly Field[] = []): boolean {
+  const fields = Object.keys({ ...a, ...b }) as (keyof Parts & Field)[];
+  return fields.every((field) => a[field] === b[field] || ROUTINE.includes(field) || apartFrom.includes(field));
 }
 
 /** The rows that the delta gives to other members. Their coordinates no longer hold. */

@@ -98,8 +98,9 @@ async function askApis(
 
   const { kind, tls } = api;
   const homed = login.token && { logins: [{ login, homes: [{ url: api.url, seed, tls, isNamed: true }] }] };
+  const others = members.filter(({ ip }) => ip !== seed.host);
   return Promise.all(
-    members.map(({ ip }) => {
+    others.map(({ ip }) => {
       const url = api.url.replace(withPort(seed.host, seed.port), withPort(ip, seed.port));
       const way = { seed: { ...seed, host: ip }, api: { kind, url, tls, ...homed } };
       return askAddress({

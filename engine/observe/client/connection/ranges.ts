@@ -54,11 +54,13 @@ const TYPED_MAX = 3;
 
 /** The same for a command to type. Private networks are widened, up to /16, until the ranges are few. */
 export function rangesToType(ips: readonly string[], confirmed: readonly string[] = []): string[] {
-  const outside = outsideOf(confirmed, ips);
-  const mayWiden = (ip: string): boolean => !ip.includes(":") && (isPrivateIp(ip) || isLoopback(ip));
-  const rangesOf = (bits: number): string[] => [
-    ...new Set(outside.map((ip) => (mayWiden(ip) ? `${networkBase(ip, bits)}/${bits}` : subnetOf(ip)))),
-  ];
+  const subnets = [...new Set(outsideOf(confirmed, ips).map(subnetOf))];
+  const widened = (subnet: string, bits: number): string => {
+    const [ip = ""] = subnet.split("/");
+    const mayWiden = !ip.includes(":") && (isPrivateIp(ip) || isLoopback(ip));
+    return mayWiden ? `${networkBase(ip, bits)}/${bits}` : subnet;
+  };
+  const rangesOf = (bits: number): string[] => [...new Set(subnets.map((subnet) => widened(subnet, bits)))];
 
   const bits = [24, 22, 20, 18].find((each) => rangesOf(each).length <= TYPED_MAX) ?? 16;
   return rangesOf(bits).sort().slice(0, RANGES_MAX);
