@@ -196,7 +196,10 @@ export class WatchRun {
     const { monitor } = this.cluster;
     const { names, access } = this.request;
     const compared = (access.named && names?.findingsOf(access.named.name, Date.now())) ?? [];
-    return compared.length + monitor.pings.size > 0 || clusters.some((each) => monitor.incidentsOf(each).length > 0);
+    return (
+      compared.length + monitor.pings.size > 0 ||
+      clusters.some((each) => monitor.incidentsOf(each).length > 0)
+    );
   }
 
   private round(): void {

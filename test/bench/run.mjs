@@ -25,6 +25,7 @@ const PROGRAMS = [
   "lag",
   "suspicions",
   "dashboard",
+  "pages",
   "memory",
   "history",
   "service",

@@ -155,13 +155,21 @@ async function pingsOf(
 function knownFrom(cluster: WatchedCluster, whole: WholeCluster | undefined) {
   return {
     seeds: gossipSeeds(cluster),
-    suspects: cluster.state?.recentSuspects(),
+    ...paceFrom(cluster),
     missingServers: missingIn(whole),
     expectedServers: cluster.given[0] && cluster.monitor.expectedServersOf(cluster.given[0]),
     observers: whole?.own.observers?.map(({ name }) => name),
     refusingClusters: cluster.given.flatMap(({ reader }) => reader?.refusingClusters?.() ?? []),
     readRaft: () => raftIn(cluster),
   };
+}
+
+/** If a watcher's suspects are unknown, any member may be one. */
+function paceFrom({ state }: WatchedCluster): Pick<CheckRequest, "suspects" | "isQuick"> {
+  const suspects = state?.recentSuspects();
+  if (suspects?.ok !== false) return { suspects: suspects?.value };
+  warn(t`${suspects.error}. So this check pings all members at the steady pace.`);
+  return { isQuick: false };
 }
 
 function gossipSeeds({ given }: WatchedCluster): AttachRequest["seed"][] {

@@ -16,7 +16,11 @@ export function replaceFile(file: string, text: string): void {
 }
 
 /** The same, but another thread waits for the disk. The file stays as it is unless `isWanted` still holds then. */
-export async function replaceFileInBackground(file: string, text: string, isWanted: () => boolean): Promise<void> {
+export async function replaceFileInBackground(
+  file: string,
+  text: string,
+  isWanted: () => boolean,
+): Promise<void> {
   await syncAndClose(writeBeside(file, text));
   if (!isWanted()) return;
   fs.renameSync(besideOf(file), file);

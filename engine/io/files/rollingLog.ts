@@ -7,7 +7,7 @@
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
-import { replaceFile } from "./stateFolder.ts";
+import { replaceFile } from "./replaceFile.ts";
 
 const VERSION = 1;
 const PACKED_VERSION = 2;

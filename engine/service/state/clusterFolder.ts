@@ -1,6 +1,7 @@
 /** What one command remembers of its cluster. A watcher reads and writes the cluster's folder, and a single check only reads it. */
 import path from "node:path";
 import { listed, msg, t, type Message } from "../../base/message.ts";
+import { ok, type Result } from "../../base/result.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { hasEndedByAcceptance, isOpen } from "../../incidents/journal.ts";
 import { JOURNAL_MS, nowIn, SHOWN_SIZES } from "../../incidents/past/journalLog.ts";
@@ -185,14 +186,15 @@ export class ClusterFolder {
       );
   }
 
-  /** The names of the members that a watcher has lately seen suspected or failed. */
-  recentSuspects(): Set<string> {
+  /** The names of the members that a watcher has lately seen suspected or failed. Fails if its journal can't be read. */
+  recentSuspects(): Result<Set<string>, string> {
     const history = this.history.read({ entries: 1, events: SHOWN_SIZES.events });
-    const doubts = (history.ok ? history.value.events : []).filter(
+    if (!history.ok) return history;
+    const doubts = history.value.events.filter(
       ({ kind, atMs }) =>
         atMs >= Date.now() - RECENT_MS && ["memberSuspected", "memberRefuted", "memberFailed"].includes(kind),
     );
-    return new Set(doubts.map(({ member }) => member));
+    return ok(new Set(doubts.map(({ member }) => member)));
   }
 
   end(): void {

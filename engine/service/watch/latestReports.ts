@@ -50,7 +50,9 @@ export class LatestReports {
 
   /** For a caller that can wait for the next round. If the rounds have stalled, their last report would stay green for good. */
   latest(): readonly JudgedCluster[] {
-    return this.clusters.length > 0 && this.clock() - this.atMs < 2 * REST_MS ? this.clusters : this.current();
+    return this.clusters.length > 0 && this.clock() - this.atMs < 2 * REST_MS
+      ? this.clusters
+      : this.current();
   }
 
   private stillHold(sessions: readonly Reading[], nowMs: number): boolean {

@@ -92,7 +92,9 @@ export function hasNews(before: PoolView, view: PoolView): boolean {
 /** A delta keeps the values that it doesn't change, so identical ones are enough. */
 function areAlike<Parts extends object>(a: Parts, b: Parts, apartFrom: readonly Field[] = []): boolean {
   const fields = Object.keys({ ...a, ...b }) as (keyof Parts & Field)[];
-  return fields.every((field) => a[field] === b[field] || ROUTINE.includes(field) || apartFrom.includes(field));
+  return fields.every(
+    (field) => a[field] === b[field] || ROUTINE.includes(field) || apartFrom.includes(field),
+  );
 }
 
 /** The rows that the delta gives to other members. Their coordinates no longer hold. */
