@@ -130,10 +130,15 @@ function cpuMsOf(words: readonly string[], folder: string): Promise<number> {
   const env = { XDG_STATE_HOME: folder, XDG_CONFIG_HOME: folder, LANEKEEPER_NO_LOCAL_AGENT: "1" };
   const startS = cpuOfChildrenS();
   return new Promise((resolve, reject) => {
-    execFile(process.execPath, words, { env, cwd: folder, maxBuffer: Infinity }, (error, stdout, stderr) => {
-      if (/^error:|\(--help lists all options\)/m.test(stderr))
-        reject(new Error(`${words.join(" ")}: ${stderr}`));
-      else resolve(Math.round(1_000 * (cpuOfChildrenS() - startS)));
-    });
+    execFile(
+      process.execPath,
+      words,
+      { env, cwd: folder, maxBuffer: Infinity },
+      (_error, _stdout, stderr) => {
+        if (/^error:|\(--help lists all options\)/m.test(stderr))
+          reject(new Error(`${words.join(" ")}: ${stderr}`));
+        else resolve(Math.round(1_000 * (cpuOfChildrenS() - startS)));
+      },
+    );
   });
 }
