@@ -117,6 +117,7 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
   it("says since when nothing has happened", async () => {
     await dashboard.getByRole("button", { name: "Clear filter" }).click();
     await dashboard.getByRole("tab", { name: "Timeline" }).click();
+    await dashboard.locator(".events > summary").click();
     await dashboard.getByText("No events since").waitFor();
   });
 

@@ -256,7 +256,9 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     expect(await seriousFindings(page.mainFrame())).toEqual([]);
     await takePicture(page, `timeline-${scheme}`);
 
-    await page.getByRole("button", { name: /^Server down: ams-s2/ }).click();
+    const row = page.getByRole("row", { name: /Outage Quorum lost in ams/ });
+    expect(await row.innerText()).toMatch(/Server down: ams-s2 \(recovered[^]*8 min/);
+    await row.getByRole("button").click();
     await page.getByRole("heading", { name: "Quorum lost in ams" }).waitFor();
     const steps = await page
       .getByRole("region", { name: "What happened" })
@@ -265,6 +267,8 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
     expect(steps.join()).toMatch(
       /ams-s2: suspected.*delivered to Slack.*ams-s3: failed.*became the leader.*ams-s3: joined/s,
     );
+    const alerted = page.getByRole("region", { name: "Who was alerted" }).getByRole("listitem");
+    expect(await alerted.innerText()).toMatch(/^Slack\s+after 16 s$/);
     expect(await page.getByText("What to do now").count()).toBe(0);
     await look(page, `incident-${scheme}`);
   });

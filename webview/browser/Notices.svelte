@@ -5,6 +5,7 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { SHOWN_CLUSTER } from "../vscodeApi.ts";
   import { STATE_LOOKS } from "../wall/looks.ts";
+  import StateSign from "../wall/StateSign.svelte";
   import TabLook from "../wall/TabLook.svelte";
   import { clusterLink } from "./links.ts";
   import Offline from "./Offline.svelte";
@@ -26,10 +27,11 @@
 <Offline />
 <ServiceTroubles />
 {#if troubled[0] !== undefined && !isOffline}
-  {const { name, headline } = $derived(troubled[0])}
+  {const { name, headline, state: worst } = $derived(troubled[0])}
   {const others = $derived(troubled.slice(1))}
   <p class="message other-cluster">
-    ⚠ <a href={clusterLink(name)}>{name}</a>
+    <StateSign state={worst} />
+    <a href={clusterLink(name)}>{t`${STATE_LOOKS[worst].word}: ${name}`}</a>
     <span>{escapeControlChars(headline)}</span>
     {#if others.length > 0}<a href="./">{t`Also ${listed(others.map((each) => each.name))}`}</a>{/if}
   </p>

@@ -50,17 +50,19 @@ export interface Brush extends Theme {
   readonly context: CanvasRenderingContext2D;
 }
 
-/** Clears the canvas and gives it this size; what is painted then is in px of the page. */
+/** Clears the canvas and gives it this size; what is painted then is in px of the page, times `scale`. */
 export function prepareCanvas(
   canvas: HTMLCanvasElement,
   size: { readonly widthPx: number; readonly heightPx: number },
+  scale = 1,
 ): Brush | undefined {
   const context = canvas.getContext("2d");
   if (context === null) return undefined;
   const theme = readTheme();
-  canvas.width = Math.round(size.widthPx * devicePixelRatio);
-  canvas.height = Math.round(size.heightPx * devicePixelRatio);
-  context.scale(devicePixelRatio, devicePixelRatio);
+  const ratio = scale * devicePixelRatio;
+  canvas.width = Math.round(size.widthPx * ratio);
+  canvas.height = Math.round(size.heightPx * ratio);
+  context.scale(ratio, ratio);
   context.font = `12px ${theme.font}`;
   context.textBaseline = "middle";
   return { ...theme, context };

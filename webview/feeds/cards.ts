@@ -4,7 +4,7 @@ import { isCritical } from "../../engine/incidents/severity.ts";
 import { datacenterParts } from "../../engine/view/members/datacenters.ts";
 import { isRingView, productIn } from "../../engine/view/members/ringRoles.ts";
 import type { PoolView } from "../../engine/view/pool/poolView.ts";
-import { markCounts, marksAt } from "../../engine/view/report/memberMarks.ts";
+import { markCounts, marksAt, TROUBLED } from "../../engine/view/report/memberMarks.ts";
 import { coversProblems, overallTone, type Report, type Tone } from "../../engine/view/report/report.ts";
 import { t } from "../l10n.ts";
 import type { GroupLink } from "../overview/picture/links.ts";
@@ -66,7 +66,10 @@ export function sketchOf(report: Report): Sketch {
 
 function boxOf(card: Card, link: GroupLink | undefined): SketchBox {
   const { title, ids, servers, marks, isLastKnown, forgotten } = card;
-  const named = servers.length > 0 ? card.dots.filter(({ isServer }) => isServer) : card.dots;
+  // Beside servers, only the clients in trouble are drawn, and only if all of them fit.
+  const notable = card.dots.filter(({ isServer, look }) => isServer || TROUBLED.includes(look));
+  const fitting = notable.filter(({ isServer }) => isServer || notable.length <= DOTS_MAX);
+  const named = servers.length > 0 ? fitting : card.dots;
   const dots = [...named, ...forgotten.map((peer) => ({ ...peer, isServer: false }))];
   const { size, clients } = datacenterParts({
     ...card,

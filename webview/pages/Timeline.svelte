@@ -1,3 +1,8 @@
+<script lang="ts" module>
+  /** It outlasts a visit to another tab. */
+  let areEventsOpen = $state(false);
+</script>
+
 <script lang="ts">
   /** The Timeline page: what has happened, and what came first? It shows the journal, so it needs no member list. */
   import { onMount } from "svelte";
@@ -7,7 +12,7 @@
   import { readJournal } from "../../engine/incidents/past/readJournal.ts";
   import { rowIn, type JournalEvent } from "../../engine/view/cluster/journalEvents.ts";
   import type { PoolView } from "../../engine/view/pool/poolView.ts";
-  import { clockText, momentText } from "../../engine/view/text/formatting.ts";
+  import { clockText, momentText, wholeText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
   import Sentence from "../controls/Sentence.svelte";
@@ -22,6 +27,7 @@
   import Picture from "../timeline/Picture.svelte";
   import { LIVE, moved, RANGES, windowOf, zoomed, type Zoom } from "../timeline/picture.ts";
   import { eventsText } from "../timeline/swimlanes.ts";
+  import Versions from "../timeline/Versions.svelte";
   import { IS_BROWSER } from "../vscodeApi.ts";
 
   let { view }: { view: PoolView | undefined } = $props();
@@ -91,7 +97,7 @@
     {/if}
   {:else}
     <div class="verdict">
-      <p class="past-sentence">{textOf(pastSentence(past, playback && msg`this recording`))}</p>
+      <h2 class="past-sentence">{textOf(pastSentence(past, playback && msg`this recording`))}</h2>
       <div class="tools">
         {#if playback === undefined}
           <div class="ranges" role="group" aria-label={t`Time range`}>
@@ -125,26 +131,24 @@
       <div>
         <MostSuspected suspected={past.suspected.filter(isShown)} onmember={openMember} />
         {#if textOf(certificates) !== ""}
-          <section aria-label={t`Certificates`}>
+          <section class="card" aria-label={t`Certificates`}>
             <h2>{t`Certificates`}</h2>
             <p><Sentence text={certificates} /></p>
           </section>
         {/if}
+        {#if view !== undefined}<Versions {view} />{/if}
       </div>
     </div>
     {#if view !== undefined}<Suspicions {view} />{/if}
-    <section class="card" aria-label={t`Events`}>
-      <header class="verdict">
-        <h2>
-          {zoom.spanMs === undefined
-            ? t`Events`
-            : t`Events from ${clockText(shown.fromMs)} to ${clockText(shown.toMs)}`}
-        </h2>
-        {#if events.length > 0}
-          <Button label={t`Copy Events`} onclick={() => dashboard.copy(eventsText(events))} />
-        {/if}
-      </header>
+    <details class="card events" bind:open={areEventsOpen}>
+      <summary>
+        {zoom.spanMs === undefined
+          ? t`Events`
+          : t`Events from ${clockText(shown.fromMs)} to ${clockText(shown.toMs)}`}
+        <span class="quiet">{wholeText(events.length)}</span>
+      </summary>
       {#if events.length > 0}
+        <Button label={t`Copy Events`} onclick={() => dashboard.copy(eventsText(events))} />
         <EventTable
           {events}
           atMs={moment.atMs}
@@ -164,6 +168,6 @@
           {t`An agent's API doesn't report suspicions, and states are read only every few seconds. Short changes in between aren't visible.`}
         </p>
       {/if}
-    </section>
+    </details>
   {/if}
 </div>

@@ -19,6 +19,7 @@
   import { t, textOf } from "../l10n.ts";
   import AcceptButton from "../overview/report/AcceptButton.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { deliveryText } from "./incidentWords.ts";
   import Picture from "./Picture.svelte";
   import Severity from "./Severity.svelte";
 
@@ -49,12 +50,12 @@
 </script>
 
 <header class="incident-head">
-  <h2><Severity level={incident.level} /> {escapeControlChars(textOf(incident.title))}</h2>
+  <h2>{escapeControlChars(textOf(incident.title))}</h2>
   <Button label={t`Copy as Markdown`} onclick={() => dashboard.copy(incidentMarkdown(incident, past))} />
-  <p class="quiet">{textOf(incidentTimeText(incident))}</p>
+  <p><Severity level={incident.level} /> <span class="quiet">{textOf(incidentTimeText(incident))}</span></p>
 </header>
 {#if problem !== undefined}
-  <section class="card incident-advice" aria-label={t`What to do now`}>
+  <section class="card incident-advice is-{incident.level}" aria-label={t`What to do now`}>
     <h2>{t`What to do now`}</h2>
     <p><Sentence text={problem.sentence} /></p>
     <p><Sentence text={stepOf(problem, report)} /></p>
@@ -73,16 +74,35 @@
     {onmember}
   />
 {/if}
-<section class="incident-steps" aria-label={t`What happened`}>
-  <h2>{t`What happened`}</h2>
-  <ol>
-    {#each steps as step, at (at)}
-      {const [kind, sign] = $derived(SIGNS[step.kind])}
-      <li>
-        <time class="quiet">{stepTime(step, steps[at - 1])}</time>
-        <span class="past-sign kind-{kind}" aria-hidden="true">{sign}</span>
-        <span>{escapeControlChars(textOf(step.text))}</span>
-      </li>
-    {/each}
-  </ol>
-</section>
+<div class="past-columns">
+  <section class="card incident-steps" aria-label={t`What happened`}>
+    <h2>{t`What happened`}</h2>
+    <ol class="past-list">
+      {#each steps as step, at (at)}
+        {const [kind, sign] = $derived(SIGNS[step.kind])}
+        <li class="step-{step.kind}">
+          <time class="quiet">{stepTime(step, steps[at - 1])}</time>
+          <span class="past-sign kind-{kind}" aria-hidden="true">{sign}</span>
+          <span>{escapeControlChars(textOf(step.text))}</span>
+        </li>
+      {/each}
+    </ol>
+  </section>
+  <div>
+    <section class="card" aria-label={t`Who was alerted`}>
+      <h2>{t`Who was alerted`}</h2>
+      <ul class="past-list">
+        {#each
+          Map.groupBy(incident.alerts, ({ receiver }) => receiver ?? "") as [receiver, alerts] (receiver)
+        }
+          <li>
+            <strong>{escapeControlChars(receiver)}</strong>
+            <span>{deliveryText({ ...incident, alerts })}</span>
+          </li>
+        {:else}
+          <li class="quiet">{t`The journal has no alert for this incident.`}</li>
+        {/each}
+      </ul>
+    </section>
+  </div>
+</div>

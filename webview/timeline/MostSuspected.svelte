@@ -15,9 +15,9 @@
 </script>
 
 {#if suspected.length > 0}
-  <section class="most-suspected" aria-label={t`Suspected most often`}>
+  <section class="card most-suspected" aria-label={t`Suspected most often`}>
     <h2>{t`Suspected most often`}</h2>
-    <ol>
+    <ol class="past-list">
       {#each suspected.slice(0, MEMBERS_MAX) as each (each.member)}
         {const { title, suspicions, failures } = $derived(each)}
         <li>

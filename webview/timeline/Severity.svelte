@@ -6,10 +6,9 @@
   import StateSign from "../wall/StateSign.svelte";
 
   let { level }: { level: Level } = $props();
-
-  const word = $derived(level === "minor" ? t`Not worth an alert` : STATE_LOOKS[level].word);
 </script>
 
-<span class="past-sign" role="img" aria-label={word} title={word}>
+<span class="incident-state">
   <StateSign state={level === "minor" ? "leftovers" : level} />
+  {level === "minor" ? t`Minor` : STATE_LOOKS[level].word}
 </span>

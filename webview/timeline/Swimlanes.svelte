@@ -36,7 +36,10 @@
 
   let widthPx = $state(600);
   let chosen = $state<string | undefined>();
-  const picture = $derived(layoutPicture(Math.max(200, widthPx), shown, marks, lanes, bands));
+  /** The height of one em. The picture is laid out for a text of 13 px, and grows with the page's text. */
+  let emPx = $state(13);
+  const scale = $derived(Math.max(1, emPx / 13));
+  const picture = $derived(layoutPicture(Math.max(200, widthPx) / scale, shown, marks, lanes, bands));
   /** Identify rows by their content, so that the chosen one stays chosen when others come or go. */
   const keys = $derived([...marks.map(markKey), ...lanes.map(({ member }) => member)]);
   const row = $derived.by(() => {
@@ -53,7 +56,7 @@
 
   /** Paints again when the theme changes, or any reactive value that it read. */
   function paint(canvas: HTMLCanvasElement): () => void {
-    const draw = (): void => paintPicture(canvas, picture, { row, atMs });
+    const draw = (): void => paintPicture(canvas, picture, { row, atMs }, scale);
     draw();
     return onThemeChange(draw);
   }
@@ -93,19 +96,21 @@
   }
 
   function onclick(event: MouseEvent): void {
-    const at = rowAt(picture, event.offsetY);
+    const x = event.offsetX / scale;
+    const at = rowAt(picture, event.offsetY / scale);
     if (at !== undefined) chosen = keys[at];
-    if (event.offsetX >= picture.labelPx) onmoment(timeAt(picture, event.offsetX));
+    if (x >= picture.labelPx) onmoment(timeAt(picture, x));
   }
 
   function onwheel(event: WheelEvent): void {
     if (!event.ctrlKey || onzoom === undefined) return;
     event.preventDefault();
-    onzoom(event.deltaY > 0 ? 1.25 : 0.8, timeAt(picture, event.offsetX));
+    onzoom(event.deltaY > 0 ? 1.25 : 0.8, timeAt(picture, event.offsetX / scale));
   }
 </script>
 
 <div class="swimlanes" bind:clientWidth={widthPx}>
+  <div class="one-em" bind:clientHeight={emPx}></div>
   <div
     role="grid"
     tabindex="0"
@@ -115,7 +120,11 @@
     {onclick}
     {onwheel}
   >
-    <canvas {@attach paint} style:width={`${widthPx}px`} style:height={`${picture.heightPx}px`}></canvas>
+    <canvas
+      {@attach paint}
+      style:width={`${widthPx}px`}
+      style:height={`${picture.heightPx * scale}px`}
+    ></canvas>
     <div role="row" class="sentence">
       <span role="gridcell" tabindex="-1" id="swimlanes-cell">{sentence}</span>
     </div>

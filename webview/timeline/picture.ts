@@ -6,16 +6,19 @@ import type { StateSpan, Swimlane } from "../../engine/incidents/past/swimlanes.
 import type { MemberState } from "../../engine/view/pool/poolView.ts";
 import { clockText, dateText, zoneOffsetMs } from "../../engine/view/text/formatting.ts";
 import { prepareCanvas, type Brush } from "../controls/canvas.ts";
+import { weekday } from "../wall/texts.ts";
 import { stateColourName } from "../words.ts";
 import type { TimelineMark } from "./swimlanes.ts";
 
 /** Heights in px at a text of 13 px. */
 const AXIS_PX = 22;
 const ROW_PX = 22;
-const BAND_PX = 28;
+const BAND_PX = 34;
+const HEALTHY_PX = 16;
 const GAP_PX = 8;
 /** The least width, so that a short state stays visible. */
 const SPAN_PX_MIN = 4;
+const TROUBLE_PX_MIN = 7;
 
 /** A datacenter over time. It was healthy wherever it has no span. */
 export interface Band {
@@ -37,7 +40,7 @@ export interface TimelinePicture {
 /** Room for the longest name, but at most about a third of the picture, px. */
 function labelWidth(widthPx: number, labels: readonly string[]): number {
   const longest = Math.max(0, ...labels.map(({ length }) => length));
-  return Math.round(Math.min(Math.max(100, 7 * longest + 20), 0.34 * widthPx));
+  return Math.round(Math.min(Math.max(70, 7 * longest + 20), 0.34 * widthPx));
 }
 
 export function layoutPicture(
@@ -102,8 +105,9 @@ export function paintPicture(
   canvas: HTMLCanvasElement,
   picture: TimelinePicture,
   cursor: TimelineCursor,
+  scale: number,
 ): void {
-  const plain = prepareCanvas(canvas, picture);
+  const plain = prepareCanvas(canvas, picture, scale);
   if (plain === undefined) return;
   const brush = { ...plain, picture };
   paintAxis(brush);
@@ -118,72 +122,75 @@ function paintAxis({ context, picture, colour }: Painter): void {
   const { window, widthPx, heightPx, labelPx } = picture;
   const most = Math.max(2, Math.floor((widthPx - labelPx) / 70));
   context.lineWidth = 1;
-  for (const atMs of ticksOf(window, most, zoneOffsetMs(window.toMs))) {
+  const ticks = ticksOf(window, most, zoneOffsetMs(window.toMs));
+  const hasSeconds = ticks.some((atMs) => atMs % 60_000 !== 0);
+  for (const atMs of ticks) {
     const x = Math.round(xOf(picture, atMs)) + 0.5;
     context.strokeStyle = quiet;
-    context.globalAlpha = 0.25;
+    context.globalAlpha = 0.18;
     line(context, x, AXIS_PX - 4, x, heightPx);
     context.globalAlpha = 1;
     context.fillStyle = quiet;
-    const text = tickText(atMs, window);
+    const text = tickText(atMs, window, hasSeconds);
     const width = context.measureText(text).width;
     // A narrow picture may have only one tick, which must keep its time.
     context.fillText(text, Math.min(x - width / 2, widthPx - width), AXIS_PX / 2);
   }
 }
 
-/** Midnight has its date, and only a short range has seconds. */
-function tickText(atMs: number, { fromMs, toMs }: TimeWindow): string {
+/** Midnight has its day. */
+function tickText(atMs: number, { fromMs, toMs }: TimeWindow, hasSeconds: boolean): string {
   const time = clockText(atMs);
-  if (time === "00:00:00" || toMs - fromMs > 3 * DAY_MS) return dateText(atMs).slice(5);
-  return toMs - fromMs < 10 * 60_000 || !time.endsWith(":00") ? time : time.slice(0, 5);
+  if (time === "00:00:00" || toMs - fromMs > 3 * DAY_MS)
+    return `${weekday(atMs)} ${Number(dateText(atMs).slice(8))}`;
+  return hasSeconds ? time : time.slice(0, 5);
 }
 
+/** As on the first page, trouble is taller than health. */
 function paintBand(brush: Painter, { title, spans }: Band, top: number): void {
   const { context, picture, colour, foreground, background, font } = brush;
   const { labelPx, widthPx, window } = picture;
   const middle = top + BAND_PX / 2;
-  const height = BAND_PX - 10;
-  const fill = (tint: string, from: number, to: number, part = 1): void => {
-    context.fillStyle = tint;
-    context.fillRect(from, middle - (height * part) / 2, to - from, height * part);
-  };
 
   context.save();
-  context.font = `600 12px ${font}`;
+  context.font = `600 13px ${font}`;
   context.fillStyle = foreground;
   context.fillText(title, 2, middle, labelPx - 10);
-  context.globalAlpha = 0.55;
-  fill(colour(stateColourName("alive")), labelPx, widthPx);
+  fillBar(context, background, labelPx, widthPx, middle, HEALTHY_PX);
+  context.globalAlpha = 0.7;
+  fillBar(context, colour("--wall-healthy"), labelPx, widthPx, middle, HEALTHY_PX);
   context.restore();
 
   for (const { kind, fromMs, toMs } of spans) {
     if (toMs < window.fromMs || fromMs > window.toMs) continue;
-    const from = Math.max(labelPx, Math.min(widthPx - SPAN_PX_MIN, xOf(picture, fromMs)));
     // A restart of a few seconds mustn't hide the outage around it.
-    const to = Math.min(
-      widthPx,
-      Math.max(from + (kind === "unwatched" ? 0 : SPAN_PX_MIN), xOf(picture, toMs)),
-    );
-    if (kind === "minor") fill(colour(stateColourName("suspect")), from, to, 0.3);
-    else if (kind === "critical") fill(colour("--critical"), from, to);
-    else if (kind === "merge") fill(brush.foreign, from, to);
-    else {
-      const state = BAND_STATES[kind];
-      fill(state === "left" || state === "unknown" ? background : colour(stateColourName(state)), from, to);
-      paintSpan(brush, state, from, to, middle);
-    }
+    const leastPx = kind === "unwatched" ? 0 : TROUBLE_PX_MIN;
+    const from = Math.max(labelPx, Math.min(widthPx - leastPx, xOf(picture, fromMs)));
+    const to = Math.min(widthPx, Math.max(from + leastPx, xOf(picture, toMs)));
+    if (kind === "accepted" || kind === "unknown" || kind === "unwatched") {
+      context.fillStyle = background;
+      context.fillRect(from, top, to - from, BAND_PX);
+      paintSpan(brush, kind === "accepted" ? "left" : "unknown", from, to, middle);
+    } else if (kind === "warning") paintSpan(brush, "suspect", from, to, middle, 22);
+    else if (kind === "outage") paintSpan(brush, "failed", from, to, middle, 30);
+    else if (kind === "minor") fillBar(context, colour("--wall-warning"), from, to, middle, HEALTHY_PX / 3);
+    else fillBar(context, kind === "merge" ? brush.foreign : colour("--critical"), from, to, middle, 26);
   }
 }
 
-/** These parts of a band have the shapes of the lanes. */
-const BAND_STATES = {
-  outage: "failed",
-  warning: "suspect",
-  accepted: "left",
-  unknown: "unknown",
-  unwatched: "unknown",
-} as const;
+function fillBar(
+  context: CanvasRenderingContext2D,
+  tint: string,
+  from: number,
+  to: number,
+  middle: number,
+  heightPx: number,
+): void {
+  context.fillStyle = tint;
+  context.beginPath();
+  context.roundRect(from, middle - heightPx / 2, to - from, heightPx, 2);
+  context.fill();
+}
 
 /** Its text is a sentence, so it has the whole width, and the bar runs below it. */
 function paintMark(
@@ -250,13 +257,23 @@ function paintSwimlane(brush: Painter, lane: Swimlane, row: number): void {
   }
 }
 
+/** The colours of the first page, which are made for areas and not for text. */
+const FILLS: Partial<Record<MemberState, string>> = { alive: "--wall-healthy", suspect: "--wall-warning" };
+
 /**
  * Draws alive as a line, suspect as a hatched box, failed as a filled box with a cross, leaving and left as an empty
  * box, and unknown and reaped as dots.
  */
-function paintSpan(brush: Painter, state: MemberState, from: number, to: number, middle: number): void {
+function paintSpan(
+  brush: Painter,
+  state: MemberState,
+  from: number,
+  to: number,
+  middle: number,
+  heightPx = 14,
+): void {
   const { context, colour, background } = brush;
-  const tint = colour(stateColourName(state));
+  const tint = colour(FILLS[state] ?? stateColourName(state));
   const width = to - from;
   context.fillStyle = tint;
   context.strokeStyle = tint;
@@ -267,11 +284,11 @@ function paintSpan(brush: Painter, state: MemberState, from: number, to: number,
       context.fillRect(from, middle - 1.5, width, 3);
       return;
     case "suspect":
-      context.fillRect(from, middle - 6, width, 12);
-      return hatch(context, from, middle - 6, width, background);
+      fillBar(context, tint, from, to, middle, heightPx);
+      return hatch(context, from, middle - heightPx / 2, width, heightPx, background);
     case "failed":
-      context.fillRect(from, middle - 6, width, 12);
-      if (width >= 14) cross(context, from + 7, middle, background);
+      fillBar(context, tint, from, to, middle, heightPx);
+      if (width >= 16) cross(context, from + 8, middle, background);
       return;
     case "leaving":
     case "left":
@@ -285,17 +302,25 @@ function paintSpan(brush: Painter, state: MemberState, from: number, to: number,
   }
 }
 
-function hatch(context: CanvasRenderingContext2D, x: number, y: number, width: number, colour: string): void {
+function hatch(
+  context: CanvasRenderingContext2D,
+  x: number,
+  y: number,
+  width: number,
+  height: number,
+  colour: string,
+): void {
   context.save();
   context.beginPath();
-  context.rect(x, y, width, 12);
+  context.rect(x, y, width, height);
   context.clip();
   context.strokeStyle = colour;
+  context.globalAlpha = 0.45;
   context.lineWidth = 1.5;
   context.beginPath();
-  for (let at = x - 12; at < x + width; at += 6) {
-    context.moveTo(at, y + 12);
-    context.lineTo(at + 12, y);
+  for (let at = x - height; at < x + width; at += 7) {
+    context.moveTo(at, y + height);
+    context.lineTo(at + height, y);
   }
   context.stroke();
   context.restore();

@@ -21,6 +21,13 @@
       .sort(byUrgency),
   );
   const count = $derived(rows.reduce((sum, { card }) => sum + (card?.day.incidentCount ?? 0), 0));
+  const heading = $derived.by(() => {
+    if (count === 0) return t`No incident seen in the last 24 hours`;
+    const all = t`${count}{1 incident|# incidents} in the last 24 hours`;
+    const outages = incidents.filter(({ state }) => state === "outage").length;
+    // Of a cluster with very many, the card has only some.
+    return outages === 0 || incidents.length < count ? all : t`${all}, with ${outages}{1 outage|# outages}`;
+  });
   const shown = $derived(areAllShown ? incidents : mostUrgent(incidents, SHOWN_MAX));
   const startMs = $derived(dayStart(nowMs));
   const percentOf = (ms: number): number => Math.max(0, Math.round((1_000 * (ms - startMs)) / DAY_MS) / 10);
@@ -29,9 +36,7 @@
 <section class="wall-incidents" aria-labelledby="incidents">
   <header>
     <h2 id="incidents">
-      {count === 0
-        ? t`No incident seen in the last 24 hours`
-        : t`${count}{1 incident|# incidents} in the last 24 hours`}
+      {heading}
     </h2>
     {#if incidents.length > SHOWN_MAX}
       <Button

@@ -16,7 +16,7 @@ import { acceptanceAlert, fingerprintOf, type AcceptanceNotice, type Alert } fro
 import type { EventOrigin } from "./notifier.ts";
 import type { Undelivered } from "./outbox.ts";
 import type { Outputs } from "./outputs.ts";
-import type { WebhookOptions } from "./receivers.ts";
+import { journalName, type WebhookOptions } from "./receivers.ts";
 import type { Watchdog } from "./watchdog.ts";
 
 type Cluster = MonitoredCluster<LocalSession>;
@@ -40,7 +40,7 @@ export class ClusterAlerts {
     this.dispatcher = new Dispatcher(webhooks, options.clusterName, watched.state?.alerts, (receiver) =>
       watchdog.isSilenceTold(name, receiver),
     );
-    this.dispatcher.onDelivered = (receiver, alert) => this.noteDelivered(receiver.name, alert);
+    this.dispatcher.onDelivered = (receiver, alert) => this.noteDelivered(journalName(receiver), alert);
   }
 
   /** Updates the cluster's label from its new report. */
@@ -129,15 +129,16 @@ export class ClusterAlerts {
       if (before.has(key) || cluster === undefined) continue;
 
       const what = incident?.label ?? alert.text;
+      const name = journalName(receiver);
       const label = isEnd
-        ? msg`An end wasn't delivered to ${receiver.name} (${reason}): ${what}`
-        : msg`An alert wasn't delivered to ${receiver.name} (${reason}): ${what}`;
+        ? msg`An end wasn't delivered to ${name} (${reason}): ${what}`
+        : msg`An alert wasn't delivered to ${name} (${reason}): ${what}`;
       this.watched.monitor.memory.journals.add(givenIn(cluster).pool.id, {
         kind: "undelivered",
         fromMs: Math.round(wallMs()),
         label,
         incident: incident?.id,
-        receiver: receiver.name,
+        receiver: name,
         isEnd,
       });
     }

@@ -48,6 +48,7 @@ export interface Receiver {
   list(): Promise<Result<unknown, WebhookFailure>>;
 }
 
+const ONLY_NAME = "the webhook";
 const ROUTING_KEY_VARIABLE = "LANEKEEPER_PAGERDUTY_KEY";
 
 /** The addresses that take only one format. Slack's workflows and PagerDuty's own transformers take any JSON. */
@@ -99,7 +100,7 @@ export function parseReceivers({
     if (format.path !== undefined) url.pathname = path.endsWith(format.path) ? path : `${path}${format.path}`;
     const { kind } = ALERT_FORMATS[given ?? "json"];
     receivers.push({
-      name: addresses.length === 1 ? "the webhook" : `webhook ${at + 1}`,
+      name: addresses.length === 1 ? ONLY_NAME : `webhook ${at + 1}`,
       id: hashOf(`${ID_WORDS[kind]} ${url.origin}${url.pathname}${url.search}${key.value}`),
       kind: format.kind,
       format: formatName,
@@ -137,6 +138,12 @@ const SHORT_NAMES: Readonly<Record<FormatName, string>> = {
   slack: "Slack",
   teams: "Teams",
 };
+
+/** For the journal: `Slack`, or among several `Slack (webhook 2)`. */
+export function journalName({ name, format = "json" }: Receiver): string {
+  if (format === "json") return name;
+  return name === ONLY_NAME ? SHORT_NAMES[format] : `${SHORT_NAMES[format]} (${name})`;
+}
 
 /** Such as `Slack` and `PagerDuty`, each once. */
 export function shortNames(receivers: readonly Receiver[]): string[] {

@@ -351,6 +351,7 @@ function countOfMark(word: string, count: number): string {
   if (word === t`leftover`) return t`${wholeText(count)} ${count}{leftover|leftovers}`;
   // "1 left" would read as "one remains".
   if (word === stateWord("left")) return t`${wholeText(count)} ${count}{has|have} left`;
+  if (word === t`no peers`) return t`${wholeText(count)} without peers`;
   // Not "1 a member that doesn't belong here", or "2 one name, two agents".
   if (/^(an?|one|the) /.test(word)) return `${word}: ${wholeText(count)}`;
   return `${wholeText(count)} ${word}`;

@@ -11,12 +11,12 @@ function rowsOf(...states: CardState[]) {
   return states.map((state, at) => ({ ...unreadRow(`c${at + 1}`, ""), state }));
 }
 
-it("draws a datacenter's servers, and counts its clients", () => {
+it("draws a datacenter's servers and its clients in trouble, and counts all clients", () => {
   const report = reportOn(
     askedAt(poolOf("lan", { fra: "fra-s1 fra-s2 fra-s3 fra-c1 fra-c2:failed" }), "fra-s1"),
   );
   const [box, ...others] = sketchOf(report).boxes;
-  expect(box?.dots.map(({ name }) => name)).toEqual(["fra-s1", "fra-s2", "fra-s3"]);
+  expect(box?.dots.map(({ name }) => name)).toEqual(["fra-s1", "fra-s2", "fra-s3", "fra-c2"]);
   expect(box?.counts).toMatch(/^2 clients, 1 \w+/);
   expect(others).toEqual([]);
   expect(clusterStateOf(report)).not.toBe("healthy");

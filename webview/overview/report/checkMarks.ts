@@ -60,7 +60,7 @@ export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {
  */
 function titleOf({ check, status }: CheckRow, { survey }: Report): string {
   const { clusters, remote } = survey;
-  if (status === "ok" && remote.length > 0 && ["members", "servers", "leader"].includes(check))
+  if (status === "ok" && remote.length > 0 && ["servers", "leader"].includes(check))
     return clusters.length <= NAMED_MAX
       ? t`${CHECK_TITLES[check]} of ${listed(clusters)}`
       : t`${CHECK_TITLES[check]} outside ${listed(remote, NAMED_MAX)}`;

@@ -145,14 +145,19 @@ function leaders({ isOld }: WholeCluster, report: Report, isFederated: boolean):
   const all = [...ownServers(survey), ...survey.remote.map((name) => leadershipOf(name, survey))];
   const read = isOld ? [] : all.filter(isLeaderRead);
   const led = read.filter(({ leader }) => leader !== "").length;
+  // The lost leader of another datacenter is a problem of the check WAN.
+  const lost = report.problems.filter((problem) => isKind(problem, "noLeader", "quorumLost"));
+  const tones = [led < all.length ? "doubt" : "well", ...lost.map(({ tone }) => tone)] as const;
   const count = {
     title: all.length > 1 ? t`Leaders` : t`Leader`,
-    ...judged(report, isFederated ? ["leader", "servers"] : ["leader"], led < all.length ? "doubt" : "well"),
+    ...judged(report, isFederated ? ["leader", "servers"] : ["leader"], ...tones),
   };
-  if (read.length === 0) {
-    const isMissed = report.problems.some((problem) => isKind(problem, "noLeader", "quorumLost"));
-    return { ...count, value: UNKNOWN, detail: isMissed && !isFederated ? t`none seen` : t`not checked` };
-  }
+  if (read.length === 0)
+    return {
+      ...count,
+      value: UNKNOWN,
+      detail: lost.length > 0 && !isFederated ? t`none seen` : t`not checked`,
+    };
 
   const unknown = all.length - read.length;
   const missing = isFederated

@@ -62,12 +62,12 @@ it("says whose leader wasn't checked, if another datacenter's is known", () => {
   expect(titles(read(GOSSIP))).toContain("Leader");
 });
 
-it("says whose members, servers and leader have passed, if only the WAN pool shows another datacenter", () => {
+it("says whose servers and leader have passed, if only the WAN pool shows another datacenter", () => {
   expect(
     read(EAST, WAN)
       .marks.slice(0, 3)
       .map(({ title }) => title),
-  ).toEqual(["Members of east", "Servers of east", "Leader of east"]);
+  ).toEqual(["Members", "Servers of east", "Leader of east"]);
 });
 
 it("offers the action that makes a grey check, and names no flag", () => {

@@ -41,6 +41,14 @@ it("counts the leaders and the broken links of a federation", () => {
   ]);
 });
 
+it("shows the lost leader of another datacenter as an outage", () => {
+  const wan = poolOf("wan", { east: "east-s1", west: "west-s1 west-s2:failed west-s3:failed" });
+  const subject = { kind: "datacenter", name: "west" } as const;
+  expect(shown([east(), withFinding(wan, "quorumLost", /west-s[23]/, { subject })])[1]).toMatch(
+    /^Leaders: 1 of 2.*\[outage\]/,
+  );
+});
+
 it("has no servers for Serf", () => {
   expect(shown([{ ...GOSSIP, info: { ...GOSSIP.info, kind: "serf" } }]).slice(1, 3)).toEqual([
     "Merges: 0 problems found [well]",
