@@ -154,13 +154,15 @@ function episodesOf({ view, past, suspicions }: Happenings, nowMs: number): Epis
 
 /** Undefined if the member never went down, or had already failed or left when it was first listed. */
 function lastChangeIn(spans: Swimlane["spans"]): Pick<Episode, "atMs" | "outcome" | "bars"> | undefined {
-  const [before, last] = spans.slice(-2);
+  const last = spans.at(-1);
+  const isBack = last?.state === "alive";
+  const [before, away] = isBack ? spans.slice(-3, -1) : spans.slice(-2);
   // Alertmanager drops a peer without ever listing it as failed.
-  if (before?.state === "alive" && last?.state === "reaped")
+  if (before?.state === "alive" && away?.state === "reaped")
     return {
-      atMs: last.fromMs,
-      outcome: "dropped",
-      bars: [{ ...last, kind: "question", toMs: last.fromMs }],
+      atMs: away.fromMs,
+      outcome: isBack ? "back" : "dropped",
+      bars: [{ ...away, kind: "question", toMs: isBack ? away.toMs : away.fromMs }],
     };
 
   const bars = barsOf(spans);
@@ -168,7 +170,7 @@ function lastChangeIn(spans: Swimlane["spans"]): Pick<Episode, "atMs" | "outcome
   if (latest === undefined || latest.kind === "degraded") return undefined;
 
   const gone = latest.kind === "broken" ? "failed" : "left";
-  return { atMs: latest.fromMs, outcome: last?.state === "alive" ? "back" : gone, bars };
+  return { atMs: latest.fromMs, outcome: isBack ? "back" : gone, bars };
 }
 
 /** A bar for each time in which the member was suspect or failed, and a point where it left. */

@@ -15,6 +15,7 @@ import { stateAfter } from "../../view/pool/event.ts";
 import type { MemberState } from "../../view/pool/poolView.ts";
 import type { PartedEntry } from "../journal.ts";
 import { reachesInto, type JournalLog } from "./journalLog.ts";
+import { underLatestNames } from "./restartedPeers.ts";
 
 /** A WAN pool can take this much longer than a LAN pool to notice a change. */
 const WAN_LAG_MS = 180_000;
@@ -39,7 +40,7 @@ interface Belief {
 }
 
 export function concludedEvents(log: JournalLog): JournalEvent[] {
-  const events = log.events.toSorted((a, b) => a.atMs - b.atMs);
+  const events = underLatestNames(log.events.toSorted((a, b) => a.atMs - b.atMs));
   const members = membersOf(events, log);
 
   const concluded: JournalEvent[] = [];

@@ -16,7 +16,7 @@ export interface StateSpan extends TimeWindow {
 
 export interface Swimlane {
   readonly member: string;
-  /** What people call the member. A restarted Alertmanager has two lanes with the same title. */
+  /** What people call the member. */
   readonly title: string;
   readonly datacenter: string;
   /** Without gaps. What only the WAN pool saw changes no state. */

@@ -16,6 +16,7 @@ import type { Condition } from "../../view/report/background.ts";
 import { hasNature, isKind, isLeftovers, isPeering } from "../../view/kinds/problemKinds.ts";
 import { leadershipOf, type Survey } from "../../view/cluster/survey.ts";
 import { whereIs } from "../../view/kinds/subject.ts";
+import { ALERTMANAGER } from "../../view/members/ringRoles.ts";
 import { fullNamesIn, homeOf, type Reason } from "../reason.ts";
 
 /** Whether the reason says that datacenters don't reach each other, or that a request of ours to one has failed. */
@@ -65,5 +66,7 @@ export function conditionsFor(reason: Reason, survey: Survey): Condition[] {
     return whereIs(subject).flatMap((name) => (name === homeOf(survey) ? [] : { kind: "name", name }));
 
   if (!isAbsence(reason, survey) || names.length > OFFERED_NAMES_MAX) return [];
-  return fullNamesIn(reason, homeOf(survey)).map((name) => ({ kind: "name", name }));
+  // Alertmanager's peers have no datacenter to tell them apart.
+  const home = homeOf(survey);
+  return (home === ALERTMANAGER ? names : fullNamesIn(reason, home)).map((name) => ({ kind: "name", name }));
 }

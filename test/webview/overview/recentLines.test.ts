@@ -116,3 +116,9 @@ it("calls an incident recovering for as long as its headline does", () => {
   expect(asInHeadline(entry, recovering(entry.incident))).toMatchObject({ state: "recovering" });
   expect(asInHeadline(entry, recovering("another"))).toBe(entry);
 });
+
+it("no longer calls a peer dropped once it is back", () => {
+  const texts = (events: string) => linesAfter(events).map(({ text }) => text);
+  expect(texts("-90 c1 Reaped")).toEqual(["c1 was dropped from the list"]);
+  expect(texts("-90 c1 Reaped, -30 c1 Joined")).toEqual(["c1 was gone, and came back"]);
+});
