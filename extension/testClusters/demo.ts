@@ -65,6 +65,8 @@ async function splitEditors(): Promise<void> {
     const { groups } = await executeCommand<{ groups: { size: number }[] }>("vscode.getEditorLayout");
     return groups.reduce((sum, { size }) => sum + size, 0);
   };
+  // VS Code opens its chat there in each new workspace.
+  await executeCommand("workbench.action.closeAuxiliaryBar");
   await split([1, 1]);
   if ((await widthPx()) < PICTURE_PX + CONFIG_PX) await executeCommand("workbench.action.closeSidebar");
   await split([Math.max(CONFIG_PX, (await widthPx()) - CONFIG_PX), CONFIG_PX]);
