@@ -90,6 +90,29 @@ async function expectToFit(tab: Page, name: string): Promise<void> {
   }
 }
 
+/** From the first page to the open incident of staging, on to the Timeline, and back. */
+async function visitIncident(tab: Page, url: string, login: string): Promise<void> {
+  await tab.goto(url + login);
+  await tab.getByRole("link", { name: "ams-3" }).click();
+  const advice = tab.getByRole("region", { name: "What to do now" });
+  await advice.getByRole("button", { name: "Accept as Known" }).waitFor();
+  await tab.getByRole("region", { name: "Who was alerted" }).getByText("Slack").waitFor();
+  expect(tab.url()).toMatch(/\?cluster=staging&incident=[\d-]+$/);
+  await expectToFit(tab, "incident");
+
+  const range = (name: string, pressed = true) => tab.getByRole("button", { name, pressed });
+  await tab.getByRole("button", { name: "All Incidents" }).click();
+  await range("7 d", false).click();
+  expect(tab.url()).toBe(`${url}?cluster=staging&tab=timeline&range=7d`);
+  await tab.getByRole("row", { name: /Critical Server down: ams-3 .* so far after/ }).waitFor();
+  await expectToFit(tab, "timeline");
+  await tab.goBack();
+  await range("24 h").waitFor();
+  await tab.goBack();
+  await advice.waitFor();
+  await tab.close();
+}
+
 it.skipIf(isSkipped)(
   "shows the worst first, keeps the focus, and has nothing green once it is old",
   async () => {
@@ -116,6 +139,7 @@ it.skipIf(isSkipped)(
     await tab.getByText(/Alerts go to Slack · last delivered \d\d:\d\d/).waitFor();
     await tab.getByRole("region", { name: "1 incident" }).getByRole("link", { name: "ams-3" }).waitFor();
     await expectToFit(tab, "trouble");
+    await visitIncident(await newTab(browser), url, login);
 
     await card(tab, "staging").getByRole("link").focus();
     staging.agent("ams-3").status = "alive";
@@ -191,6 +215,16 @@ it.skipIf(isSkipped)("loads its code once, tries a failed load again, and lists 
       .map(({ transferSize }) => transferSize),
   );
   expect(loaded).toEqual([0, 0]);
+
+  // An error from a time without the service doesn't stay on a live page.
+  await tab.goto(`${url}?cluster=prod&tab=keys`);
+  await tab.getByText("List Keys").waitFor();
+  await tab.route("**", (route) => route.abort());
+  await tab.locator(".is-offline").waitFor();
+  await tab.getByText("List Keys").click();
+  await tab.getByRole("button", { name: "Dismiss" }).waitFor();
+  await tab.unroute("**");
+  await tab.getByRole("button", { name: "Dismiss" }).waitFor({ state: "detached" });
 
   const other = await newTab(browser);
   await other.route("**/dashboard-*", (route) => route.abort());

@@ -1,9 +1,11 @@
 <script lang="ts">
   /** Which gossip keys the members have, by fingerprint, and how far a rotation has come. */
+  import { AGENT_KINDS, agentProductOf } from "../../engine/base/products.ts";
   import { rotationOf, type KeyringAnswer, type Rotation } from "../../engine/view/requests/keyring.ts";
-  import type { PoolView } from "../../engine/view/pool/poolView.ts";
+  import { isTest, type PoolView } from "../../engine/view/pool/poolView.ts";
   import { clockText } from "../../engine/view/text/formatting.ts";
   import Button from "../controls/Button.svelte";
+  import CommandToCopy from "../controls/CommandToCopy.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -34,7 +36,22 @@
   {#if view.info.encrypted === false}
     <p>{t`This pool's gossip isn't encrypted.`}</p>
   {:else if dashboard.api?.info.kind !== "consul"}
-    <p>{t`Unknown. Lanekeeper can list keys only for a pool that you observe through Consul's HTTP API.`}</p>
+    {const { kind } = $derived(dashboard.report.survey)}
+    <p>{t`Lanekeeper can list keys only for a pool that you observe through Consul's HTTP API.`}</p>
+    {#if kind === "consul" && !isTest(view)}
+      <p class="offers-row">
+        <Button
+          label={t`Add Agent URL…`}
+          needsPool
+          needsEditor
+          onclick={() => dashboard.send("poolCommand", { command: "addApi" })}
+        />
+      </p>
+    {/if}
+    {#if AGENT_KINDS.some((each) => each === kind)}
+      <p>{t`On one of its agents, this command lists them:`}</p>
+      <CommandToCopy line={agentProductOf(kind).commands.listKeys} />
+    {/if}
   {:else}
     <p class="quiet">
       {t`Consul asks every alive member for its keys. Failed members aren't counted. With ACLs, your token must be able to read the keyring. Only fingerprints are shown.`}

@@ -312,6 +312,8 @@ class Dashboard {
   private apply(push: PostedPush): void {
     const { pool, moment, remedy } = this;
     const isFirst = pool.view === undefined;
+    // A request that failed while the service was away says nothing about the present.
+    if (push.kind === "clusters" && this.service.isOffline) this.error = "";
     pool.handle(push);
     this.service.handle(push);
     this.journal.handle(push);
