@@ -18,11 +18,12 @@ const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const SOON = { timeout: PATIENCE_MS };
 
 /** Serves the clusters prod and staging. All of it ends with the test. */
-async function serve(network: number) {
+async function serve(network: number, isEncrypted = false) {
   const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-wall-"));
   const file = path.join(folder, "clusters.yaml");
   const prod = new StandInCluster("fra", `${LOOPBACK}.${network}`);
   const staging = new StandInCluster("ams", `${LOOPBACK}.${network + 1}`);
+  staging.isEncrypted = isEncrypted;
   const entryOf = async (name: string, cluster: StandInCluster): Promise<string> => {
     writeFileSync(path.join(folder, name), cluster.token);
     const url = await cluster.serve(`${cluster.datacenter}-1`);
@@ -204,7 +205,7 @@ it.skipIf(isSkipped)("has an address for each place, and Back returns from it", 
 });
 
 it.skipIf(isSkipped)("loads its code once, tries a failed load again, and lists many clusters", async () => {
-  const { browser, url, login } = await serve(5);
+  const { browser, url, login } = await serve(5, true);
   const tab = await newTab(browser);
   await tab.goto(url + login);
   await card(tab, "prod").click();
@@ -217,7 +218,7 @@ it.skipIf(isSkipped)("loads its code once, tries a failed load again, and lists 
   expect(loaded).toEqual([0, 0]);
 
   // An error from a time without the service doesn't stay on a live page.
-  await tab.goto(`${url}?cluster=prod&tab=keys`);
+  await tab.goto(`${url}?cluster=staging&tab=keys`);
   await tab.getByText("List Keys").waitFor();
   await tab.route("**", (route) => route.abort());
   await tab.locator(".is-offline").waitFor();

@@ -28,6 +28,7 @@ export class StandInCluster {
   readonly paths: string[] = [];
   /** The trust domain of its service mesh, if it has one. */
   meshId: string | undefined;
+  isEncrypted = false;
   /** A proxy in front of its agents turns away every request without its token. */
   hasProxy = false;
   /** The paths that it refuses even with its token. */
@@ -109,7 +110,10 @@ export class StandInCluster {
       case "/v1/agent/self":
         return {
           Config: { NodeName: self.name, Datacenter: this.datacenter, Server: self.raft !== undefined },
-          Stats: { serf_lan: { members: String(own.length) }, serf_wan: { members: String(wan.length) } },
+          Stats: {
+            serf_lan: { members: String(own.length), encrypted: String(this.isEncrypted) },
+            serf_wan: { members: String(wan.length) },
+          },
         };
       case "/v1/status/leader":
         return leader === undefined ? "" : `${leader.ip}:8300`;
