@@ -7,4 +7,8 @@
   const { picture } = dashboard;
 </script>
 
-<Button label={picture.isTable ? t`Show as Picture` : t`Show as Table`} onclick={() => picture.toggle()} />
+<Button
+  label={picture.isTable ? t`Show as Picture` : t`Show as Table`}
+  look="tool"
+  onclick={() => picture.toggle()}
+/>

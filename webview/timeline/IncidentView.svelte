@@ -51,7 +51,11 @@
 
 <header class="incident-head">
   <h2>{escapeControlChars(textOf(incident.title))}</h2>
-  <Button label={t`Copy as Markdown`} onclick={() => dashboard.copy(incidentMarkdown(incident, past))} />
+  <Button
+    label={t`Copy as Markdown`}
+    look="tool"
+    onclick={() => dashboard.copy(incidentMarkdown(incident, past))}
+  />
   <p><Severity level={incident.level} /> <span class="quiet">{textOf(incidentTimeText(incident))}</span></p>
 </header>
 {#if problem !== undefined}

@@ -120,7 +120,7 @@ export function paintPicture(
 function paintAxis({ context, picture, colour }: Painter): void {
   const quiet = colour("--vscode-descriptionForeground");
   const { window, widthPx, heightPx, labelPx } = picture;
-  const most = Math.max(2, Math.floor((widthPx - labelPx) / 70));
+  const most = Math.max(2, Math.min(12, Math.floor((widthPx - labelPx) / 70)));
   context.lineWidth = 1;
   const ticks = ticksOf(window, most, zoneOffsetMs(window.toMs));
   const hasSeconds = ticks.some((atMs) => atMs % 60_000 !== 0);
@@ -131,7 +131,7 @@ function paintAxis({ context, picture, colour }: Painter): void {
     line(context, x, AXIS_PX - 4, x, heightPx);
     context.globalAlpha = 1;
     context.fillStyle = quiet;
-    const text = tickText(atMs, window, hasSeconds);
+    const text = tickText(atMs, hasSeconds);
     const width = context.measureText(text).width;
     // A narrow picture may have only one tick, which must keep its time.
     context.fillText(text, Math.min(x - width / 2, widthPx - width), AXIS_PX / 2);
@@ -139,10 +139,9 @@ function paintAxis({ context, picture, colour }: Painter): void {
 }
 
 /** Midnight has its day. */
-function tickText(atMs: number, { fromMs, toMs }: TimeWindow, hasSeconds: boolean): string {
+function tickText(atMs: number, hasSeconds: boolean): string {
   const time = clockText(atMs);
-  if (time === "00:00:00" || toMs - fromMs > 3 * DAY_MS)
-    return `${weekday(atMs)} ${Number(dateText(atMs).slice(8))}`;
+  if (time === "00:00:00") return `${weekday(atMs)} ${Number(dateText(atMs).slice(8))}`;
   return hasSeconds ? time : time.slice(0, 5);
 }
 
