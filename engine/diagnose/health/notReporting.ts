@@ -1,7 +1,7 @@
 /** Agents that gossip, but whose updates no longer reach the servers. No member list shows that. */
 import { msg } from "../../base/message.ts";
 import { rpcPortOf } from "../../base/products.ts";
-import { compareNames } from "../../view/text/nameOrder.ts";
+import { sortedNames } from "../../view/text/nameOrder.ts";
 import { clusterName, isPresent, isServer } from "../evidence/member.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { NamedDetection } from "../model/detector.ts";
@@ -14,10 +14,7 @@ import type { Tally } from "../model/tally.ts";
 const LOSES_UPDATES = "2.0.4";
 
 export function notReporting(tally: Tally): NamedDetection[] {
-  const members = tally
-    .all("stillCoordinate")
-    .map(({ member }) => member)
-    .sort(compareNames);
+  const members = sortedNames(tally.all("stillCoordinate").map(({ member }) => member));
   const count = members.length;
   const server = count === 0 ? undefined : tally.pool.members.find(isServer);
   if (server === undefined) return [];

@@ -1,7 +1,7 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { flattened, memoize } from "../../base/collections.ts";
 import { isWanPool, PRODUCTS, type Product, type ProductId } from "../../base/products.ts";
-import { compareNames } from "../../view/text/nameOrder.ts";
+import { compareNames, sortedNames } from "../../view/text/nameOrder.ts";
 import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/members/ringRoles.ts";
 import type { Plane } from "../../view/pool/poolView.ts";
 import { placeMembers, type PodAtAddress } from "../census/releases.ts";
@@ -211,8 +211,7 @@ export function largestFirst<Group extends readonly unknown[]>(
 
 /** Sorts the side first that counts as the pool's own: the larger, or else the one seen first, or else by name. */
 export function ownSideFirst(a: readonly Member[], b: readonly Member[]): number {
-  const firstName = (side: readonly Member[]): string =>
-    side.map(({ name }) => name).sort(compareNames)[0] ?? "";
+  const firstName = (side: readonly Member[]): string => sortedNames(side.map(({ name }) => name))[0] ?? "";
   return (
     b.length - a.length ||
     (firstSeen(a) ?? 0) - (firstSeen(b) ?? 0) ||

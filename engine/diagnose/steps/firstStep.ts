@@ -22,7 +22,7 @@ import {
   type FirstStep,
   type KindRow,
 } from "../../view/kinds/findingKinds.ts";
-import { compareNames } from "../../view/text/nameOrder.ts";
+import { sortedNames } from "../../view/text/nameOrder.ts";
 import { peerName } from "../../view/pool/peerName.ts";
 import type { Brief } from "../../view/kinds/reportParts.ts";
 import { isServer } from "../evidence/member.ts";
@@ -126,8 +126,8 @@ function forbidsRepair(other: Candidate, candidate: Candidate): boolean {
 function briefOf(candidate: Candidate, step: FirstStep, parts: Parts): Brief {
   const { members } = candidate;
   return {
-    names: members.map(peerName).sort(compareNames),
-    failed: members.flatMap(({ name, state }) => (state === "failed" ? name : [])).sort(compareNames),
+    names: sortedNames(members.map(peerName)),
+    failed: sortedNames(members.flatMap(({ name, state }) => (state === "failed" ? name : []))),
     hasServers: members.some(isServer),
     step: inReport(parts),
     closed: pathToOpen(candidate, step),

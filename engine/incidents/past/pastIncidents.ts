@@ -2,7 +2,7 @@
 import { addTo } from "../../base/collections.ts";
 import { ENGLISH, listed, mentions, msg, textOf, type Message } from "../../base/message.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";
-import { compareNames } from "../../view/text/nameOrder.ts";
+import { sortedNames } from "../../view/text/nameOrder.ts";
 import {
   endOf,
   hasEndedByAcceptance,
@@ -181,7 +181,7 @@ function tellsOf(incident: PastIncident, failure: Failure): boolean {
 }
 
 function minorEntry(fromMs: number, run: readonly Failure[]): IncidentEntry {
-  const members = [...new Set(run.map(({ lane }) => lane.title))].sort(compareNames);
+  const members = sortedNames(new Set(run.map(({ lane }) => lane.title)));
   const toMs = run.reduce((last, each) => Math.max(last, each.toMs ?? each.unlistedAtMs ?? Infinity), 0);
   const label = msg`${listed(members)} failed`;
   return {

@@ -7,7 +7,7 @@
  *
  * A field called `cluster` holds a datacenter's name, and `home` is the datacenter whose address the user gave.
  */
-import { compareNames } from "../../view/text/nameOrder.ts";
+import { sortedNames } from "../../view/text/nameOrder.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { fullName } from "../../view/kinds/subject.ts";
 import { fullNamesIn, homeOf, isAbout, type Gathered, type Reason } from "../reason.ts";
@@ -73,7 +73,7 @@ export function withoutAccepted(survey: Survey, accepted: readonly SetAside[], i
   return {
     ...survey,
     ...(isLastPeer && { peers: { ...peers, named: peers.named + 1 } }),
-    acceptedLeftovers: leftovers.flatMap(({ member }) => member?.name ?? []).sort(compareNames),
+    acceptedLeftovers: sortedNames(leftovers.flatMap(({ member }) => member?.name ?? [])),
     // `--accept leftovers=20` is meant for clients that failed long ago, but here it covers a mass failure that may be
     // fresh. The headline mentions that.
     isWaveAccepted: isOneLook && leftovers.some(({ kind }) => kind === "manyLeftovers"),

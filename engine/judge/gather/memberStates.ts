@@ -13,7 +13,7 @@
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isMissed, isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isGone } from "../../view/members/memberStates.ts";
-import { compareNames } from "../../view/text/nameOrder.ts";
+import { sortedNames } from "../../view/text/nameOrder.ts";
 import {
   accusedReporters,
   hasCrashed,
@@ -155,7 +155,7 @@ function isStateKind(kind: ProblemKind): kind is StateKind {
 }
 
 function aboutMembers(kind: StateKind, members: readonly MentionedMember[]): Reason {
-  const names = [...new Set(members.map(({ name }) => name))].sort(compareNames);
+  const names = sortedNames(new Set(members.map(({ name }) => name)));
   const datacenters = distinctDatacenters(members.map(({ cluster }) => cluster));
   const sentence = STATES[kind](listed(names), names.length);
   const isOfClients = !members.some((member) => member.isServer);

@@ -25,7 +25,7 @@ import {
 import { CLI } from "../../view/text/commandWords.ts";
 import { isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isAboutHealth } from "../../view/kinds/findingKinds.ts";
-import { compareNames } from "../../view/text/nameOrder.ts";
+import { compareNames, sortedNames } from "../../view/text/nameOrder.ts";
 import { exceededLimit, isOnlyInCatalog, mayLackMembers, seenForMs } from "../../view/members/poolFacts.ts";
 import { placesOfChosen, toChosen } from "../../view/cluster/chosenMembers.ts";
 import { factsOfMember } from "../../view/report/leaveFacts.ts";
@@ -93,7 +93,7 @@ export function cleanUpSheet(
 
   const warnings = [...Map.groupBy(answers, ({ reason }) => JSON.stringify(reason)).values()].flatMap(
     (alike) => {
-      const names = alike.map(({ row }) => lineText(memberName(whole.view, row))).sort(compareNames);
+      const names = sortedNames(alike.map(({ row }) => lineText(memberName(whole.view, row))));
       const reason = alike[0]?.reason;
       return reason === undefined ? [] : leftOutText(names, reason);
     },
@@ -131,7 +131,7 @@ function leftOutText(names: readonly string[], leftOut: LeftOut): string {
 export function aboutFresh(rows: readonly MemberId[], { view, pools }: WholeCluster): string[] {
   const nowMs = pools[0]?.nowMs ?? view.atMs;
   const fresh = rows.filter((row) => (seenForMs(view, row, nowMs) ?? Infinity) < NEWS_MS);
-  const names = fresh.map((row) => lineText(memberName(view, row))).sort(compareNames);
+  const names = sortedNames(fresh.map((row) => lineText(memberName(view, row))));
   return names.length === 0
     ? []
     : [t`${listed(names, NAMES_MAX)} failed within the last ten minutes, and may come back.`];
@@ -260,7 +260,7 @@ function commandsIn(datacenter: string, rows: readonly MemberId[], whole: WholeC
 
       const roster = rosterOfView(places[0].view);
       const [partition = ""] = partitionsOf(roster);
-      const names = places.map(({ view, id }) => memberName(view, id)).sort(compareNames);
+      const names = sortedNames(places.map(({ view, id }) => memberName(view, id)));
       return {
         where: datacenter === "" ? t`On ${agent}` : t`In ${lineText(datacenter)}, on ${agent}`,
         lines: names.map((name) => forceLeaveLine({ ...roster, partition }, name)),
@@ -281,7 +281,7 @@ export function commandsInTest(places: readonly MemberRef[], where = ""): Comman
   if (lister === undefined || view?.info.testCluster === undefined) return [];
 
   const agent = agentName(lister);
-  const members = places.map((place) => memberName(place.view, place.id)).sort(compareNames);
+  const members = sortedNames(places.map((place) => memberName(place.view, place.id)));
   const lines = isReadFromMemory(view)
     ? members.map((name) => forceLeaveLine({ ...view.info, partition: "" }, name))
     : [clusterCommand(view.info.testCluster, "force-leave", ...[agent, ...members].map(quoteIfNeeded))];

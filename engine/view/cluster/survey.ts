@@ -14,7 +14,7 @@ import { listed, msg, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, type PoolKind, type Plane } from "../../base/products.ts";
 import type { Federated } from "../pool/otherDatacenters.ts";
 import type { UnreadRing } from "../pool/ringCopy.ts";
-import { compareNames } from "../text/nameOrder.ts";
+import { sortedNames } from "../text/nameOrder.ts";
 import { isLeaderRead, type Leadership, type LinkCount } from "../pool/raft.ts";
 import type { PeerLosses } from "../pool/askedPeers.ts";
 
@@ -250,8 +250,5 @@ export function isKnownClient(
 }
 
 export function namesIn(down: readonly DownMember[], wanted: DownMember["state"]): string[] {
-  return down
-    .filter(({ state }) => state === wanted)
-    .map(({ name }) => name)
-    .sort(compareNames);
+  return sortedNames(down.filter(({ state }) => state === wanted).map(({ name }) => name));
 }

@@ -25,7 +25,7 @@ import type { Report } from "../../../view/report/report.ts";
 import { problemBlocks, stepBlocks } from "../../../view/report/reportDocument.ts";
 import { eventSentence } from "../../../view/text/eventWords.ts";
 import { clockText } from "../../../view/text/formatting.ts";
-import { compareNames } from "../../../view/text/nameOrder.ts";
+import { sortedNames } from "../../../view/text/nameOrder.ts";
 
 export interface PlacedChange {
   readonly atMs: number;
@@ -63,7 +63,7 @@ export class Changes {
 
     return [...alike.values()].flatMap((all) =>
       all.slice(0, 1).map(({ event, isBack, place }) => {
-        const names = all.map(({ name }) => name).sort(compareNames);
+        const names = sortedNames(all.map(({ name }) => name));
         const accuser = withoutDatacenter(accuserOf(event), [place]);
         return { atMs: event.atMs, place, sentence: sentenceFor(event, names, isBack, accuser) };
       }),
