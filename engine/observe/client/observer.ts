@@ -159,10 +159,14 @@ export class Observer {
     this.findings.evaluate(nowMs);
   }
 
+  /** The other side of a partition accuses and force-leaves the members of the side that is shown, so its gossip doesn't count. */
+  isOfOtherSide(address: string): boolean {
+    return this.partition.isIgnored(address) || this.partition.isAcross(address);
+  }
+
   /** Handles gossip that came with an ack from the member at `by`. */
   handleGossip(nowMs: number, by: string, message: Suspect | ReceivedAlive | Dead): void {
-    // The other side of a partition accuses the members of the side that is shown.
-    if (this.partition.isIgnored(by) || this.partition.isAcross(by)) return;
+    if (this.isOfOtherSide(by)) return;
 
     if (message.kind === "alive") this.handleAlive(nowMs, by, message);
     else this.handleSuspectOrDead(nowMs, by, message);
@@ -288,7 +292,9 @@ export class Observer {
   private apply(nowMs: number, id: MemberId, by: string, report: MemberReport, via = by): void {
     for (const { belief, event } of transition(this.viewBuilder.belief(id, nowMs), report)) {
       const before = this.viewBuilder.state(id);
-      const isFailure = belief.state === "failed" && isPresent({ state: before });
+      // Autopilot turns a server's failure into "left" at once, so a list may have only that.
+      const isListedLeft = belief.state === "left" && (report.kind === "row" || report.kind === "remembered");
+      const isFailure = (belief.state === "failed" || isListedLeft) && isPresent({ state: before });
       if (isFailure && this.unheard.holdsBack(id, belief.incarnation, { report, by, via })) return;
 
       const suspectedBy = before === "suspect" ? this.accusations.firstAccuser(id) : undefined;

@@ -14,6 +14,7 @@ export function handleGuestEvent(observer: Observer, nowMs: number, event: Guest
     case "gossip":
       return observer.handleGossip(nowMs, event.from, event.message);
     case "leave":
+      if (observer.isOfOtherSide(event.from)) return;
       return observer.handleLeave(nowMs, event.from, event.intent);
     case "missed":
       return observer.handleProbe(nowMs, event.name, event);

@@ -198,11 +198,12 @@ function afterRemembered(held: HeldBelief, state: MemberState): Change[] {
 
 /** Takes back what the other side reported before the partition was noticed. */
 function afterOwnSide({ state, incarnation, forMs }: HeldBelief, report: OwnSideReport): Change[] {
-  const isFromOtherSide = state === "failed" || (state === "suspect" && !report.isAccused);
+  const isFromOtherSide =
+    state === "failed" || state === "left" || (state === "suspect" && !report.isAccused);
   if (!isFromOtherSide) return [];
 
   // This side's list may just be behind.
-  if (forMs < SPREAD_MS) return [];
+  if (forMs < (state === "left" ? LEAVE_MS_MAX : SPREAD_MS)) return [];
 
   // A real refutation or return is left to the member's row. A restart doesn't always raise the incarnation.
   if (report.incarnation > incarnation || isGone(report.listedBefore)) return [];

@@ -1,6 +1,7 @@
 /** A guest that still reaches both sides of a cut shows one side, and keeps apart what the other one says. */
 import { describe, expect, it } from "vitest";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { handleGuestEvent } from "../../../../engine/observe/client/guest/guestEvents.ts";
 import { memberRow, stateOf, type PoolInfo } from "../../../../engine/view/pool/poolView.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
@@ -165,6 +166,24 @@ it("takes back a failure that counted while it followed a member of the other si
   expect(pool.answers("a1", []).answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]).shown).toBe(CUT);
   const events = pool.observer.viewBuilder.takeEvents().filter(({ member }) => member === "a2");
   expect(events.map(({ kind }) => kind)).toEqual(["memberCorrected"]);
+});
+
+it("takes a member that another list has as left for gone only once the followed member agrees", () => {
+  const pool = new Pool().answers("a1", []).answers("b1", []).answers("b1", ["a2"], "left");
+  expect(pool.shown).toBe("a1 alive, a2 alive, b1 alive, b2 alive");
+  expect(pool.answers("a1", ["b1", "b2"]).shown).toBe(CUT);
+
+  expect(pool.answers("a1", ["a2"], "left").shown).toContain("a2 left");
+});
+
+it.each([
+  ["b1", "a2 alive"],
+  ["a1", "a2 leaving"],
+])("after a force-leave of a2 that %s gossips behind the cut, it shows %s", (by, shown) => {
+  const pool = new Pool().answers("a1", []).answers("b1", []).answers("a1", ["b1", "b2"]);
+  const intent = { kind: "leave", node: "a2", time: 9, prune: false } as const;
+  handleGuestEvent(pool.observer, 9_000, { kind: "leave", from: `${addressOf(by)}:7946`, intent });
+  expect(pool.shown).toContain(shown);
 });
 
 it("shows a restarted member as joined, even if it answers before the others list it", () => {

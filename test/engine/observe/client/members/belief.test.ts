@@ -120,6 +120,8 @@ const TRANSITIONS: [string, HeldBelief, MemberReport, string][] = [
 
   ["our side corrects the other",   held("failed", 2_000),  ownSide(),                           "alive 3 memberCorrected"],
   ["our side may be behind",        held("failed", 1_999),  ownSide(),                           ""],
+  ["the other side's force-leave",  held("left", 13_000),   ownSide(),                           "alive 3 memberCorrected"],
+  ["a leave takes longer",          held("left", 12_999),   ownSide(),                           ""],
   ["our side's suspicion stands",   held("suspect", 2_000), ownSide({ isAccused: true }),        ""],
   ["a refutation is no correction", held("suspect", 2_000), ownSide({ incarnation: 4 }),         ""],
   ["a return is no correction",     held("failed", 2_000),  ownSide({ listedBefore: "failed" }), ""],
