@@ -50,7 +50,9 @@ export function withRunbooks(known: readonly KnownMerge[], runbooks: readonly Ru
     .filter(({ cure }) => cure !== undefined)
     .map((runbook) => {
       const merge = lasting.find((each) => areOneMerge(each, runbook));
-      return merge === undefined ? runbook : { ...merge, sides: runbook.sides, cure: runbook.cure };
+      // The WAN pool may have shown the merge first, but the runbook's names are those of its own pool.
+      const { plane, sides, cure } = runbook;
+      return merge === undefined ? runbook : { ...merge, plane, sides, cure };
     });
   return distinctMerges([...open, ...lasting]);
 }

@@ -93,6 +93,9 @@ export function withKnownMerges(
       [...found].find(([, each]) => each.plane === before.plane && areOneMerge(each, before)) ?? [];
     const reason = reasonFor(live && merge ? updated(before, merge, live) : before, live, cluster, nowMs);
     if (reason !== undefined) replaced.add(live);
+    // A runbook's steps also cover the same merge in the servers' WAN pool.
+    if (before.cure !== undefined)
+      for (const [other, each] of found) if (areOneMerge(each, before)) replaced.add(other);
     return reason ?? [];
   });
   const unseen = kept.flatMap((reason) => failedBeyond(reason, cluster));

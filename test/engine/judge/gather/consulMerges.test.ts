@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { continueJournal, startJournal } from "../../../../engine/incidents/journal.ts";
+import { withRunbooks } from "../../../../engine/incidents/merges.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { choicesIn } from "../../../../engine/observe/monitor/decision.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
@@ -108,6 +109,27 @@ it.each([
 
   const { problems } = reportOn([listed(PROD, STG), wan, ams]);
   expect(problems.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+it("a runbook for the LAN pool reads its sides there, although the WAN pool has shown the merge first", () => {
+  const side = (name: string, ...members: string[]) => ({ name, members });
+  const times = { datacenters: ["fra"], sinceMs: 1, untilMs: Infinity };
+  const merges = withRunbooks(
+    [{ ...times, plane: "wan", sides: [side("prod", "prod-s1.fra"), side("stg", "stg-s1.fra")] }],
+    [
+      {
+        ...times,
+        plane: "lan",
+        sides: [side("prod", "prod-s1"), side("stg", "stg-s1", "stg-c1")],
+        cure: { runbook: "r", nextStep: "Force-leave", alarm: "" },
+      },
+    ],
+  );
+  const blocked = askedAt(poolOf("lan", { fra: "prod-s1 stg-s1:failed stg-c1:failed" }), "prod-s1");
+  const background = { accepted: [], inWaves: [], merges };
+  const { problems, survey } = makeReport({ cluster: wholeOf(blocked), background });
+
+  expect([problems.map(({ kind }) => kind), survey.down]).toEqual([["pastMerge"], []]);
 });
 
 it("gossip about the other side's member is no failure while that side's own list has it alive", () => {
