@@ -36,10 +36,21 @@ export function areLinked(wan: PoolView, lan: PoolView): boolean {
   return serversOf(lan).some((server) => keys.has(serverKey(server)));
 }
 
-/** Where the alive servers of a Consul LAN pool listen for their WAN pool. */
+/**
+ * Where the alive servers of a Consul LAN pool listen for their WAN pool. The asked agent and its side of a merge come first:
+ * once the sides part, the other side's servers show another cluster's WAN pool.
+ */
 export function wanAddressesOf(view: PoolView): Address[] {
   const servers = view.info.plane === "lan" ? serversOf(view) : [];
-  return servers.flatMap((server) => wanAddressOf(server, Number(server.tags["wan_join_port"])) ?? []);
+  const asked = view.reporters[0]?.member ?? -1;
+  const side = view.findings
+    .flatMap(({ sides = [] }) => sides)
+    .find(({ members }) => members.includes(asked));
+  const rank = ({ id }: MemberRow): number =>
+    id === asked ? 0 : side?.members.includes(id) === true ? 1 : 2;
+  return servers
+    .toSorted((a, b) => rank(a) - rank(b))
+    .flatMap((server) => wanAddressOf(server, Number(server.tags["wan_join_port"])) ?? []);
 }
 
 /** A server's WAN gossip address. Undefined if it isn't alive, or if `wanPort` is invalid or is its LAN port. */
