@@ -40,7 +40,9 @@ it.skipIf(isSkipped)("of a crash, a lost quorum, and a client that flaps", { tim
   ]);
   await untilLeader(first.http);
   await eventually("three voters", async () =>
-    JSON.stringify(await first.read("/v1/operator/autopilot/health")).includes('"FailureTolerance":1'),
+    JSON.stringify(await first.read("/v1/operator/autopilot/health").catch(() => "")).includes(
+      '"FailureTolerance":1',
+    ),
   );
   await user.run(`lanekeeper connect prod ${first.http} --yes`);
   await printed(user.start("exec lanekeeper observe prod"), /web-2/);
