@@ -2,6 +2,7 @@
   /** The frame around all pages: the header, the moment that is shown, and the keyboard shortcuts. */
   import type { Component } from "svelte";
   import { poolStatus } from "../engine/incidents/poolStatus.ts";
+  import { federationName } from "../engine/view/cluster/clusterDatacenters.ts";
   import { hasProblem } from "../engine/view/report/report.ts";
   import type { PoolView } from "../engine/view/pool/poolView.ts";
   import { clockText, durationText } from "../engine/view/text/formatting.ts";
@@ -57,7 +58,8 @@
   /** The status at the moment that is shown, which may be in a recording. */
   const status = $derived.by(() => {
     if (view === undefined) return undefined;
-    const { id, name, environment } = view.info;
+    const { id, environment } = view.info;
+    const name = (dashboard.whole && federationName(dashboard.whole)) ?? view.info.name;
     const title = pools.find((each) => each.id === id) ?? { id, name, address: "", environment };
     return poolStatus(title, dashboard.whole, dashboard.report);
   });

@@ -79,6 +79,8 @@ export type Push =
       readonly stopped?: "cluster" | "observing";
       readonly isKeyWanted?: boolean;
       readonly mayNeedVia?: boolean;
+      /** It is a recording that can't be read, so there is nothing to observe. */
+      readonly isRecording?: boolean;
     }
   /** There is no view yet. `waitsFor` says why, such as `an answer of 10.1.0.4:8301`. */
   | { readonly kind: "waiting"; readonly waitsFor: string }

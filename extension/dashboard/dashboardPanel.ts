@@ -208,7 +208,8 @@ export class DashboardPanel {
     if (update.kind === "playback") return this.push(update);
     if (update.kind === "otherPools") return this.sendRelated();
     if (update.kind === "journal") return this.sendJournal();
-    if (update.kind === "problem") return this.sendLack(problemPush(update.problem));
+    if (update.kind === "problem")
+      return this.sendLack(problemPush(update.problem, this.recording !== undefined));
     if (update.kind === "ended") {
       if (update.reason !== undefined) return this.sendLack({ kind: "detached", reason: update.reason });
       this.stopped = update.hasStopped ? "cluster" : "observing";
@@ -296,7 +297,9 @@ export class DashboardPanel {
     this.needsSnapshot = false;
     const latest = session?.view;
     if (session === undefined || latest === undefined)
-      return needsSnapshot ? [session ? whyNoView(session) : stoppedPush(this.stopped)] : [];
+      return needsSnapshot
+        ? [session ? whyNoView(session, this.recording !== undefined) : stoppedPush(this.stopped)]
+        : [];
     return this.feed.pool(session, () => this.viewOf(session) ?? latest, this.pastMs);
   }
 
@@ -358,12 +361,18 @@ function stoppedPush(stopped: "cluster" | "observing"): Push {
   return { kind: "detached", reason, stopped };
 }
 
-function whyNoView(session: PoolSession): Push {
-  if (session.problem !== undefined) return problemPush(session.problem);
+function whyNoView(session: PoolSession, isRecording: boolean): Push {
+  if (session.problem !== undefined) return problemPush(session.problem, isRecording);
   return { kind: "waiting", waitsFor: t`an answer from ${seedText(session.pool)}` };
 }
 
-function problemPush({ kind, message, advice, mayNeedVia }: PoolProblem): Push {
+function problemPush({ kind, message, advice, mayNeedVia }: PoolProblem, isRecording: boolean): Push {
   const isKeyWanted = kind === "wrongKey" || kind === "keyNeeded";
-  return { kind: "detached", reason: t`${message} ${advice}`, isKeyWanted, mayNeedVia: mayNeedVia === true };
+  return {
+    kind: "detached",
+    reason: t`${message} ${advice}`,
+    isKeyWanted,
+    mayNeedVia: mayNeedVia === true,
+    ...(isRecording && { isRecording }),
+  };
 }

@@ -33,7 +33,7 @@
   {:else if lack?.kind === "detached"}
     <p role="status">{stopped ? "" : "⚠"} {lack.reason}</p>
     <p class="offers-row">
-      {#if playback === undefined && !IS_BROWSER}
+      {#if playback === undefined && lack.isRecording !== true && !IS_BROWSER}
         {#if lack.isKeyWanted === true}
           <Button label={t`Set Gossip Key…`} look="primary" onclick={() => command("setKey")} />
         {/if}

@@ -87,8 +87,6 @@
       <dd>{versions}</dd>
       <dt>{t`First seen`}</dt>
       <dd>{momentText(member.firstSeenMs, view.atMs)}</dd>
-      <dt>{t`Last seen`}</dt>
-      <dd>{momentText(member.lastSeenMs, view.atMs)}</dd>
     </dl>
   {/if}
   {#if events.length > 0}

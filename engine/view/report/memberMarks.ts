@@ -218,7 +218,9 @@ function partedMembers(whole: WholeCluster, report: Report): Map<MemberId, Membe
 
       for (const row of rowsOf(excused)) {
         const state = stateOf(whole.view.columns.state[row]);
-        if (!isDown(state) && (state !== "left" || unread.has(row))) continue;
+        // The other side's force-leave makes a running member look as if it were leaving, and then as if it had left.
+        const isGoing = state === "leaving" || state === "left";
+        if (!isDown(state) && (!isGoing || unread.has(row))) continue;
         const look = left.has(row) ? "left" : "alive";
         marks.set(
           row,

@@ -290,6 +290,13 @@ describe("while the rules go on", () => {
     expect(watch.marks).toEqual(["cache-2: failed", "cache-3: failed"]);
   });
 
+  it("our running member isn't shown as leaving when the other side force-leaves it", () => {
+    const watch = merged("queue-1");
+    watch.block().watch(120);
+    watch.hearForceLeave("cache-2").watch(5);
+    expect(watch.marks).toEqual([]);
+  });
+
   it("sides that meet again and again through a hole page only once, and keep their sizes", () => {
     const watch = merged();
     const events = [1, 2, 3].flatMap(() => [

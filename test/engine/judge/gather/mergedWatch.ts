@@ -90,6 +90,12 @@ export class MergedWatch {
     return this.set("cache", "failed", QUEUE).set("queue", "failed", CACHE);
   }
 
+  /** The guest hears from queue that this member is force-left. */
+  hearForceLeave(node: string): this {
+    this.observer.handleLeave(this.nowMs, `${ipOf("queue-1")}:7946`, { node, prune: false });
+    return this;
+  }
+
   /** This agent gives no list. */
   timeOut(agent: string): this {
     const address = `${ipOf(agent)}:7946`;
