@@ -24,6 +24,13 @@ const RUNS = 5;
 const OPENS_MS_MAX = 1_000;
 const OPENS_MB_MAX = 200;
 
+interface Cost {
+  readonly ms: number;
+  /** Of all threads, the collector's too. */
+  readonly cpuMs: number;
+  readonly mb?: number;
+}
+
 const stateDir = mkdtempSync(path.join(tmpdir(), "lanekeeper-bench-"));
 const { folder } = findStoredCluster(clustersFolder(stateDir), "prod", []);
 const history = new HistoryFolder(folder);
@@ -42,18 +49,18 @@ files.write("stories", { prod: { ...startJournal("prod"), readAtMs: nowMs } });
 const meter = path.join(stateDir, "meter.cjs");
 writeFileSync(
   meter,
-  'process.on("exit", () => process.stderr.write(`\\n${process.resourceUsage().maxRSS}`));',
+  'process.on("exit", () => process.stderr.write(`\\n${JSON.stringify(process.resourceUsage())}`));',
 );
 const start = measured("--version");
 const opened = {
   "`history` of a full week, 10,080 incidents": measured("history", "prod", "--state-dir", stateDir),
   "the same with `--verbose`": measured("history", "prod", "--verbose", "--state-dir", stateDir),
-  "the same for the Timeline, with 4,000 events": { ms: timeOf(openTimeline), mb: undefined },
+  "the same for the Timeline, with 4,000 events": measuredHere(openTimeline),
 };
 rmSync(stateDir, { recursive: true });
 
-for (const [what, { ms, mb }] of Object.entries(opened)) {
-  const beside = `${(ms / start.ms).toFixed(1)} × \`--version\`, ${start.ms.toFixed(0)} ms`;
+for (const [what, { ms, cpuMs, mb }] of Object.entries(opened)) {
+  const beside = `${cpuMs.toFixed(0)} ms of CPU; \`--version\`: ${start.ms.toFixed(0)} ms, ${start.cpuMs.toFixed(0)} of CPU`;
   report({ what, measured: `${ms.toFixed(0)} ms${mb === undefined ? "" : `, ${mb.toFixed(0)} MB`}`, beside });
   if (ms > OPENS_MS_MAX || (mb ?? 0) > OPENS_MB_MAX) process.exitCode = 1;
 }
@@ -87,19 +94,28 @@ function eventsAt(atMs: number): JournalEvent[] {
 function openTimeline(): void {
   const log = readWatchersLog(folder, SHOWN_SIZES);
   if (!log.ok) throw new Error(log.error);
-  readJournal(structuredClone(log.value), { fromMs: nowMs - JOURNAL_MS, toMs: nowMs });
+  const { lanes } = readJournal(structuredClone(log.value), { fromMs: nowMs - JOURNAL_MS, toMs: nowMs });
+  if (lanes.length === 0) throw new Error("the Timeline is empty");
 }
 
-function measured(...words: string[]): { ms: number; mb: number } {
-  let mb = 0;
+function measured(...words: string[]): Cost {
+  const usages: NodeJS.ResourceUsage[] = [];
   const ms = timeOf(() => {
     const { status, stderr } = spawnSync(process.execPath, ["-r", meter, "dist/lanekeeper.cjs", ...words], {
       maxBuffer: Infinity,
     });
     if (status !== 0) throw new Error(String(stderr));
-    mb = Math.max(mb, Number(String(stderr).split("\n").at(-1)) / 1_024);
+    usages.push(JSON.parse(String(stderr).split("\n").at(-1) ?? "") as NodeJS.ResourceUsage);
   });
-  return { ms, mb };
+  const cpuMs = median(usages.map(({ userCPUTime, systemCPUTime }) => (userCPUTime + systemCPUTime) / 1_000));
+  return { ms, cpuMs, mb: Math.max(...usages.map(({ maxRSS }) => maxRSS / 1_024)) };
+}
+
+function measuredHere(work: () => unknown): Cost {
+  const before = process.cpuUsage();
+  const ms = timeOf(work);
+  const { user, system } = process.cpuUsage(before);
+  return { ms, cpuMs: (user + system) / 1_000 / RUNS };
 }
 
 function timeOf(work: () => unknown): number {

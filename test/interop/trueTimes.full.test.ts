@@ -17,7 +17,7 @@ interface Entry {
   readonly state?: string;
 }
 
-it.skipIf(isSkipped)("of a crash, a lost quorum, and a client that flaps", { timeout: 900_000 }, async () => {
+it.skipIf(isSkipped)("of a client that flaps, a crash, and a lost quorum", { timeout: 900_000 }, async () => {
   const user = new User();
   const join = [`${LOOPBACK}.1.1`, `${LOOPBACK}.1.2`];
   const options = [
@@ -46,9 +46,9 @@ it.skipIf(isSkipped)("of a crash, a lost quorum, and a client that flaps", { tim
   );
   await user.run(`lanekeeper connect prod ${first.http} --yes`);
   await printed(user.start("exec lanekeeper observe prod"), /web-2/);
+  let sinceMs = Date.now();
   await sleep(10_000);
 
-  let sinceMs = Date.now();
   const logged = (line: RegExp): number[] =>
     agents
       .flatMap((agent) => agent.log().split("\n"))
@@ -82,9 +82,20 @@ it.skipIf(isSkipped)("of a crash, a lost quorum, and a client that flaps", { tim
       .toBeLessThanOrEqual(APART_S_MAX);
   };
 
+  let mendedMs = 0;
+  for (let pause = 0; pause < 4; pause += 1) {
+    client.signal("SIGSTOP");
+    await sleep(14_000);
+    mendedMs = Date.now();
+    client.signal("SIGCONT");
+    await sleep(14_000);
+  }
+  await expectTimes(/web-1.* \d failures/, /Suspect web-1 has failed/, /EventMemberJoin: web-1 /, mendedMs);
+
+  sinceMs = Date.now();
   await third.stop();
   await sleep(40_000);
-  let mendedMs = Date.now();
+  mendedMs = Date.now();
   const restarted = await start(2);
   await expectTimes(/^Server down/, /Suspect srv-3 has failed/, /EventMemberJoin: srv-3 /, mendedMs);
 
@@ -95,14 +106,4 @@ it.skipIf(isSkipped)("of a crash, a lost quorum, and a client that flaps", { tim
   await Promise.all([start(1), start(2)]);
   const lost = /Suspect srv-\d has failed|heartbeat timeout reached|failed to contact quorum/;
   await expectTimes(/^Quorum lost/, lost, /cluster leadership acquired/, mendedMs);
-
-  sinceMs = Date.now();
-  for (let pause = 0; pause < 4; pause += 1) {
-    client.signal("SIGSTOP");
-    await sleep(14_000);
-    mendedMs = Date.now();
-    client.signal("SIGCONT");
-    await sleep(14_000);
-  }
-  await expectTimes(/web-1.* \d failures/, /Suspect web-1 has failed/, /EventMemberJoin: web-1 /, mendedMs);
 });
