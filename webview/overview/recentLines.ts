@@ -85,10 +85,15 @@ export function recentLines(happenings: Happenings, nowMs: number): RecentLine[]
       const bars = [{ ...gap, kind: "question" as const }];
       return { atMs: gap.fromMs, kind: "question", text: textOf(entryText(gap)), detail: "", bars };
     });
-  const members = alike(episodesOf(happenings, nowMs)).flatMap(ofEpisodes);
+  const withRecentBars = <Each extends Pick<RecentLine, "bars">>(each: Each): Each => ({
+    ...each,
+    bars: each.bars.filter(({ toMs }) => toMs >= nowMs - RECENT_MS),
+  });
+  // Old bars go before any are joined, or one would reach from last night's failure to the present.
+  const members = alike(episodesOf(happenings, nowMs).map(withRecentBars)).flatMap(ofEpisodes);
 
   return [...incidents, ...gaps, ...members]
-    .map((line) => ({ ...line, bars: line.bars.filter(({ toMs }) => toMs >= nowMs - RECENT_MS) }))
+    .map(withRecentBars)
     .filter(({ bars }) => bars.length > 0)
     .sort((a, b) => b.atMs - a.atMs);
 }

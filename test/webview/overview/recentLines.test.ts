@@ -122,3 +122,8 @@ it("no longer calls a peer dropped once it is back", () => {
   expect(texts("-90 c1 Reaped")).toEqual(["c1 was dropped from the list"]);
   expect(texts("-90 c1 Reaped, -30 c1 Joined")).toEqual(["c1 was gone, and came back"]);
 });
+
+it("doesn't stretch a shared bar back to an old failure", () => {
+  const [line] = linesAfter("-3000 c1 Failed, -2900 c1 Joined, -60 c1 Failed, -50 c2 Failed");
+  expect(line?.bars.at(-1)).toMatchObject({ kind: "broken", fromMs: SAMPLE_MS - 60_000 });
+});
