@@ -46,10 +46,10 @@ export function wanAddressesOf(view: PoolView): Address[] {
   const side = view.findings
     .flatMap(({ sides = [] }) => sides)
     .find(({ members }) => members.includes(asked));
-  const rank = ({ id }: MemberRow): number =>
-    id === asked ? 0 : side?.members.includes(id) === true ? 1 : 2;
+  const nearness = ({ id }: MemberRow): number =>
+    Number(id === asked) + Number(side?.members.includes(id) === true);
   return servers
-    .toSorted((a, b) => rank(a) - rank(b))
+    .toSorted((a, b) => nearness(b) - nearness(a))
     .flatMap((server) => wanAddressOf(server, Number(server.tags["wan_join_port"])) ?? []);
 }
 
