@@ -77,7 +77,7 @@ export interface AlertStores {
 
 /** A message that the receiver hasn't accepted. */
 export interface Undelivered {
-  readonly receiver: Pick<Receiver, "id" | "name">;
+  readonly receiver: Pick<Receiver, "id" | "name" | "format">;
   readonly alert: Alert;
   /** A notice counts as a warning. */
   readonly severity: AlertSeverity;

@@ -140,7 +140,7 @@ const SHORT_NAMES: Readonly<Record<FormatName, string>> = {
 };
 
 /** For the journal: `Slack`, or among several `Slack (webhook 2)`. */
-export function journalName({ name, format = "json" }: Receiver): string {
+export function journalName({ name, format = "json" }: Pick<Receiver, "name" | "format">): string {
   if (format === "json") return name;
   return name === ONLY_NAME ? SHORT_NAMES[format] : `${SHORT_NAMES[format]} (${name})`;
 }
