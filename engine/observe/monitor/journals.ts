@@ -87,7 +87,9 @@ export class Journals {
 
     const goesOn = own !== undefined && this.watched.has(mainId) && ofParts.length === 0;
     const before = goesOn ? own : startJournal(mainId, [own ?? [], ofParts].flat());
-    const prepared = { ...before, tracking: prepare(before.tracking) };
+    // If the time of the last reading is lost, only the log shows until when the cluster was watched.
+    const readAtMs = before.readAtMs ?? keeper.lastLoggedMs;
+    const prepared = { ...before, readAtMs, tracking: prepare(before.tracking) };
     const { journal, events } = continueJournal(prepared, report, nowMs);
     const entries = withPartings(journal.entries, report, nowMs);
     this.journals.set(mainId, keeper.follow({ ...journal, entries }));

@@ -49,6 +49,14 @@ export class LogKeeper {
     this.replace(stored);
   }
 
+  /** The latest moment at which the log shows a watcher. Undefined if it hasn't begun. */
+  get lastLoggedMs(): number | undefined {
+    const { fromMs, entries, events } = this.log;
+    if (fromMs === undefined) return undefined;
+    const ends = entries.map((entry) => ("toMs" in entry ? entry.toMs : undefined) ?? entry.fromMs);
+    return Math.max(fromMs, events.at(-1)?.atMs ?? 0, ...ends);
+  }
+
   logWith(journal: ClusterJournal): JournalLog {
     const { entries, readAtMs } = journal;
     return {

@@ -62,8 +62,9 @@ class Watcher {
     }
   }
 
-  restartAfter(seconds: number): void {
+  restartAfter(seconds: number, { isMemoryLost = false } = {}): void {
     this.journals.flush();
+    if (isMemoryLost) this.store.write("stories", {});
     this.nowMs += 1_000 * seconds;
     this.journals = this.open();
     this.ring = new EventRing();
@@ -212,4 +213,13 @@ it("finds a failure whose time is remembered, and takes no leftover for one", ()
   view.columns.stateSinceMs[3] = SAMPLE_MS - 90_000;
   watcher.see(view, 30);
   expect(watcher.lines).toEqual(["-90- web-1 failed (ongoing)"]);
+});
+
+it("counts all since the log's last event as not watched, if the time of the last reading is lost", () => {
+  const watcher = new Watcher();
+  watcher.see(fra(), 100);
+  watcher.see(fra("s1 s2 s3 web-1 web-2"), 100, "web-2 Joined");
+  watcher.restartAfter(3_400, { isMemoryLost: true });
+  watcher.see(fra("s1 s2 s3 web-1 web-2"), 10);
+  expect(watcher.past.unwatched).toEqual([{ fromMs: SAMPLE_MS + 100_000, toMs: SAMPLE_MS + 3_600_000 }]);
 });
