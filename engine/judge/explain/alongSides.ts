@@ -26,9 +26,13 @@ export function isExcused(merge: Reason, effect: Reason): boolean {
 
   const { near, far, excused, stage, isSettling } = separation;
   const { opponents, names = [] } = effect;
-  // `opponents` are two members that list each other as failed. The cut explains that if it runs between them.
+  // `opponents` are two members that list each other as failed. The cut explains that if it runs between them. Just
+  // after an undo, their lists may still be from behind it.
   if (opponents !== undefined)
-    return stage !== "onePool" && opponents.filter(isAmong(far.members, merge, effect)).length === 1;
+    return (
+      (stage !== "onePool" || isSettling) &&
+      opponents.filter(isAmong(far.members, merge, effect)).length === 1
+    );
 
   // If most members that we ask are on the far side, their lists make a running near member look cut off.
   const runsAtHome = (name: string): boolean =>

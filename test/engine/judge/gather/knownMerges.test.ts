@@ -318,6 +318,20 @@ describe("while the rules go on", () => {
     expect(watch.headline).toBe("Pools cache and queue have merged");
   });
 
+  it("an undo shows no split while some lists are still from behind the block", () => {
+    const watch = merged("cache-2", ...QUEUE);
+    watch.block().watch(60);
+    watch.asked = ["cache-1"];
+    watch.set("cache", "alive", QUEUE).watch(5);
+    watch.asked = ["queue-2"];
+    watch.watch(5);
+    watch.asked = ["cache-1", "queue-1"];
+    watch.set("queue", "alive", CACHE).watch(5);
+
+    expect(watch.headline).toContain("merged again");
+    expect(watch.report.problems.map(({ kind }) => kind)).toEqual(["pools"]);
+  });
+
   it("a split still pages if the merge is only possible", () => {
     const watch = merged(...QUEUE);
     watch.block().watch(5);
