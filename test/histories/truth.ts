@@ -155,11 +155,13 @@ export class Truth {
     const catalog = home.raft.leader && home.raft.stateOf(home.raft.leader).replica.catalog;
     const known = down.filter((host) => home.lan.listOf(asked).has(host) || catalog?.has(host));
 
-    // The other cluster's clients replace none of ours.
-    const missing =
-      usualClients - clients.filter((host) => !down.includes(host) && !TWIN.includes(host.name)).length;
-    if (missing >= Math.max(WAVE_MIN, usualClients / 3))
-      troubles.push({ kind: "wave", datacenter: HOME, isHidden: known.length < missing });
+    // The other cluster's clients replace none of ours, so a page is true. But it is owed only if they don't hide the wave.
+    const running = clients.filter((host) => !down.includes(host));
+    const lacking = usualClients - running.length;
+    const missing = lacking + running.filter(({ name }) => TWIN.includes(name)).length;
+    const least = Math.max(WAVE_MIN, usualClients / 3);
+    if (missing >= least)
+      troubles.push({ kind: "wave", datacenter: HOME, isHidden: lacking < least || known.length < lacking });
 
     const accepted = this.source.acceptedLeftovers;
     if (down.length > accepted)
