@@ -1,9 +1,8 @@
 /** Remembers the single clients that were seen to fail. They open no incident, so nothing else would miss them once they are forgotten. */
 import { hasForceLeave } from "../base/products.ts";
-import { fateOfClient, runningClients } from "../view/cluster/deadClients.ts";
+import { fateOfClient, runningClients, type DeadClient } from "../view/cluster/deadClients.ts";
 import { isServer, ownDatacenter } from "../view/members/datacenters.ts";
 import { findMember } from "../view/pool/poolView.ts";
-import type { DeadClient } from "../view/report/background.ts";
 import { isAboutArrival, mergesIn, type Report } from "../view/report/report.ts";
 
 const CLIENTS_MAX = 100;

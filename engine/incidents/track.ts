@@ -16,7 +16,8 @@
  * long a problem must last before it counts, and `recovery.ts` when it is over.
  */
 import { msg } from "../base/message.ts";
-import type { Background, Condition, DeadClient } from "../view/report/background.ts";
+import type { DeadClient } from "../view/cluster/deadClients.ts";
+import type { Background, Condition } from "../view/report/background.ts";
 import { countsServers } from "../view/kinds/findingKinds.ts";
 import { hasNature } from "../view/kinds/problemKinds.ts";
 import type { Check } from "../view/kinds/reportParts.ts";

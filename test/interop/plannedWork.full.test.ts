@@ -135,7 +135,9 @@ describe.each(["consul", "nomad"] as const)("%s", (product) => {
 
       await servers.start(9, 11);
       await servers.stop("SIGKILL", 6, 9);
-      await eventually("the alerts", () => Promise.resolve(alerts.length >= sources.length), 180_000);
+      const areAllTold = (): boolean =>
+        alerts.filter((each) => each.includes("srv-9")).length >= sources.length;
+      await eventually("the alerts", () => Promise.resolve(areAllTold()), 180_000);
       await sleep(2 * AWAY_MS);
       for (const [name] of sources) {
         const own = alerts.filter((alert) => alert.startsWith(`/${name} `));

@@ -24,8 +24,7 @@ import {
 } from "../../view/members/poolFacts.ts";
 import { isKind, type ProblemKind } from "../../view/kinds/problemKinds.ts";
 import { roleOf, rpcAddressOf } from "../../view/members/role.ts";
-import { fateOfClient } from "../../view/cluster/deadClients.ts";
-import type { DeadClient } from "../../view/report/background.ts";
+import { fateOfClient, type DeadClient } from "../../view/cluster/deadClients.ts";
 import { CLI, withValues } from "../../view/text/commandWords.ts";
 import type { Survey } from "../../view/cluster/survey.ts";
 import { distinctDatacenters } from "../../view/kinds/subject.ts";

@@ -7,8 +7,16 @@ import { isActive } from "../members/memberStates.ts";
 import { mayLackMembers } from "../members/poolFacts.ts";
 import { LISTED_MS } from "../members/timings.ts";
 import { findMember, stateOf } from "../pool/poolView.ts";
-import type { DeadClient } from "../report/background.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
+
+/** A client that a watch saw fail, and that isn't known to be back, replaced or removed. */
+export interface DeadClient {
+  readonly name: string;
+  readonly datacenter: string;
+  readonly sinceMs: number;
+  /** How many clients its datacenter had, including this one. */
+  readonly clients: number;
+}
 
 /**
  * - `listed`: it is still listed as down, or no whole list can be read.

@@ -11,6 +11,7 @@
 import { looksLikeIp, withoutPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import type { DeadClient } from "../cluster/deadClients.ts";
 import type { KnownMerge } from "../separation/knownMerge.ts";
 
 export interface Background {
@@ -28,15 +29,6 @@ export interface Background {
   /** The known cases of two pools having joined by mistake: those reported earlier, and those being separated now. */
   readonly merges?: readonly KnownMerge[];
   readonly deadClients?: readonly DeadClient[];
-}
-
-/** A client that a watch saw fail, and that isn't known to be back, replaced or removed. */
-export interface DeadClient {
-  readonly name: string;
-  readonly datacenter: string;
-  readonly sinceMs: number;
-  /** How many clients its datacenter had, including this one. */
-  readonly clients: number;
 }
 
 export const NO_BACKGROUND: Background = { accepted: [], inWaves: [] };
