@@ -4,7 +4,6 @@
  */
 import { InvalidArgumentError, type Command } from "commander";
 import { once } from "node:events";
-import { setFlagsFromString } from "node:v8";
 import { jsonText } from "../../../base/json.ts";
 import { msg, t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -58,8 +57,6 @@ export function addCommand(program: Command): void {
     .addOption(stateDirOption())
     .addOption(clustersFileOption())
     .action(async (cluster: string | undefined, options: HistoryOptions) => {
-      // All that is read stays, and V8 would answer that with 60 MB of room for young objects.
-      setFlagsFromString("--semi-space-growth-factor=1");
       const printed = await printHistory(cluster, options);
       process.exitCode = printed.ok ? 0 : exitWith(2, printed.error);
     });
