@@ -71,7 +71,7 @@ describe.each(["consul", "nomad"] as const)("%s", (product) => {
   const isSkipped = skip("interop", findAgent(product) !== undefined, `${product} is not here`);
 
   it.skipIf(isSkipped)(
-    "planned work alerts nobody, and a double crash once",
+    "planned work alerts nobody, and each of two crashes once",
     { timeout: 2_400_000 },
     async () => {
       const user = new User();
@@ -136,12 +136,15 @@ describe.each(["consul", "nomad"] as const)("%s", (product) => {
       await servers.start(9, 11);
       await servers.stop("SIGKILL", 6, 9);
       const areAllTold = (): boolean =>
-        alerts.filter((each) => each.includes("srv-9")).length >= sources.length;
+        alerts.filter((each) => /srv-6.*srv-9/s.test(each)).length >= sources.length;
       await eventually("the alerts", () => Promise.resolve(areAllTold()), 180_000);
       await sleep(2 * AWAY_MS);
       for (const [name] of sources) {
         const own = alerts.filter((alert) => alert.startsWith(`/${name} `));
-        expect.soft(own, log).toEqual([expect.stringMatching(/srv-6.*srv-9/s)]);
+        // Nomad's gossip may miss the two 20 s apart. The first alert then has one of them, and the second adds the other.
+        const isApart = product === "nomad" && own.length === 2;
+        const first = isApart ? [expect.not.stringMatching(/srv-6.*srv-9|gossips/s)] : [];
+        expect.soft(own, log).toEqual([...first, expect.stringMatching(/srv-6.*srv-9/s)]);
       }
 
       for (const [name, source] of sources) {

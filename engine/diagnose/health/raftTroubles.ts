@@ -1,7 +1,7 @@
 /** What the servers' own answers show: no leader, a server that doesn't follow, or a peer without a server. */
 import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
-import { isWanPool, raftProductOf } from "../../base/products.ts";
+import { isWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/pool/raft.ts";
 import { isWhole, mayHaveLeader } from "../census/census.ts";
 import { expectedServers } from "../evidence/member.ts";
@@ -151,13 +151,17 @@ export function notFollowing(tally: Tally): NamedDetection[] {
       .map(({ name }) => name);
     if (!raft?.leader || names.length === 0) return [];
 
-    const behind = msg`${names.length}{Server|Servers} ${tally.described(names)} ${names.length}{gossips, but doesn't|gossip, but don't} follow the leader, ${raft.leader}.`;
+    const [count, who] = [names.length, tally.described(names)];
+    // Nomad gossips at the pace of a WAN pool, so its Raft misses a crashed server first.
+    const behind = PRODUCTS[tally.pool.kind].onlyServersGossip
+      ? msg`${count}{Server|Servers} ${who} ${count}{doesn't|don't} follow the leader, ${raft.leader}. If ${count}{it has|they have} just crashed, gossip takes about a minute to show that.`
+      : msg`${count}{Server|Servers} ${who} ${count}{gossips, but doesn't|gossip, but don't} follow the leader, ${raft.leader}.`;
     const found: NamedDetection = {
       kind: "notFollowing",
       certainty: "likely",
       members: names,
       sentence: joinMessages([behind, riskToQuorum(servers)]),
-      evidence: signsOfNotFollowing(raft, names.length),
+      evidence: signsOfNotFollowing(raft, count),
       toBeCertain: msg`Look again in a minute: a server that has just started needs time to catch up.`,
       port: rpcPort(tally, servers),
       ...(mayBeAnotherCluster(servers) && { otherExplanation: "ownLeader" }),

@@ -178,8 +178,8 @@ it("counts in the badge each member that is down, and a merge once", () => {
   expect(attentionCount(wholeOf(view), reportOn(view), true)).toBe(failed + suspect + 1);
   const dead = { ...view, reporters: view.reporters.slice(0, 1) };
   for (const states of [dead.columns.state, dead.reporters[0]?.states]) states?.fill(stateCode("failed"));
-  // The four members of the merge's other side are only not read.
-  expect(attentionCount(wholeOf(dead), reportOn(dead), false)).toBe(2_996);
+  // The four members of the merge's other side are only not read, and the member that answers runs.
+  expect(attentionCount(wholeOf(dead), reportOn(dead), false)).toBe(2_995);
 });
 
 it.each([5, 500, 10_000])(

@@ -38,7 +38,7 @@ function membersOf(script: string): Member[] {
  * `said` has a word for each server that answers: `2:1:123` is s2, with the leader s1 and the peers s1 to s3. With
  * `:reached` after it, a request has reached that leader. With `:unchecked`, it is an API that had none to ask.
  */
-function ask(script: string, said: string, lastContactMs?: number) {
+function ask(script: string, said: string, lastContactMs?: number, kind: "consul" | "nomad" = "consul") {
   const members = membersOf(script);
   const addressOf = (digit: string): string => digit && `10.1.0.${digit}:8300`;
   const reports = (said.match(/\S+/g) ?? []).map((word) => {
@@ -54,7 +54,7 @@ function ask(script: string, said: string, lastContactMs?: number) {
   const raftAnswers = new RaftAnswers().update(0, reports, () => members);
   const states = { kind: "states", members, isComplete: true, raft: raftAnswers } as const;
   const raft = configurationsOf({ raftAnswers });
-  const signals = [{ kind: "consul", plane: "lan", members, signals: [states] }] as const;
+  const signals = [{ kind, plane: "lan", members, signals: [states] }] as const;
   const watched = list(members, { atMs: BETWEEN_RAFT_READINGS_MS });
   return { members, states, raft, ...reported(evidence([watched], { raft, signals })) };
 }
@@ -398,3 +398,14 @@ function reported(...given: Parameters<typeof examine>) {
   const examination = examine(...given);
   return { ...examination, report: makeReport({ examined: toExamined(examination) }) };
 }
+
+it.each([
+  ["consul", /s3 .*gossips, but doesn't follow/],
+  ["nomad", /s3 \S+ doesn't follow the leader, s1. If it has just crashed, gossip takes about a minute/],
+] as const)(
+  "claims that a lost follower of %s gossips only if gossip would have missed it by now",
+  (kind, words) => {
+    const { findings } = ask("aaa", "1:1:123 2:1:123 3::123", undefined, kind);
+    expect(findings.map(({ sentence }) => textOf(sentence))).toEqual([expect.stringMatching(words)]);
+  },
+);
