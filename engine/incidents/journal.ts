@@ -143,6 +143,8 @@ export interface IncidentEntry {
 const UNWATCHED_MS = 15_000;
 /** A datacenter that has died seems to be merely cut off for up to this long. */
 const FIRST_SIGN_MS = 180_000;
+/** Gossip may notice servers that crash together this far apart. */
+const TOGETHER_MS = 30_000;
 /**
  * The most entries that are kept of each kind. Separate limits keep elections and reloads from pushing out the
  * incidents.
@@ -219,7 +221,8 @@ export function continueJournal(
   for (const incident of open.filter(({ topic }) => isRead || (hasFailedToStart && topic === "blind"))) {
     const starts = [
       ...signs.filter((sign) => belongsTo(incident, sign)),
-      ...accepted.filter((trouble) => hasSymptom(incident, trouble)),
+      // An outage didn't begin with the dead server that was accepted before it.
+      ...(incident.symptoms.some(isOutage) ? [] : accepted.filter((each) => hasSymptom(incident, each))),
     ].map(({ sinceMs }) => sinceMs);
     entries.push(...newEntryFor(backdated(incident, starts), entries, report, nowMs));
   }
@@ -374,14 +377,22 @@ export function startOf(
  * Moves a start time back to when the first of the problem's members went down, by at most `FIRST_SIGN_MS`. The diagnosis
  * (`finding`) comes later than that, because it waits to rule out a restart.
  */
-function withFirstFailure(sinceMs: number, { live }: Problem): number {
+function withFirstFailure(sinceMs: number, { kind, live }: Problem): number {
   if (live === undefined) return sinceMs;
 
   const { state, stateSinceMs } = live.view.columns;
-  return live.finding.members
+  const downAtMs = live.finding.members
     .filter((id) => stateOf(state[id]) !== "alive")
     .map((id) => stateSinceMs[id] ?? 0)
-    .reduce((first, atMs) => (sinceMs - atMs <= FIRST_SIGN_MS ? Math.min(first, atMs) : first), sinceMs);
+    .filter((atMs) => sinceMs - atMs <= FIRST_SIGN_MS);
+  return Math.min(sinceMs, firstFailureOf(kind, downAtMs));
+}
+
+/** Which of these failures began the problem. A quorum is lost with the last one, or with those that came just before it. */
+export function firstFailureOf(kind: ProblemKind | undefined, failuresMs: readonly number[]): number {
+  const lastMs = failuresMs.reduce((a, b) => Math.max(a, b), -Infinity);
+  const fromMs = kind === "quorumLost" ? lastMs - TOGETHER_MS : -Infinity;
+  return failuresMs.reduce((first, atMs) => (atMs >= fromMs ? Math.min(first, atMs) : first), Infinity);
 }
 
 function isWorthLogging(problem: Problem): boolean {

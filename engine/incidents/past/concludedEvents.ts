@@ -66,10 +66,14 @@ export function concludedEvents(log: JournalLog): JournalEvent[] {
       continue;
     }
 
+    // Agents that have restarted forget a dead member, and one that hasn't still lists it. That is the same failure.
+    const reaping = state === "failed" ? reapingOfFailed(belief) : undefined;
+    if (reaping !== undefined) corrected.add(reaping);
+
     belief.state = state;
     belief.isDisputed = false;
     const isNews = state !== was || event.kind === "memberSuspected" || event.kind === "memberRefuted";
-    if (!isNews) continue;
+    if (!isNews || reaping !== undefined) continue;
 
     const shown = renamed(event, member, was, isSecondhand);
     concluded.push(shown);
@@ -79,6 +83,12 @@ export function concludedEvents(log: JournalLog): JournalEvent[] {
     else (belief.absence ??= []).push(shown);
   }
   return corrected.size === 0 ? concluded : concluded.filter((event) => !corrected.has(event));
+}
+
+/** The event that has dropped a failed member from the lists, if that was the last of it. */
+function reapingOfFailed({ state, absence = [] }: Belief): JournalEvent | undefined {
+  const hasFailed = absence.some(({ kind }) => kind === "memberFailed");
+  return state === "reaped" && hasFailed ? absence.at(-1) : undefined;
 }
 
 /** An event that changes no state, such as a finding. Of a server that is down, the WAN pool has nothing to add. */

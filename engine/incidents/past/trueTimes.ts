@@ -4,7 +4,7 @@
  */
 import { isKind } from "../../view/kinds/problemKinds.ts";
 import { withoutDatacenter } from "../../view/kinds/subject.ts";
-import { hasEnded, type IncidentEntry, type JournalEntry } from "../journal.ts";
+import { firstFailureOf, hasEnded, type IncidentEntry, type JournalEntry } from "../journal.ts";
 import { MEMBER_TROUBLES } from "../severity.ts";
 import { absencesIn, type MemberAbsence, type Swimlane } from "./swimlanes.ts";
 
@@ -76,5 +76,5 @@ function outageStart(
     .filter((each) => each.fromMs <= concludedAtMs && concludedAtMs - each.fromMs <= OUTAGE_SIGN_MS)
     .filter(({ toMs = Infinity }) => toMs >= fromMs)
     .map((each) => each.fromMs);
-  return Math.min(fromMs, starts.at(isFirstPhase ? 0 : -1) ?? fromMs);
+  return Math.min(fromMs, isFirstPhase ? firstFailureOf(entry.problem, starts) : (starts.at(-1) ?? fromMs));
 }

@@ -11,6 +11,7 @@
  * asked for their member lists.
  */
 import { listed, msg, type Message } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import { isMissed, isServer, shownDatacenter } from "../../view/members/datacenters.ts";
 import { isGone } from "../../view/members/memberStates.ts";
 import { sortedNames } from "../../view/text/nameOrder.ts";
@@ -99,11 +100,16 @@ export function statesInCluster(cluster: WholeCluster): Reason[] {
 
 /** The reasons for the clients that a watch saw fail, and that the agents have forgotten. */
 export function forgottenClients(clients: readonly DeadClient[], cluster: WholeCluster): Reason[] {
-  const text = msg`An agent that restarts forgets the dead. Start the client again. If it is gone for good, ${withValues(CLI.endAbsence, "NAME")}.`;
+  const advice = (name: string): Message =>
+    msg`An agent that restarts forgets the dead. Start the client again. If it is gone for good, ${withValues(CLI.endAbsence, quoteIfNeeded(name))}.`;
   return clients
     .filter((client) => fateOfClient(client, cluster) === "forgotten")
     .map(({ name, datacenter }) => ({ name, cluster: datacenter, isServer: false, isClient: true }))
-    .map((member) => ({ ...aboutMembers("forgotten", [member]), member, step: [{ text }] }));
+    .map((member) => ({
+      ...aboutMembers("forgotten", [member]),
+      member,
+      step: [{ text: advice(member.name) }],
+    }));
 }
 
 /** The reason for a member's state in one pool. Empty if the member is no longer listed. */

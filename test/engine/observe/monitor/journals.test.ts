@@ -223,3 +223,36 @@ it("counts all since the log's last event as not watched, if the time of the las
   watcher.see(fra("s1 s2 s3 web-1 web-2"), 10);
   expect(watcher.past.unwatched).toEqual([{ fromMs: SAMPLE_MS + 100_000, toMs: SAMPLE_MS + 3_600_000 }]);
 });
+
+it("begins a lost quorum with the crash that cost it, and not with the accepted one before", () => {
+  const watcher = new Watcher();
+  const downAt = (view: PoolView, ...seconds: number[]): PoolView => {
+    view.columns.stateSinceMs.set(
+      seconds.map((second) => SAMPLE_MS + 1_000 * second),
+      1,
+    );
+    return view;
+  };
+  const down = withFinding(downAt(fra("s1 s2:failed s3 web-1"), 100), "serversDown", /s2/);
+  watcher.see(fra(), 100);
+  watcher.see(down, 40, "s2 Failed");
+  watcher.accepted = [{ condition: { kind: "name", name: "s2" } }];
+  watcher.see(down, 40);
+  const lost = downAt(fra("s1 s2:failed s3:failed web-1"), 100, 180);
+  watcher.see(withFinding(lost, "quorumLost", /s[23]/), 50, "s3 Failed");
+
+  const outages = watcher.past.incidents.flatMap(({ phases }) => phases.filter(({ isOutage }) => isOutage));
+  expect(outages.map(({ fromMs }) => fromMs - SAMPLE_MS)).toEqual([180_000]);
+});
+
+it("counts one failure for a dead client that some agents forget, and others still list", () => {
+  const watcher = new Watcher();
+  watcher.see(fra(), 100);
+  watcher.see(fra("s1 s2 s3 web-1:suspect"), 5, "web-1 Suspected");
+  for (const _ of [1, 2, 3]) {
+    watcher.see(fra("s1 s2 s3 web-1:failed"), 100, "web-1 Failed");
+    watcher.see(fra("s1 s2 s3"), 100);
+  }
+  expect(watcher.past.suspected).toMatchObject([{ member: "web-1", suspicions: 1, failures: 1 }]);
+  expect(watcher.past.incidents).toHaveLength(1);
+});
