@@ -60,7 +60,9 @@ export function nextList(list: ServerList, reading: ClusterReading, nowMs: numbe
   const read = withNewVoters(withStates(list, reading, nowMs), reading, nowMs);
   const next = withoutUnneeded(withReplacements(read, reading), reading, nowMs);
   const old = next.servers.filter(isRetired).slice(0, -RETIRED_MAX);
-  return { ...next, servers: next.servers.filter((server) => !old.includes(server)) };
+  // A list may have begun while any number was fine, as during a replacement. Servers that expect three never plan for two.
+  const size = Math.max(next.size, Math.min(reading.expected, 3));
+  return { ...next, size, servers: next.servers.filter((server) => !old.includes(server)) };
 }
 
 /** With `Infinity` for the time, no server is given any to return. */

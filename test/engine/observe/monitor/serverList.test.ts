@@ -183,3 +183,10 @@ describe("a watch", () => {
     expect(consul.set("left", "srv-3").restart().watch(1)).toEqual(["opened: Server down: srv-3"]);
   });
 });
+
+it.each([
+  [3, "3"],
+  [1, "2"],
+])("a list that begins with two servers that expect %i has the size %s", (expected, size) => {
+  expect(after(reading("a b", { expected }), 3_600)).toBe(size);
+});
