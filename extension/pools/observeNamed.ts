@@ -23,15 +23,21 @@ export async function followEntries({ sessions, statuses }: Services, dashboards
   // Two names at once would look like two clusters that have merged.
   await Promise.all(lost.map(({ id }) => sessions.detach(id)));
 
+  const moved = new Map<string, string>();
   for (const pool of lost) {
     const successor = namedPools.successorOf(pool);
     if (successor === undefined) continue;
 
     await sessions.stored.add(successor.id, pool.id);
     const observed = await observeNamed(sessions, successor);
-    if (observed !== undefined && dashboards.close(pool.id)) {
-      statuses.renew();
-      await dashboards.open(observed, { keepsFocus: true });
-    }
+    if (observed !== undefined) moved.set(pool.id, observed);
+  }
+
+  // Until a new gossip address has answered, the API is the cluster's main pool, and a dashboard would stay with that.
+  for (const id of moved.values()) await sessions.get(id)?.settled();
+  for (const [before, id] of moved) {
+    if (!dashboards.close(before)) continue;
+    statuses.renew();
+    await dashboards.open(id, { keepsFocus: true });
   }
 }
