@@ -11,7 +11,7 @@
  * accident.
  */
 import { worstMark, type Mark } from "../../base/document.ts";
-import { listed, msg, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
 import { isKind, isLeftovers } from "../../view/kinds/problemKinds.ts";
 import type { Check } from "../../view/kinds/reportParts.ts";
@@ -51,7 +51,7 @@ export function headlineOf(rated: Rated, hints: Hints): Headline {
 
   const isGoodNews = isPlain === true && status === "ok";
   const rest = isGoodNews ? msg`Nothing new in ${placeOf(rated.survey)}` : headline;
-  return { status, headline: msg`${rest}. ${note}` };
+  return { status, headline: joinMessages([rest, note], /[.?]$/.test(textOf(rest)) ? " " : ". ") };
 }
 
 function withoutAccepted(

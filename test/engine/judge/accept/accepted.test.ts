@@ -3,9 +3,10 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { clusterStateOf } from "../../../../webview/feeds/cards.ts";
 import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { headlineOf } from "../../../../engine/judge/word/headline.ts";
 import { conditionText, parseCondition } from "../../../../engine/view/report/background.ts";
 import { outcomeOf } from "../../../../engine/view/report/verdicts.ts";
-import { toneOf, type Report } from "../../../../engine/view/report/report.ts";
+import { toneOf, type Problem, type Report } from "../../../../engine/view/report/report.ts";
 import { reportDocument } from "../../../../engine/view/report/reportDocument.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
@@ -55,6 +56,19 @@ it("an accepted server is in the headline, with a warning while no other can be 
 
   consul.set("alive", "srv-3").watch(2);
   expect(textOf(consul.report.headline)).not.toContain("Accepted");
+});
+
+it("puts no full stop between a question and what is accepted", () => {
+  const consul = new LivedIn(10).set("failed", "srv-3");
+  consul.restart("srv-3").watch(1);
+  const asked: Problem = {
+    ...{ kind: "gap", check: "wan", status: "warning", tone: "trouble", label: "", sentence: "Is it so?" },
+    names: [],
+    subject: { kind: "members", names: [], datacenters: ["fra"] },
+  };
+
+  const { headline } = headlineOf({ ...consul.report, problems: [asked] }, {});
+  expect(textOf(headline)).toBe("Is it so? Accepted: srv-3. Don't stop another server");
 });
 
 it("what a problem offers to accept sets it aside, and ends its incident as accepted", () => {
