@@ -30,7 +30,7 @@ import {
   startPeer,
   transportsOf,
 } from "../../view/text/peerSteps.ts";
-import { asAlternative } from "../../view/kinds/reportParts.ts";
+import { asAlternative, KEEP_OTHERS } from "../../view/kinds/reportParts.ts";
 import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "../model/checks.ts";
 import type { StepSituation } from "../model/finding.ts";
@@ -62,8 +62,6 @@ export function replaceKey(kind: ProductId): Message {
   const twin = hasWanPool(kind) ? msg`${file} (on servers also remote.keyring)` : file;
   return msg`To replace a key, stop the agent and move ${twin} away: it overrides \`encrypt\`. \`${commands.listKeys}\` shows the keys in use.`;
 }
-
-const KEEP_OTHERS = caution(msg`Don't restart or stop another server yet.`);
 
 /**
  * Appends the precautions for missing servers to a step. If the quorum is lost, it adds recovery with peers.json as the

@@ -17,9 +17,9 @@ import { holdsUpRepairs, isMerge } from "../../view/kinds/findingKinds.ts";
 import { isKind, isListedDown, isListedFailed } from "../../view/kinds/problemKinds.ts";
 import { datacentersIn, whereIs } from "../../view/kinds/subject.ts";
 import type { Hints } from "../../view/report/inputs.ts";
-import { isUrgent, type Step, type StepPart } from "../../view/kinds/reportParts.ts";
+import { isUrgent, KEEP_OTHERS, type Step, type StepPart } from "../../view/kinds/reportParts.ts";
 import { asksAboutMerge, type Problem } from "../../view/report/report.ts";
-import { placeOf, type Survey } from "../../view/cluster/survey.ts";
+import { leadershipOf, placeOf, type Survey } from "../../view/cluster/survey.ts";
 import type { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import { ifReplaced } from "../../view/text/replacedServers.ts";
 import { toOpenPorts } from "./closedPaths.ts";
@@ -84,8 +84,22 @@ export function nextStep(problems: readonly Problem[], context: StepContext, com
     ...(isListedFailed(first)
       ? aboutFailed(first, survey, isCleanUp, commands)
       : withoutFinding(first, commands)),
+    ...(needsOtherServers(first, survey) && !step.some(({ caution }) => caution) ? [KEEP_OTHERS] : []),
     ...remedies,
   ];
+}
+
+/**
+ * Whether a server has failed, or is away while no other can be lost. The diagnosis says so only once the server's state has
+ * settled, and it waits anew when Autopilot marks a failed server as left. The caution can't wait.
+ */
+function needsOtherServers(problem: Problem, survey: Survey): boolean {
+  const isServerDown = survey.down.some(({ name, isServer }) => isServer && problem.names.includes(name));
+  if (!isServerDown && !isKind(problem, "serverCrashed", "serverLeft")) return false;
+  return (
+    isKind(problem, "failed", "serverCrashed") ||
+    datacentersIn(problem.subject).some((name) => leadershipOf(name, survey).mayFail === 0)
+  );
 }
 
 /** Behind firewall rules, the other side of a merge looks like a network that is down. To repair that would merge the pools again. */

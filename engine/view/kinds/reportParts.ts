@@ -4,7 +4,7 @@
  * (`Step`), such as "Start srv-2 again:" followed by a command.
  */
 import type { Mark } from "../../base/document.ts";
-import type { Message } from "../../base/message.ts";
+import { msg, type Message } from "../../base/message.ts";
 import type { ClosedPath } from "./closedPath.ts";
 
 /** The rows of a report, from top to bottom. JSON and metrics use these names. */
@@ -61,6 +61,12 @@ export interface StepPart {
    */
   readonly opens?: ClosedPath;
 }
+
+/** The caution while a server is missing. */
+export const KEEP_OTHERS: StepPart = {
+  text: msg`Don't restart or stop another server yet.`,
+  caution: "always",
+};
 
 /** Marks the parts with `isAlternative`, except for cautions, which must never be left out. */
 export function asAlternative<Part extends StepPart>(parts: readonly Part[]): Part[] {
