@@ -30,7 +30,7 @@ function countFailures({ dots, counts, boxes, datacenterRows }: Outputs): string
   // A hollow dot counts only by its word, such as "cut off".
   const words = dots.flatMap(({ mark, state, word }) => [
     ...(state === "alive" && mark !== "unknown" ? ["alive"] : []),
-    ...(mark === "alive" ? [] : [word]),
+    ...(mark === "alive" ? [] : [word.replace("no peers", "without peers")]),
   ]);
   const counted = (word: string): number =>
     [

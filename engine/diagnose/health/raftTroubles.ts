@@ -151,7 +151,8 @@ export function notFollowing(tally: Tally): NamedDetection[] {
       .map(({ name }) => name);
     if (!raft?.leader || names.length === 0) return [];
 
-    const [count, who] = [names.length, tally.described(names)];
+    const count = names.length;
+    const who = tally.described(names);
     // Nomad gossips at the pace of a WAN pool, so its Raft misses a crashed server first.
     const behind = PRODUCTS[tally.pool.kind].onlyServersGossip
       ? msg`${count}{Server|Servers} ${who} ${count}{doesn't|don't} follow the leader, ${raft.leader}. If ${count}{it has|they have} just crashed, gossip takes about a minute to show that.`
