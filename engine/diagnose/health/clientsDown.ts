@@ -8,7 +8,7 @@ import type { HealthMember } from "../evidence/signals.ts";
 import type { NamedDetection } from "../model/detector.ts";
 import { hasSettled } from "./down.ts";
 import { emptyNetworks } from "./failedNetworks.ts";
-import { sortedNames, type Tally } from "../model/tally.ts";
+import { namesInOrder, type Tally } from "../model/tally.ts";
 import { replacedClients, wasSeenToGo } from "./replacedClients.ts";
 
 export function clientsDown(tally: Tally): NamedDetection[] {
@@ -29,7 +29,7 @@ export function clientsDown(tally: Tally): NamedDetection[] {
     const datacenters = distinctDatacenters(members.filter(isPresent).map(clusterName));
     const groups = [...[undated].filter(isLarge), ...wavesAmong(lost, running)];
     return groups.map((group, at): NamedDetection => {
-      const names = sortedNames(group.failed);
+      const names = namesInOrder(group.failed);
       const all = names.length + group.running;
       return {
         kind: "clientsDown",

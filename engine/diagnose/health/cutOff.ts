@@ -7,7 +7,7 @@ import { aboutSides } from "../evidence/subjects.ts";
 import type { NamedDetection } from "../model/detector.ts";
 import { missingServers } from "./servers.ts";
 import { placeOf } from "./serverWords.ts";
-import { sortedNames, type Tally } from "../model/tally.ts";
+import { namesInOrder, type Tally } from "../model/tally.ts";
 
 /** web-1 lists all others as failed. It more likely lost its network than that all others stopped. */
 export function aloneInList(tally: Tally): NamedDetection[] {
@@ -30,7 +30,7 @@ export function aloneInList(tally: Tally): NamedDetection[] {
     const name = tally.names([alone.name]);
     return {
       ...cutOff(tally, alone.name, msg`It lists all ${failed.length} other members as failed.`),
-      affected: sortedNames(failed),
+      affected: namesInOrder(failed),
       toBeCertain: joinMessages([
         msg`Ask another member. If the others are really down, ${name} isn't at fault.`,
         servers === undefined

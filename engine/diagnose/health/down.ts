@@ -32,7 +32,7 @@ import {
   summaryOf,
   type Servers,
 } from "./servers.ts";
-import { sortedNames, type Tally } from "../model/tally.ts";
+import { namesInOrder, type Tally } from "../model/tally.ts";
 
 export function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
   return forMs >= SETTLED_MS;
@@ -66,7 +66,7 @@ export function quorumLost(tally: Tally, servers: Servers): NamedDetection[] {
           : (found.toBeCertain ?? ""),
         isReporterAlone ? msg`The member that was asked may instead be cut off.` : "",
       ]),
-      members: [...new Set([...found.members, ...sortedNames(network?.members ?? [])])],
+      members: [...new Set([...found.members, ...namesInOrder(network?.members ?? [])])],
       sentence: joinMessages([
         lost,
         network === undefined ? whoIsDown(tally, servers) : allGone(tally, network),
@@ -120,7 +120,7 @@ export function networkDown(tally: Tally): NamedDetection[] {
           kind: "networkDown",
           certainty: "likely",
           about: network.range,
-          members: sortedNames(network.members),
+          members: namesInOrder(network.members),
           sentence: joinMessages([allGone(tally, network), servers === undefined ? "" : whatIsLeft(servers)]),
           evidence: [msg`Members in other networks are alive.`],
           toBeCertain: msg`Gossip can't tell whether they are down, out of reach, or were all terminated.`,
@@ -169,7 +169,7 @@ function isListOfMinority({ pool }: Tally, { running, down, raft }: Servers): bo
  * in doubt until it has lasted, and a request reaches the leader: through the asked agent, or at the leader's own API.
  */
 function minorityCutOff(tally: Tally, { running, down, attempts, raft }: Servers): NamedDetection {
-  const names = sortedNames(running);
+  const names = namesInOrder(running);
   const isReached =
     attempts.some(({ proof }) => proof?.outcome === "reached") ||
     raft?.answers.some(({ apiHost, leader }) => leader && ipOf(leader) === apiHost);
@@ -179,7 +179,7 @@ function minorityCutOff(tally: Tally, { running, down, attempts, raft }: Servers
 
   return {
     ...cutOff(tally, names[0] ?? "", evidence),
-    ...(isReached && hasLasted ? { affected: sortedNames(down) } : { certainty: "possible" }),
+    ...(isReached && hasLasted ? { affected: namesInOrder(down) } : { certainty: "possible" }),
     ...(names.length > 1 && {
       members: names,
       sentence: msg`${tally.described(names)} run, but are probably cut off from the other servers.`,
@@ -212,7 +212,7 @@ function listOf({ cluster, states }: Servers): ExpectedServers | undefined {
 
 /** A finding that is only possible is a warning, and alerts nobody. */
 function restarting(tally: Tally, servers: Servers): NamedDetection {
-  const left = sortedNames(justLeft(servers));
+  const left = namesInOrder(justLeft(servers));
   const count = left.length;
   return {
     ...tooFew(tally, servers),
@@ -299,12 +299,12 @@ function aboutServers(tally: Tally, servers: Servers): Omit<NamedDetection, "kin
   return {
     certainty: isOneTooMany(servers) ? "possible" : certainty,
     subject: aboutDatacenter(cluster),
-    members: sortedNames(down),
+    members: namesInOrder(down),
     ...whomToStart(tally, servers),
     deadPeer: peerToRemove(tally, servers),
     missing: standingOfMissing(servers),
     isNoneLeft: servers.running.length === 0 && down.length > 0,
-    host: sortedNames(servers.running)[0] ?? "",
+    host: namesInOrder(servers.running)[0] ?? "",
     // The same in the LAN and the WAN pool, where the names end with the datacenter.
     about:
       down.length === 0 ? cluster : String(down.map(({ name }) => name.replace(`.${cluster}`, "")).sort()),
@@ -346,5 +346,5 @@ function standingOfMissing(servers: Servers): NamedDetection["missing"] {
 }
 
 function allGone(tally: Tally, { range, members }: FailedNetwork): Message {
-  return msg`All members in ${range} are gone: ${tally.names(sortedNames(members))}.`;
+  return msg`All members in ${range} are gone: ${tally.names(namesInOrder(members))}.`;
 }

@@ -13,7 +13,7 @@ import { hasSettled, outageGoesOn, quorumLost, rpcPort } from "./down.ts";
 import { isLoneMovedLeader, serverOf, type RaftCluster } from "./raftCluster.ts";
 import { allServers, knownVoters, whyNoLeader, type Servers } from "./servers.ts";
 import { placeOf, whoIsDown, whomToStart } from "./serverWords.ts";
-import { sortedNames, type Tally } from "../model/tally.ts";
+import { namesInOrder, type Tally } from "../model/tally.ts";
 
 /** At most one finding per cluster. Reports a lost majority at once, and other causes after time for an election. */
 export function noLeader(tally: Tally): NamedDetection[] {
@@ -78,14 +78,14 @@ function aboutPeers({ raft, cluster }: Servers): string {
 function ofOneServer(tally: Tally, servers: Servers, { unheard, answers }: RaftCluster): NamedDetection {
   const asked = servers.running.filter((server) => !unheard.includes(server));
   const who = namesOf(asked);
-  const [other = ""] = sortedNames(unheard);
+  const [other = ""] = namesInOrder(unheard);
   return {
     kind: "noLeader",
     subject: aboutMembers(asked),
     cause: "portBlocked",
     areOthersUnasked: true,
     certainty: "likely",
-    members: sortedNames(asked),
+    members: namesInOrder(asked),
     about: aboutPeers(servers),
     who,
     others: other,
@@ -243,7 +243,7 @@ export function movedVoters(tally: Tally): NamedDetection[] {
       subject: aboutDatacenter(cluster),
       cause: "oldAddresses",
       certainty: isLeader ? "likely" : "possible",
-      members: sortedNames(moved),
+      members: namesInOrder(moved),
       sentence: msg`Raft knows ${namesOf(moved)} at ${listed(old)}, but ${moved.length}{it runs|they run} at ${listed(moved.map(({ ip }) => ip))}.`,
       evidence: [msg`${raft.answers[0]?.from ?? ""}: no member has the address of this voter.`],
       toBeCertain: msg`Look again in a minute: a leader corrects the addresses of its followers.`,

@@ -8,7 +8,7 @@ import type { HealthMember } from "../evidence/signals.ts";
 import { serverOf } from "./raftCluster.ts";
 import { isStillVoter, knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
 import type { StepSituation } from "../model/finding.ts";
-import { sortedNames, type Tally } from "../model/tally.ts";
+import { namesInOrder, type Tally } from "../model/tally.ts";
 
 export function placeOf({ cluster }: Servers): Message {
   return cluster || msg`the cluster`;
@@ -42,8 +42,8 @@ function neededServers(tally: Tally, servers: Servers): Pick<StepSituation, "who
     (raft?.answers ?? []).some((answer) =>
       answer.peers.some((peer) => peer.voter && isSameServer(peer, server)),
     );
-  const voters = sortedNames(needed.filter(hasVote));
-  const others = sortedNames(needed.filter((server) => !hasVote(server)));
+  const voters = namesInOrder(needed.filter(hasVote));
+  const others = namesInOrder(needed.filter((server) => !hasVote(server)));
   const places = size - running.length - voters.length;
   if (others.length <= Math.max(0, places))
     return { who: tally.names([...voters, ...others]), whoCount: needed.length };
@@ -79,7 +79,7 @@ export function whatIsLeft(servers: Servers, mayVote = false): Message {
   // Gossip has only the name of the failed db-7, so it may have been a server.
   const unplaced = untagged.filter((member) => member.state === "failed" && !down.includes(member));
   if (raft === undefined && down.length + unplaced.length >= servers.running.length && unplaced.length > 0)
-    return msg`${count}. The quorum may be lost, if ${listed(sortedNames(unplaced))} ${unplaced.length}{was a server|were servers}.`;
+    return msg`${count}. The quorum may be lost, if ${listed(namesInOrder(unplaced))} ${unplaced.length}{was a server|were servers}.`;
 
   if (tolerance !== 0 || mayVote || lacksLeader(servers)) return msg`${count}.`;
   return raft?.areVotersRead !== true
@@ -92,7 +92,7 @@ const CANDIDATES_MAX = 4;
 
 export function whoIsDown(tally: Tally, servers: Servers): Message {
   const { down, untagged, running, size, raft } = servers;
-  const names = tally.described(sortedNames(down));
+  const names = tally.described(namesInOrder(down));
   if (down.length > 0)
     return isWanPool(tally.pool.kind, tally.pool.plane)
       ? msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down, or out of reach over the WAN.`
@@ -105,14 +105,14 @@ export function whoIsDown(tally: Tally, servers: Servers): Message {
   const missing = msg`${size - running.length}{A server is|# servers are} missing`;
   return untagged.length === 0 || untagged.length > CANDIDATES_MAX
     ? msg`${missing}.`
-    : msg`${missing}, perhaps ${either(sortedNames(untagged))}.`;
+    : msg`${missing}, perhaps ${either(namesInOrder(untagged))}.`;
 }
 
 export function whoHasNoVote(tally: Tally, servers: Servers): Message {
   const voters = peersOf(servers)?.filter(({ voter }) => voter);
   if (voters === undefined) return "";
 
-  const names = sortedNames(
+  const names = namesInOrder(
     servers.running.filter(
       (server) => !servers.raft?.moved.includes(server) && !voters.some((peer) => serverOf(peer, [server])),
     ),
@@ -124,17 +124,17 @@ export function whoHasNoVote(tally: Tally, servers: Servers): Message {
 
 export function signsOfMissing(tally: Tally, servers: Servers): Message[] {
   const { down, expected, untagged } = servers;
-  const names = tally.names(sortedNames(down));
+  const names = tally.names(namesInOrder(down));
   const signs: Message[] = [];
 
   const left = down.filter(({ state }) => state === "left");
-  const forgotten = sortedNames(down.filter(({ state }) => state === "reaped"));
+  const forgotten = namesInOrder(down.filter(({ state }) => state === "reaped"));
   if (left.length > 0)
-    signs.push(msg`${tally.names(sortedNames(left))} ${left.length}{is|are} listed as left, which Autopilot also does
+    signs.push(msg`${tally.names(namesInOrder(left))} ${left.length}{is|are} listed as left, which Autopilot also does
       to a server that crashed.`);
   else if (down.length > forgotten.length)
     signs.push(
-      msg`The pool lists ${tally.names(sortedNames(down).filter((name) => !forgotten.includes(name)))} as failed.`,
+      msg`The pool lists ${tally.names(namesInOrder(down).filter((name) => !forgotten.includes(name)))} as failed.`,
     );
   if (forgotten.length > 0)
     signs.push(

@@ -2,7 +2,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isDown } from "../../view/members/memberStates.ts";
-import { sortedNames as inNameOrder } from "../../view/text/nameOrder.ts";
+import { sortedNames } from "../../view/text/nameOrder.ts";
 import { peerName } from "../../view/pool/peerName.ts";
 import { clusterName, memberByName } from "../evidence/member.ts";
 import {
@@ -141,8 +141,8 @@ export class Tally {
   }
 }
 
-export function sortedNames(members: readonly HealthMember[]): string[] {
-  return inNameOrder(members.map(({ name }) => name));
+export function namesInOrder(members: readonly HealthMember[]): string[] {
+  return sortedNames(members.map(({ name }) => name));
 }
 
 function subjectOf(signal: Signal): string {
