@@ -60,7 +60,7 @@ export function nextList(list: ServerList, reading: ClusterReading, nowMs: numbe
   const read = withNewVoters(withStates(list, reading, nowMs), reading, nowMs);
   const next = withoutUnneeded(withReplacements(read, reading), reading, nowMs);
   const old = next.servers.filter(isRetired).slice(0, -RETIRED_MAX);
-  // A list may have begun while any number was fine, as during a replacement. Servers that expect three never plan for two.
+  // Servers that expect three never plan for two.
   const size = Math.max(next.size, Math.min(reading.expected, 3));
   return { ...next, size, servers: next.servers.filter((server) => !old.includes(server)) };
 }
@@ -158,7 +158,9 @@ function withoutUnneeded(list: ServerList, reading: ClusterReading, nowMs: numbe
   const hasLasted = (sinceMs = -Infinity): boolean =>
     !mayBeMerged && voters >= expected && nowMs - Math.max(sinceMs, fullSinceMs ?? nowMs) >= NEWS_MS;
   // If one server leaves and another crashes, that three remain is nobody's plan.
-  const isShrunk = isFull && unnamed === 0 && missing.every(({ state }) => state === "left");
+  const haveAllLeft = unnamed === 0 && missing.every(({ state }) => state === "left");
+  // In a merge, the other cluster's voters make no set of ours whole.
+  const isShrunk = isFull && haveAllLeft && isOddSet(list.size - missing.length);
 
   // Consul would have dropped a failed server after that long.
   const pruned = missing.filter(({ isPruned, sinceMs = nowMs }) => isPruned || nowMs - sinceMs >= LISTED_MS);
