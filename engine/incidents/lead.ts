@@ -24,7 +24,7 @@ import { hasProblem, type Problem, type Report } from "../view/report/report.ts"
 import { type Incident, type Tracked } from "./incident.ts";
 import { areClients, forgottenIn } from "./missing.ts";
 import { recoveryOf, steadySinceMs } from "./recovery.ts";
-import { arePlacedAlike, isOutage, symptomOf } from "./symptom.ts";
+import { areOfOtherServers, arePlacedAlike, isOutage, symptomOf } from "./symptom.ts";
 import { belongsTo, isAccepted, isUnlisted } from "./track.ts";
 import { GOOD_MS, isOfWanGossip, WAIT_MS } from "./waits.ts";
 
@@ -209,6 +209,9 @@ function isLeftByRepair(
   if (nowMs - goodSinceMs >= (problem.status === "error" ? WAIT_MS.aftermath : TRACES_MS)) return false;
 
   const before = symptomOf(repaired);
+  // The planned restart of srv-2 isn't left by the crash of srv-1.
+  if (areOfOtherServers(before, symptomOf(problem))) return false;
+
   const isNear = arePlacedAlike(before, symptomOf(problem));
   const wasCut = hasNature(repaired, "cut");
   const isOfRepaired = problem.names.some((name) => repaired.names.includes(name));

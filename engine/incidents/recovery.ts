@@ -28,6 +28,7 @@ import {
   type SeenRemovals,
 } from "./missing.ts";
 import {
+  areOfOtherServers,
   arePlacedAlike,
   isOneTrouble,
   isOutage,
@@ -229,7 +230,8 @@ function keepsOpen(problem: Problem, symptom: Symptom & SeenRemovals): boolean {
 
   // After a mass failure, the clients stay listed as failed for days, even once replaced. That doesn't keep it open.
   if (isWaveKind(symptom.kind)) return false;
-  if (other.kind === symptom.kind) return true;
+  // The planned restart of srv-2 doesn't prolong the crash of srv-1.
+  if (other.kind === symptom.kind) return !areOfOtherServers(symptom, other);
   if (isOutage(symptom)) return isOutage(other);
   // The diagnosis has ended, but a member list still shows all of the symptom's members in trouble.
   return problem.finding === undefined && symptom.names.every((name) => other.names.includes(name));

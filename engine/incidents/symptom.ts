@@ -243,6 +243,12 @@ function isOneMerge(known: Symptom, next: Symptom): boolean {
   return sides.length > 1 || !areBothListed || shareNames(known, next) || next.names.length === NAMES_MAX;
 }
 
+/** Whether `known` is that some servers are down, without an outage, and `next` names only others. */
+export function areOfOtherServers(known: Symptom, next: Symptom): boolean {
+  const areNamed = known.names.length > 0 && next.names.length > 0;
+  return known.kind === "serversDown" && !isOutage(known) && areNamed && !shareNames(known, next);
+}
+
 function shareNames(a: Symptom, b: Symptom): boolean {
   const names = new Set(b.names);
   return a.names.some((name) => names.has(name));

@@ -119,6 +119,11 @@ describe("a server that leaves gracefully", () => {
     expect(after("a b c", "a:leaves b c", "a:left b c d")).toBe("3, a replaced");
   });
 
+  it("stays missing if only another cluster's voters make the set odd", () => {
+    const merged = reading("a b c:leaves x y z", { mayBeMerged: true, expected: 0 });
+    expect(after("a b c", merged, 60)).toBe("3, c left");
+  });
+
   it("is removed once an odd, healthy set remains, whatever `bootstrap_expect` says", () => {
     const three = reading("a b c d:leaves e:left", { expected: 5 });
     expect(after(FIVE, "a b c d e:leaves", three)).toBe("3, d removed, e removed");
@@ -174,6 +179,13 @@ describe("a watch", () => {
     };
     expect(alertsAfter(0)).toEqual([]);
     expect(alertsAfter(104)).toEqual(["opened: Server down: srv-3"]);
+  });
+
+  it("ends the alert for a crash while another server restarts as planned", () => {
+    const consul = new LivedIn(2);
+    consul.watch(1);
+    expect(consul.set("failed", "srv-2").watch(1)).toEqual(["opened: Server down: srv-2"]);
+    expect(consul.set("alive", "srv-2").leave("srv-3").watch(2)).toEqual(["ended"]);
   });
 
   it("never names a replaced server as down", () => {
