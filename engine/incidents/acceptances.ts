@@ -61,7 +61,7 @@ export function withProgress(given: readonly Acceptance[], known: readonly Accep
   return [...all].map(([key, each]) => ({ ...progress.get(key), ...each }));
 }
 
-/** The acceptance that covers the trouble with these symptoms, without its progress. */
+/** The acceptance that covers the trouble with these symptoms. */
 export function acceptanceOf(
   symptoms: readonly Symptom[],
   acceptances: readonly Acceptance[],
@@ -77,9 +77,11 @@ export function acceptanceOf(
       problems.some((problem) => symptoms.some((known) => isSameSymptom(known, symptomOf(problem)))) ||
       names.includes(conditionText(condition)),
   );
-  if (accepted === undefined) return undefined;
+  return accepted && asGiven(accepted.condition, acceptances);
+}
 
-  const { condition } = accepted;
+/** The acceptance of this condition, without its progress. */
+export function asGiven(condition: Condition, acceptances: readonly Acceptance[]): Acceptance {
   const given = acceptances.find((each) => conditionText(each.condition) === conditionText(condition));
   return { condition, by: given?.by, why: given?.why };
 }

@@ -20,7 +20,7 @@ import { isLeaderNamed } from "../view/pool/raft.ts";
 import { stateOf } from "../view/pool/poolView.ts";
 import { acceptedTroubles, acceptanceOf, type Acceptance, type AcceptedTrouble } from "./acceptances.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
-import { TRACES_MS, type Lead } from "./lead.ts";
+import { TRACES_MS } from "./lead.ts";
 import { steadySinceMs } from "./recovery.ts";
 import { alertingProblem, MEMBER_TROUBLES, severityOf, type AlertSeverity } from "./severity.ts";
 import { isOutage, isPossibleCut, isSameSymptom, symptomOf, type Symptom, type Topic } from "./symptom.ts";
@@ -65,6 +65,7 @@ export type JournalEntry =
   | IncidentEntry
   | NoteEntry
   | PartedEntry
+  | AcceptedEntry
   | { readonly kind: "unwatched"; readonly fromMs: number; readonly toMs: number };
 
 /** Something that happened at one moment. */
@@ -89,6 +90,12 @@ export interface PartedEntry {
   readonly members: readonly string[];
   readonly fromMs: number;
   readonly toMs?: number | undefined;
+}
+
+/** The user had accepted that these members are down (see `past/acceptedMembers.ts`). */
+export interface AcceptedEntry extends Omit<PartedEntry, "kind"> {
+  readonly kind: "accepted";
+  readonly acceptance: Acceptance;
 }
 
 /**
@@ -144,7 +151,7 @@ const UNWATCHED_MS = 15_000;
 /** A datacenter that has died seems to be merely cut off for up to this long. */
 const FIRST_SIGN_MS = 180_000;
 /** Gossip may notice servers that crash together this far apart. */
-const TOGETHER_MS = 30_000;
+const CRASHED_TOGETHER_MS = 30_000;
 /**
  * The most entries that are kept of each kind. Separate limits keep elections and reloads from pushing out the
  * incidents.
@@ -360,24 +367,11 @@ export function startIn(entries: readonly JournalEntry[], { id, startedAtMs }: I
   return (lasting.at(-1) ?? own.at(-1))?.fromMs ?? startedAtMs;
 }
 
-/** When the trouble in the headline (see `lead.ts`) began. Undefined if that isn't known, as with a suspected member. */
-export function startOf(
-  { problem, incident }: Lead,
-  entries: readonly JournalEntry[],
-  nowMs: number,
-): number | undefined {
-  if (incident !== undefined) return startIn(entries, incident);
-
-  const { live, failedForMs } = problem;
-  if (live !== undefined) return withFirstFailure(live.finding.sinceMs, problem);
-  return failedForMs === undefined ? undefined : nowMs - failedForMs;
-}
-
 /**
  * Moves a start time back to when the first of the problem's members went down, by at most `FIRST_SIGN_MS`. The diagnosis
  * (`finding`) comes later than that, because it waits to rule out a restart.
  */
-function withFirstFailure(sinceMs: number, { kind, live }: Problem): number {
+export function withFirstFailure(sinceMs: number, { kind, live }: Problem): number {
   if (live === undefined) return sinceMs;
 
   const { state, stateSinceMs } = live.view.columns;
@@ -391,7 +385,7 @@ function withFirstFailure(sinceMs: number, { kind, live }: Problem): number {
 /** Which of these failures began the problem. A quorum is lost with the last one, or with those that came just before it. */
 export function firstFailureOf(kind: ProblemKind | undefined, failuresMs: readonly number[]): number {
   const lastMs = failuresMs.reduce((a, b) => Math.max(a, b), -Infinity);
-  const fromMs = kind === "quorumLost" ? lastMs - TOGETHER_MS : -Infinity;
+  const fromMs = kind === "quorumLost" ? lastMs - CRASHED_TOGETHER_MS : -Infinity;
   return failuresMs.reduce((first, atMs) => (atMs >= fromMs ? Math.min(first, atMs) : first), Infinity);
 }
 
@@ -598,7 +592,7 @@ export function isOpen(entry: JournalEntry): boolean {
 
 /** Whether the entry will never change again. */
 export function isFinal(entry: JournalEntry): boolean {
-  if (entry.kind === "parted") return entry.toMs !== undefined;
+  if (entry.kind === "parted" || entry.kind === "accepted") return entry.toMs !== undefined;
   return entry.kind !== "incident" || (entry.state === "over" && entry.isStillAccepted !== true);
 }
 
@@ -618,6 +612,7 @@ export function hasEndedByAcceptance(entry: IncidentEntry): boolean {
 /** The entry as one line. An incident's state follows in parentheses, because its label may end with a question mark. */
 export function entryText(entry: JournalEntry): Message {
   if (entry.kind === "parted") return msg`Parted from the other side: ${listed(entry.members)}`;
+  if (entry.kind === "accepted") return msg`Accepted: ${listed(entry.members)}`;
   if (entry.kind !== "incident" && entry.kind !== "unwatched") return entry.label;
 
   const duration = durationText((entry.toMs ?? entry.fromMs) - entry.fromMs);

@@ -5,7 +5,7 @@ import { onMount } from "svelte";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { leadOf } from "../../engine/incidents/lead.ts";
 import { shownReport } from "../../engine/incidents/shownReport.ts";
-import { startOf } from "../../engine/incidents/journal.ts";
+import { startOf } from "../../engine/incidents/past/trueTimes.ts";
 import { concludedEvents } from "../../engine/incidents/past/concludedEvents.ts";
 import { readJournal } from "../../engine/incidents/past/readJournal.ts";
 import type { PoolStatus } from "../../engine/incidents/poolStatus.ts";
@@ -159,7 +159,7 @@ class Dashboard {
   });
   readonly suspicions = $derived(this.whole ? recentSuspicions(this.whole, this.recent.events) : []);
   readonly leadSinceMs = $derived(
-    this.lead && startOf(this.lead, [...this.log.entries, ...this.log.open], this.poolMs),
+    this.lead && startOf(this.lead, [...this.log.entries, ...this.log.open], this.recent.lanes, this.poolMs),
   );
   /** The view of the API that can be asked about this pool, if there is one. */
   readonly api = $derived(

@@ -7,6 +7,7 @@ import {
   endOf,
   hasEndedByAcceptance,
   MEMBERS_MAX,
+  type AcceptedEntry,
   type AlertEntry,
   type IncidentEntry,
   type JournalEntry,
@@ -52,7 +53,10 @@ export function pastIncidents(entries: readonly JournalEntry[], lanes: readonly 
   const told = groupsOf(entries.filter((entry) => entry.kind === "incident")).flatMap((group) =>
     incidentOf(group, (id) => alerts.get(id) ?? []),
   );
-  const minor = minorEntries(lanes, told).flatMap((entry) => incidentOf([entry], () => []));
+  const accepted = entries.filter((entry) => entry.kind === "accepted");
+  const minor = [...untoldFailures(lanes, told)].flatMap(([fromMs, run]) =>
+    incidentOf([withAcceptance(minorEntry(fromMs, run), run, accepted)], () => []),
+  );
   return [...told, ...minor].sort((a, b) => a.fromMs - b.fromMs);
 }
 
@@ -141,7 +145,8 @@ function joined(earlier: IncidentEntry, later: IncidentEntry): IncidentEntry {
 
 type Failure = MemberAbsence & { readonly lane: Swimlane };
 
-function minorEntries(lanes: readonly Swimlane[], told: readonly PastIncident[]): IncidentEntry[] {
+/** The failures that are listed together, by the time of the first. */
+function untoldFailures(lanes: readonly Swimlane[], told: readonly PastIncident[]): Map<number, Failure[]> {
   const failures = lanes
     .filter(({ spans }) => spans.some(({ state }) => state === "failed"))
     .flatMap((lane) => absencesIn(lane).flatMap((each) => (each.hasFailed ? { ...each, lane } : [])))
@@ -166,7 +171,7 @@ function minorEntries(lanes: readonly Swimlane[], told: readonly PastIncident[])
     addTo(runs, run, failure);
     lastOf.set(lane, { run, toMs });
   }
-  return [...runs].map(([fromMs, run]) => minorEntry(fromMs, run));
+  return runs;
 }
 
 /** An entry names only so many members, and those of 0.6.0 none. */
@@ -203,5 +208,32 @@ function minorEntry(fromMs: number, run: readonly Failure[]): IncidentEntry {
           isEndUnseen: run.some(({ isEndUnseen }) => isEndUnseen),
           isUnlisted: run.some((each) => each.toMs === undefined),
         }),
+  };
+}
+
+/** Ends the entry as an incident's would, once each member is accepted. An acceptance that ran out before the return doesn't count. */
+function withAcceptance(
+  entry: IncidentEntry,
+  run: readonly Failure[],
+  all: readonly AcceptedEntry[],
+): IncidentEntry {
+  const { fromMs, toMs: endMs } = entry;
+  const lastFailures = new Map(run.map((failure) => [failure.lane, failure]));
+  const found = [...lastFailures].flatMap(([lane, { toMs = endMs ?? Infinity }]) => {
+    const covers = (each: AcceptedEntry): boolean =>
+      each.fromMs <= toMs && (each.toMs ?? Infinity) >= toMs - TOGETHER_MS && isAbout(each, lane);
+    return all.find((each) => (each.toMs ?? Infinity) >= fromMs && covers(each)) ?? [];
+  });
+  const last = found.toSorted((a, b) => a.fromMs - b.fromMs).at(-1);
+  if (last === undefined || found.length < lastFailures.size) return entry;
+
+  return {
+    ...entry,
+    state: "over",
+    toMs: Math.max(fromMs, last.fromMs),
+    isAccepted: true,
+    acceptance: last.acceptance,
+    isStillAccepted: endMs === undefined,
+    acceptedToMs: endMs,
   };
 }

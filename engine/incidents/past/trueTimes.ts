@@ -3,8 +3,17 @@
  * incident began with the first suspicion. The result is stored, so it outlasts the events.
  */
 import { isKind } from "../../view/kinds/problemKinds.ts";
-import { withoutDatacenter } from "../../view/kinds/subject.ts";
-import { firstFailureOf, hasEnded, type IncidentEntry, type JournalEntry } from "../journal.ts";
+import { whereIs, withoutDatacenter } from "../../view/kinds/subject.ts";
+import {
+  firstFailureOf,
+  hasEnded,
+  MEMBERS_MAX,
+  startIn,
+  withFirstFailure,
+  type IncidentEntry,
+  type JournalEntry,
+} from "../journal.ts";
+import type { Lead } from "../lead.ts";
 import { MEMBER_TROUBLES } from "../severity.ts";
 import { absencesIn, type MemberAbsence, type Swimlane } from "./swimlanes.ts";
 
@@ -27,11 +36,7 @@ export function withTrueTimes(
     .filter(({ members = [] }) => members.some((name) => entry.members?.includes(name)))
     .flatMap(({ toMs = Infinity }) => (toMs <= entry.fromMs ? toMs : []));
   const notBeforeMs = Math.max(...earlierEnds);
-  const absences = lanes
-    .filter((lane) => isAbout(entry, lane))
-    .flatMap(absencesIn)
-    .filter(({ fromMs }) => fromMs >= notBeforeMs)
-    .sort((a, b) => a.fromMs - b.fromMs);
+  const absences = absencesOf(entry, lanes).filter(({ fromMs }) => fromMs >= notBeforeMs);
 
   const isFirstPhase = incidents.find(({ incident }) => incident === entry.incident) === entry;
   const fromMs = entry.isOutage ? outageStart(entry, absences, isFirstPhase) : firstSign(entry, absences);
@@ -48,15 +53,46 @@ export function withTrueTimes(
   return { ...entry, fromMs, ...(isBack && { toMs: backMs }), ...(count > 0 && { failures: count }) };
 }
 
+/** When the trouble in the headline (see `lead.ts`) began. Undefined if that isn't known, as with a suspected member. */
+export function startOf(
+  { problem, incident }: Lead,
+  entries: readonly JournalEntry[],
+  lanes: readonly Swimlane[],
+  nowMs: number,
+): number | undefined {
+  if (incident !== undefined) return startIn(entries, incident);
+
+  const { kind, names, subject, live, failedForMs } = problem;
+  const failedMs = failedForMs === undefined ? undefined : nowMs - failedForMs;
+  const fromMs = live === undefined ? failedMs : withFirstFailure(live.finding.sinceMs, problem);
+  if (fromMs === undefined || problem.tone === "outage") return fromMs;
+
+  const about = { members: names.slice(0, MEMBERS_MAX), datacenters: whereIs(subject) };
+  return firstSign({ fromMs, problem: kind }, absencesOf(about, lanes));
+}
+
+type About = Pick<IncidentEntry, "members" | "datacenters">;
+
 export function isAbout(
-  { members = [], datacenters = [] }: Pick<IncidentEntry, "members" | "datacenters">,
+  { members = [], datacenters = [] }: About,
   { title, datacenter }: Pick<Swimlane, "title" | "datacenter">,
 ): boolean {
   const isThere = datacenter === "" || datacenters.length === 0 || datacenters.includes(datacenter);
   return isThere && (members.includes(title) || members.includes(withoutDatacenter(title, [datacenter])));
 }
 
-function firstSign({ fromMs, problem }: IncidentEntry, absences: readonly MemberAbsence[]): number {
+/** Oldest first. */
+function absencesOf(about: About, lanes: readonly Swimlane[]): MemberAbsence[] {
+  return lanes
+    .filter((lane) => isAbout(about, lane))
+    .flatMap(absencesIn)
+    .sort((a, b) => a.fromMs - b.fromMs);
+}
+
+function firstSign(
+  { fromMs, problem }: Pick<IncidentEntry, "fromMs" | "problem">,
+  absences: readonly MemberAbsence[],
+): number {
   const pauseMs = problem !== undefined && isKind({ kind: problem }, ...MEMBER_TROUBLES) ? UNSTEADY_MS : 0;
   return absences.reduceRight(
     (startMs, each) =>

@@ -7,6 +7,7 @@ import {
   type ClusterJournal,
   type JournalEntry,
 } from "../../incidents/journal.ts";
+import { withAcceptedMembers } from "../../incidents/past/acceptedMembers.ts";
 import { EMPTY_LOG, type JournalLog } from "../../incidents/past/journalLog.ts";
 import { withPartings } from "../../incidents/past/partings.ts";
 import type { Tracking } from "../../incidents/track.ts";
@@ -91,7 +92,13 @@ export class Journals {
     const readAtMs = before.readAtMs ?? keeper.lastLoggedMs;
     const prepared = { ...before, readAtMs, tracking: prepare(before.tracking) };
     const { journal, events } = continueJournal(prepared, report, nowMs);
-    const entries = withPartings(journal.entries, report, nowMs);
+    const { accepted = [] } = journal.tracking;
+    const entries = withAcceptedMembers(
+      withPartings(journal.entries, report, nowMs),
+      accepted,
+      report,
+      nowMs,
+    );
     this.journals.set(mainId, keeper.follow({ ...journal, entries }));
     this.watched.add(mainId);
     return events;

@@ -19,6 +19,7 @@ const set = v.optional(v.literal(true));
 function entrySchema(treatment: TextTreatment) {
   const texts = textsOf(treatment);
   const { names, datacenter, id, message } = texts;
+  const acceptance = v.object({ condition: conditionSchema(texts), by: v.optional(id), why: v.optional(id) });
   return v.variant("kind", [
     v.object({
       kind: v.literal("incident"),
@@ -44,9 +45,7 @@ function entrySchema(treatment: TextTreatment) {
       isAccepted: flag,
       isStillAccepted: flag,
       acceptedToMs: maybeTime,
-      acceptance: v.optional(
-        v.object({ condition: conditionSchema(texts), by: v.optional(id), why: v.optional(id) }),
-      ),
+      acceptance: v.optional(acceptance),
       cause: v.optional(message),
     }),
     v.object({ kind: v.literal("leader"), fromMs: time, label: message }),
@@ -59,6 +58,7 @@ function entrySchema(treatment: TextTreatment) {
       isEnd: flag,
     }),
     v.object({ kind: v.literal("parted"), members: names, fromMs: time, toMs: maybeTime }),
+    v.object({ kind: v.literal("accepted"), acceptance, members: names, fromMs: time, toMs: maybeTime }),
     v.object({ kind: v.literal("unwatched"), fromMs: time, toMs: time }),
   ]);
 }

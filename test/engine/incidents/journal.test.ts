@@ -59,7 +59,11 @@ class Window {
       );
       this.journals.save(["fra"], () => true, this.nowMs);
     }
-    return this.journals.entriesOf("fra").map(lineOf);
+    // No screen has a line for an entry of that kind.
+    return this.journals
+      .entriesOf("fra")
+      .filter(({ kind }) => kind !== "accepted")
+      .map(lineOf);
   }
 
   reloadAfter(seconds: number): void {

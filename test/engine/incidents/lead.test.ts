@@ -3,18 +3,14 @@ import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { leadOf, type Lead } from "../../../engine/incidents/lead.ts";
 import { shownReport } from "../../../engine/incidents/shownReport.ts";
-import {
-  continueJournal,
-  entryText,
-  incidentsIn,
-  startOf,
-  startJournal,
-} from "../../../engine/incidents/journal.ts";
+import { continueJournal, entryText, incidentsIn, startJournal } from "../../../engine/incidents/journal.ts";
+import { startOf } from "../../../engine/incidents/past/trueTimes.ts";
 import { toneOf, type Report } from "../../../engine/view/report/report.ts";
 import type { FindingRow, PoolView } from "../../../engine/view/pool/poolView.ts";
 import { idsOf, poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { SAMPLE_MS } from "../../webview/samplePool.ts";
 import { reportOn, wholeOf } from "../view/judged.ts";
+import { eventsOf, pastWith, reportedBy } from "../view/toldEvents.ts";
 
 class Page {
   journal = startJournal("watch");
@@ -30,7 +26,7 @@ class Page {
       this.journal = continueJournal(this.journal, report, this.nowMs).journal;
       this.shown = shownReport(report, incidentsIn(this.journal), this.nowMs);
       this.lead = leadOf(report, incidentsIn(this.journal), this.nowMs);
-      this.sinceMs = this.lead && startOf(this.lead, this.journal.entries, this.nowMs);
+      this.sinceMs = this.lead && startOf(this.lead, this.journal.entries, [], this.nowMs);
       return `${toneOf(this.shown.problems)}: ${textOf(this.shown.headline)}`;
     });
     return lines.filter((line, at) => line !== lines[at - 1]);
@@ -110,6 +106,8 @@ it.each([
 it.each([
   ["quorumLost", /s2/, "fra-c2", false],
   ["quorumLost", /s2/, "fra-s3", true],
+  ["serversDown", /s2/, "fra-s3", false],
+  ["serversDown", /s2/, "fra-s2", true],
   ["udpBlocked", /c1/, "fra-c2", false],
   ["udpBlocked", /c1/, "fra-c1", true],
 ] as const)(
@@ -204,13 +202,17 @@ it("a slow member recovers once it is no longer suspected, and then hides no oth
   expect(page.see(slow(50_000, 1, "failed"), 5)).toEqual(["trouble: fra-c2 has failed."]);
 });
 
-it("a failure that gets the headline late has its own start", () => {
+it("a failure that gets the headline late has its own start, at its first suspicion", () => {
   const view = poolOf("lan", { fra: "fra-s1 fra-c1:failed fra-c2" });
   view.columns.stateSinceMs[1] = SAMPLE_MS - 240_000;
   view.columns.firstSeenMs.fill(SAMPLE_MS - 900_000);
 
   const lead = leadOf(reportOn(view), [], SAMPLE_MS);
-  expect(lead && startOf(lead, [], SAMPLE_MS)).toBe(SAMPLE_MS - 240_000);
+  expect(lead && startOf(lead, [], [], SAMPLE_MS)).toBe(SAMPLE_MS - 240_000);
+
+  const events = reportedBy([view, eventsOf("-246 fra-c1 Suspected, -240 fra-c1 Failed")]);
+  const { lanes } = pastWith(events);
+  expect(lead && startOf(lead, [], lanes, SAMPLE_MS)).toBe(SAMPLE_MS - 246_000);
 });
 
 it("a dead server keeps its headline beside a failed client, and the start of its failure", () => {

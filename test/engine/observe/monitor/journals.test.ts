@@ -197,6 +197,29 @@ it("ends an accepted incident when its server is back", () => {
   expect(watcher.lines).toEqual(["100-300 Server down: s2 (accepted)"]);
 });
 
+it("tells who has accepted a dead client, for as long as that holds", () => {
+  const watcher = new Watcher();
+  const down = fra("s1 s2 s3 web-1:failed");
+  const accepted = [{ condition: { kind: "name", name: "web-1" }, by: "kim", why: "disk swap" }] as const;
+  watcher.see(fra(), 100);
+  watcher.see(down, 60, "web-1 Failed");
+  watcher.accepted = [...accepted];
+  watcher.see(down, 60);
+  watcher.restartAfter(5);
+  watcher.see(down, 55);
+  expect(watcher.lines).toEqual(["100- web-1 failed (kim accepted web-1: disk swap)"]);
+  expect(bandOf(watcher.past).map(({ kind }) => kind)).toEqual(["minor", "accepted"]);
+
+  watcher.accepted = [];
+  watcher.see(down, 60);
+  expect(watcher.lines).toEqual(["100- web-1 failed (ongoing)"]);
+
+  watcher.accepted = [...accepted];
+  watcher.see(down, 60);
+  watcher.see(fra(), 120, "web-1 Joined");
+  expect(watcher.lines).toEqual(["100-400 web-1 failed (kim accepted web-1: disk swap)"]);
+});
+
 it("keeps suspicions through a restart, and finds the member that came back meanwhile", () => {
   const watcher = new Watcher();
   watcher.see(fra(), 100);

@@ -32,6 +32,10 @@ const news = {
     },
     { kind: "leader", fromMs: common.fromMs, label: msg`${"okapi"} became the leader of ${"zurich"}` },
     { kind: "parted", fromMs: common.fromMs, members: ["gnu"] },
+    {
+      ...{ kind: "accepted", fromMs: common.fromMs, members: ["gnu"] },
+      acceptance: { condition: { kind: "name", name: "gnu" }, by: "kim", why: "disk swap" },
+    },
   ],
   open: [
     {
