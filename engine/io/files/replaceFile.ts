@@ -5,7 +5,9 @@ import { promisify } from "node:util";
 
 /** Throws if it can't. */
 export function replaceFile(file: string, text: string): void {
-  const descriptor = writeBeside(file, text);
+  // An older text that is still on its way must not be renamed after this one.
+  fs.rmSync(inBackgroundOf(file), { force: true });
+  const descriptor = writeNew(besideOf(file), text);
   try {
     fs.fsyncSync(descriptor);
   } finally {
@@ -21,9 +23,9 @@ export async function replaceFileInBackground(
   text: string,
   isWanted: () => boolean,
 ): Promise<void> {
-  await syncAndClose(writeBeside(file, text));
+  await syncAndClose(writeNew(inBackgroundOf(file), text));
   if (!isWanted()) return;
-  fs.renameSync(besideOf(file), file);
+  await promisify(fs.rename)(inBackgroundOf(file), file);
   const folder = openFolderOf(file);
   if (folder !== undefined) await syncAndClose(folder).catch(() => undefined);
 }
@@ -33,14 +35,18 @@ function besideOf(file: string): string {
   return `${file}.new`;
 }
 
+function inBackgroundOf(file: string): string {
+  return `${file}.next`;
+}
+
 /** The file gets the folder's owner, so that a service can read what root has written for it. */
-function writeBeside(file: string, text: string): number {
+function writeNew(file: string, text: string): number {
   const folder = path.dirname(file);
   fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
 
   // `wx` follows no link that was put there.
-  fs.rmSync(besideOf(file), { force: true });
-  const descriptor = fs.openSync(besideOf(file), "wx", 0o600);
+  fs.rmSync(file, { force: true });
+  const descriptor = fs.openSync(file, "wx", 0o600);
   try {
     fs.writeFileSync(descriptor, text);
     if (process.getuid?.() === 0) giveToOwner(descriptor, folder);

@@ -132,20 +132,32 @@ it("a lock that can't be written is held", () => {
 });
 
 describe("in the background", () => {
-  /** A disk that syncs a file only when the test lets it. */
+  /** A disk that syncs or renames a file only when the test lets it. */
   function onSlowDisk() {
     const { folder, open } = newFolder();
     const waiting: fs.NoParamCallback[] = [];
-    const spy = vi.spyOn(fs, "fsync").mockImplementation((_descriptor, done) => void waiting.push(done));
-    onTestFinished(() => spy.mockRestore());
+    vi.spyOn(fs, "fsync").mockImplementation((_descriptor, done) => void waiting.push(done));
+    vi.spyOn(fs, "rename").mockImplementation((from, to, done) => {
+      waiting.push(() => {
+        try {
+          fs.renameSync(from, to);
+          done(null);
+        } catch (error) {
+          done(error as Error);
+        }
+      });
+    });
+    onTestFinished(() => void vi.restoreAllMocks());
     const options = { mayWrite: () => true, warn: () => undefined, isInBackground: true };
-    const sync = async (error: Error | null = null): Promise<void> => {
-      for (let done = waiting.shift(); done; done = waiting.shift()) {
-        done(error);
-        await new Promise(setImmediate);
-      }
+    const step = async (error: Error | null = null): Promise<void> => {
+      waiting.shift()?.(error);
+      await new Promise(setImmediate);
     };
-    return { store: new FolderStore<Record<"names" | "answers", string[]>>(folder, options), open, sync };
+    const sync = async (error?: Error): Promise<void> => {
+      while (waiting.length > 0) await step(error);
+    };
+    const store = new FolderStore<Record<"names" | "answers", string[]>>(folder, options);
+    return { store, open, step, sync };
   }
 
   it("doesn't wait for the disk, and ends with the latest value of each part", async () => {
@@ -165,6 +177,18 @@ describe("in the background", () => {
     store.write("names", ["web-2"]);
     store.finish();
     expect(open().read("names")).toEqual(["web-2"]);
+
+    await sync();
+    expect([open().read("names"), store.failure]).toEqual([["web-2"], undefined]);
+  });
+
+  it("can't be undone by a rename that was already on its way either", async () => {
+    const { store, open, step, sync } = onSlowDisk();
+    store.write("names", ["web-1"]);
+    await step();
+    expect(open().read("names")).toBeUndefined();
+    store.write("names", ["web-2"]);
+    store.finish();
 
     await sync();
     expect([open().read("names"), store.failure]).toEqual([["web-2"], undefined]);
