@@ -10,7 +10,7 @@ import { dependenceOf } from "../observe/cluster/clusterReader.ts";
 import type { NameComparison } from "../observe/cluster/nameComparison.ts";
 import { givenId, isGiven } from "../observe/cluster/session.ts";
 import { twoHalves } from "../observe/cluster/twoHalves.ts";
-import type { ClusterEvent } from "../observe/monitor/monitor.ts";
+import type { ClusterEvent, MonitoredCluster } from "../observe/monitor/monitor.ts";
 import { showSamePool } from "../view/cluster/sameCluster.ts";
 import { isAnswering } from "../view/members/poolFacts.ts";
 import type { PoolView } from "../view/pool/poolView.ts";
@@ -23,12 +23,14 @@ import { problemText } from "./advice/problemText.ts";
 import { ClusterAlerts } from "./alerts/clusterAlerts.ts";
 import type { OutputOptions, Outputs } from "./alerts/outputs.ts";
 import { ClusterFolder, type StateOptions } from "./state/clusterFolder.ts";
-import { LatestReports, ROUND_MS, type JudgedCluster } from "./watch/latestReports.ts";
+import { ROUND_MS } from "./watch/latestReports.ts";
 import type { LocalSession } from "./watch/localSession.ts";
 import { federationOptions } from "./watch/otherDatacenters.ts";
 import { retryDelayMs } from "./watch/poolConnection.ts";
 import type { RequestedPool } from "./watch/requestedPools.ts";
 import { WatchedCluster, type WatchOptions } from "./watch/watchedCluster.ts";
+
+export type JudgedCluster = MonitoredCluster<LocalSession>;
 
 export interface RunOptions extends PoolAccess, StateOptions, OutputOptions {
   readonly accept?: readonly Condition[];
@@ -55,7 +57,6 @@ export class WatchRun {
   onIncident: (event: ClusterEvent<LocalSession>, session: LocalSession) => void = () => undefined;
   readonly alerts: ClusterAlerts;
 
-  private readonly reports: LatestReports;
   /** The reports that the incidents were last continued with. */
   private inJournal: readonly JudgedCluster[] = [];
   private readonly followed = new WeakSet<LocalSession>();
@@ -109,14 +110,6 @@ export class WatchRun {
     const nameOf = (session: LocalSession): string => this.nameOf(session);
     const name = options.clusterName ?? request.pools.map((pool) => pool.name).join(", ");
     this.alerts = new ClusterAlerts(cluster, nameOf, options, request.outputs, name);
-    this.reports = new LatestReports(
-      {
-        sessions: () => cluster.list(),
-        judge: () => cluster.monitor.judge(),
-        isBusy: (clusters) => this.isBusy(clusters),
-      },
-      () => Date.now(),
-    );
   }
 
   /** Call it once the listeners are set. */
@@ -147,12 +140,12 @@ export class WatchRun {
 
   /** Each cluster with its report, even before its first answer. */
   clusters(): readonly JudgedCluster[] {
-    return this.reports.current();
+    return this.cluster.watch.reports.current();
   }
 
   /** The same as of the last report, for a caller that can wait for the next round. */
   latest(): readonly JudgedCluster[] {
-    return this.reports.latest();
+    return this.cluster.watch.reports.latest();
   }
 
   clusterOf({ pool }: LocalSession, clusters = this.clusters()): JudgedCluster {
@@ -190,16 +183,6 @@ export class WatchRun {
     return this.options.federation === true
       ? this.clusters().filter(({ report }) => isWanUnreached(report))
       : [];
-  }
-
-  private isBusy(clusters: readonly JudgedCluster[]): boolean {
-    const { monitor } = this.cluster;
-    const { names, access } = this.request;
-    const compared = (access.named && names?.findingsOf(access.named.name, Date.now())) ?? [];
-    return (
-      compared.length + monitor.pings.size > 0 ||
-      clusters.some((each) => monitor.incidentsOf(each).length > 0)
-    );
   }
 
   private round(): void {

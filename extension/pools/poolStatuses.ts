@@ -1,5 +1,5 @@
 /**
- * The observed clusters and the status of each pool, for all views that show them. Refreshed on updates and by a
+ * The observed clusters and the status of each pool, for all views that show them. Refreshed on news and by a
  * timer, because a silent pool sends none.
  */
 import * as vscode from "vscode";
@@ -56,11 +56,13 @@ export class PoolStatuses implements vscode.Disposable {
     sessions.runbooks = runbooks;
     this.monitor = sessions.watch.monitor;
     const refresh = new Refresh(() => this.renew());
+    const look = new Refresh(() => (sessions.watch.reports.isAtRest() ? this.read() : this.renew()));
     this.subscriptions = vscode.Disposable.from(
       refresh,
+      look,
       this.changes,
       this.incidents,
-      sessions.onUpdate(() => refresh.soon()),
+      sessions.onUpdate(({ update }) => (update.kind === "delta" ? look : refresh).soon()),
       runbooks.onChange(() => refresh.soon()),
       sessions.onListChange(() => this.renew()),
     );
@@ -169,9 +171,9 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   renew(): void {
-    if (!this.sessions.isClosing) void this.sessions.watch.read();
+    this.read();
     const sessions = this.sessions.list();
-    this.clusters = this.monitor.judge();
+    this.clusters = this.sessions.watch.reports.renew();
     for (const cluster of this.clusters.filter(({ main }) => testClusterOf(main) === undefined)) {
       this.storeAliases(cluster);
       this.storeName(cluster);
@@ -187,6 +189,10 @@ export class PoolStatuses implements vscode.Disposable {
     } else this.timer ??= setInterval(() => this.renew(), LOOK_MS);
     for (const event of events) this.incidents.fire(event);
     this.changes.fire();
+  }
+
+  private read(): void {
+    if (!this.sessions.isClosing) void this.sessions.watch.read();
   }
 
   private say(session: PoolSession, statements: readonly Choice[]): void {

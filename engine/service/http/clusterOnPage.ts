@@ -20,8 +20,7 @@ import type { CardState } from "../../../webview/feeds/states.ts";
 import { SteadyHeadline } from "../../../webview/feeds/steady.ts";
 import type { AcceptedBy, Push } from "../../../webview/protocol.ts";
 import { problemText } from "../advice/problemText.ts";
-import type { JudgedCluster } from "../watch/latestReports.ts";
-import type { WatchRun } from "../watchRun.ts";
+import type { JudgedCluster, WatchRun } from "../watchRun.ts";
 import { storedDay } from "./storedDay.ts";
 
 export class ClusterOnPage {

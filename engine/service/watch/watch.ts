@@ -16,6 +16,7 @@ import {
 } from "../../observe/monitor/monitor.ts";
 import type { AttachRequest, PoolMemory } from "../../view/requests/poolProtocol.ts";
 import { Failover, type MovableSession } from "./failover.ts";
+import { LatestReports } from "./latestReports.ts";
 
 export interface WatchHost<Own extends MovableSession> extends Omit<MonitorHost<Own>, "list" | "memoryOf"> {
   /** Starts a session, in this thread or in another. */
@@ -24,6 +25,14 @@ export interface WatchHost<Own extends MovableSession> extends Omit<MonitorHost<
 
 export class Watch<Own extends MovableSession> {
   readonly monitor: Monitor<Own>;
+  readonly reports = new LatestReports<Own>(
+    {
+      sessions: () => this.sessions,
+      judge: () => this.monitor.judge(),
+      isBusy: (clusters) => this.isBusy(clusters),
+    },
+    () => this.clock(),
+  );
   private sessions: readonly Own[] = [];
   private readonly failover = new Failover<Own>(
     ({ pool }) => this.memoryToStart(pool),
@@ -128,6 +137,15 @@ export class Watch<Own extends MovableSession> {
         datacenter: datacenterOf(known),
       },
     };
+  }
+
+  private isBusy(clusters: readonly MonitoredCluster<Own>[]): boolean {
+    const { monitor } = this;
+    const compared = this.host.comparedElsewhere?.() ?? [];
+    return (
+      compared.length + monitor.pings.size > 0 ||
+      clusters.some((each) => monitor.incidentsOf(each).length > 0)
+    );
   }
 
   /**

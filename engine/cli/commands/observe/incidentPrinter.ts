@@ -1,7 +1,6 @@
 /** Prints the incidents of a run, and what comparing its clusters shows. The dashboard's terminal gets nothing else. */
 import { givenIn } from "../../../observe/cluster/session.ts";
-import type { JudgedCluster } from "../../../service/watch/latestReports.ts";
-import type { WatchRun } from "../../../service/watchRun.ts";
+import type { JudgedCluster, WatchRun } from "../../../service/watchRun.ts";
 import type { LocalSession } from "../../../service/watch/localSession.ts";
 import type { IncidentEnd, Watched } from "./healthSummary.ts";
 import { ComparisonPrinter, printIncident, type PoolPrintOptions } from "./poolPrinter.ts";

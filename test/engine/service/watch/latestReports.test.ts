@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { LatestReports, type JudgedCluster } from "../../../../engine/service/watch/latestReports.ts";
+import { LatestReports } from "../../../../engine/service/watch/latestReports.ts";
+import type { JudgedCluster } from "../../../../engine/service/watchRun.ts";
 import { WholeCluster } from "../../../../engine/view/cluster/wholeCluster.ts";
 import { stateCode, type PoolProblem, type PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { SAMPLE_MS, samplePool } from "../../../webview/samplePool.ts";
@@ -10,10 +11,11 @@ class Scene {
   view: PoolView = { ...samplePool(3), overdueAtMs: SAMPLE_MS + 30_000 };
   problem: PoolProblem | undefined;
   problems: unknown[] = [];
+  hasEnded = false;
   isBusy = false;
   private readonly reports = new LatestReports(
     {
-      sessions: () => [{ view: this.view, problem: this.problem, aheadMs: 0 }],
+      sessions: () => [{ view: this.view, problem: this.problem, hasEnded: this.hasEnded, aheadMs: 0 }],
       judge: () => [this.judged()],
       isBusy: () => this.isBusy,
     },
@@ -61,6 +63,7 @@ it.each<[string, (scene: Scene) => unknown]>([
   ["a lost reporter", (scene) => scene.change({ reporters: scene.view.reporters.slice(1) })],
   ["an overdue list", (scene) => scene.change({ overdueAtMs: scene.nowMs })],
   ["a failed session", (scene) => (scene.problem = { kind: "refused", message: "", advice: "" })],
+  ["an ended session", (scene) => (scene.hasEnded = true)],
   ["a merge with another name", (scene) => (scene.isBusy = true)],
 ])("judges %s in the next round", (_news, bring) => {
   const scene = new Scene();
