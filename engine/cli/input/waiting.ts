@@ -7,7 +7,7 @@ import { attachPool } from "../../io/network/attach.ts";
 import { makeReport } from "../../judge/makeReport.ts";
 import { WholeCluster } from "../../view/cluster/wholeCluster.ts";
 import type { AttachRequest } from "../../view/requests/poolProtocol.ts";
-import { hasProgressLine, resumeProgress, showProgress } from "../progress.ts";
+import { hasProgressLine, isProgressShown, resumeProgress, showProgress } from "../progress.ts";
 
 /** Node announces each HTTP request here. */
 const REQUESTS = "http.client.request.start";
@@ -18,6 +18,8 @@ export async function whileReading<Read>(
   access: ClusterAccess,
   read: () => Read | Promise<Read>,
 ): Promise<Read> {
+  if (!isProgressShown()) return read();
+
   const ways = requestsOf(access);
   const first = t`Waiting for ${listed(ways.map(({ poolName }) => poolName))} to answer`;
   // An API is left alone only to be read again, as when an election may still end.

@@ -34,6 +34,11 @@ export class CheckPace {
     private readonly suspects: Set<string>,
   ) {}
 
+  /** No request may be sent before this. */
+  get earliestAt(): Instant {
+    return this.isQuick && this.open < OPEN_MAX ? Math.min(this.steadyAt, this.quickAt) : this.steadyAt;
+  }
+
   sendAt(request: Request): Instant {
     const { sentAt = -Infinity, open = 0 } = this.members.get(request.to.endpoint.text) ?? {};
     const steadyAt = Math.max(this.steadyAt, sentAt + MEMBER_INTERVAL_MS);

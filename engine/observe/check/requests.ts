@@ -74,8 +74,10 @@ export class Requests {
 
   get deadline(): Instant {
     let at = this.pings.size + this.streams.size > 0 ? this.stopwatch.tickAt : NEVER;
-    for (const [request] of this.waiting.values().take(LOOKAHEAD))
+    for (const [request] of this.waiting.values().take(LOOKAHEAD)) {
+      if (at <= this.pace.earliestAt) break;
       if (request !== undefined) at = earliest(at, this.pace.sendAt(request));
+    }
     return at;
   }
 
@@ -119,6 +121,7 @@ export class Requests {
   }
 
   private sendNext(now: Instant, out: Outbox<unknown>): void {
+    if (now < this.pace.earliestAt) return;
     const isDue = ([request]: Request[]): boolean =>
       request !== undefined && now >= this.pace.sendAt(request);
     const [request, ...rest] = this.waiting.values().take(LOOKAHEAD).find(isDue) ?? [];

@@ -12,7 +12,7 @@
  * Through an SSH or SOCKS tunnel it has no UDP, only the streams that it dials.
  */
 import { createSocket, type RemoteInfo, type Socket, type SocketType } from "node:dgram";
-import { createConnection, createServer, isIP, type Server, type Socket as TcpSocket } from "node:net";
+import { createConnection, createServer, isIP, Socket as TcpSocket, type Server } from "node:net";
 import type { Duplex as Stream } from "node:stream";
 import { parseIp, type Address } from "../../../base/address.ts";
 import type { Input, Machine, Outbox, StreamEnd, StreamId } from "../../../base/machine.ts";
@@ -187,8 +187,8 @@ export class Driver<Command, Event> implements Outbox<Event> {
     this.opening.get(id)?.abort();
     this.opening.delete(id);
 
-    // A stream that is still connecting has nothing to flush.
-    if (stream !== undefined && "connecting" in stream && stream.connecting === true) stream.destroy();
+    // A socket has nothing to flush while it connects, or once the system has all that was written.
+    if (stream instanceof TcpSocket && (stream.connecting || stream.writableLength === 0)) stream.destroy();
     else if (stream !== undefined) this.linger(stream);
   }
 

@@ -135,7 +135,8 @@ export class GuestTransport {
       // Agents ignore what follows a message. It is random, so that no tunnel can compress it.
       const filler = new SeededRandom(what.padding.uint32());
       const length = PADDED_PACKET_BYTES - bytes.length;
-      bytes = seal(concatBytes([message, new Uint8Array(length).map(() => filler.uint32())]));
+      const words = new Uint32Array(Math.ceil(length / 4)).map(() => filler.uint32());
+      bytes = seal(concatBytes([message, new Uint8Array(words.buffer, 0, length)]));
     }
 
     this.traffic.packetsOut += 1;

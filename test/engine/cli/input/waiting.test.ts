@@ -7,6 +7,7 @@ import { parseClusterAccess } from "../../../../engine/io/network/access/cluster
 import { withCapturedApi } from "../../../support/agents/captured.ts";
 
 it("says which datacenter a request is waiting for, and why nothing is asked in between", async () => {
+  vi.spyOn(progress, "isProgressShown").mockReturnValue(true);
   const shown = vi.spyOn(progress, "showProgress");
 
   await withCapturedApi({}, async (url) => {
