@@ -17,6 +17,7 @@ import { expectedServers, type Agent } from "./model/agent.ts";
 import type { JoinContact } from "./model/contacts.ts";
 import type { FileFacts, UnreadLocation } from "./model/facts.ts";
 import type { Fleet } from "./model/fleet.ts";
+import { canGossipTogether } from "./model/gossip.ts";
 import { isLoopbackHost, isShortName } from "./model/host.ts";
 import { portOf, type Join } from "./model/join.ts";
 import type { ConfigLane } from "./model/lane.ts";
@@ -68,6 +69,7 @@ export function coverageOf(
       ...distinct(lanes.flatMap((lane) => joinsBesidePort(lane, fleet))),
       ...distinct(joinsWithoutServer(fleet)),
       ...distinct(joinsOnOneMachine(fleet)),
+      ...distinct(joinsBesideNamesake(fleet)),
       ...distinct(otherAgents.flatMap((agent) => templateGaps(agent, templates))),
       ...distinct(otherAgents.flatMap(joinsWithoutAgent)),
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
@@ -307,6 +309,37 @@ function joinsOnOneMachine({ agents, contacts }: Fleet): UnreadLocation[] {
         : [];
     }),
   );
+}
+
+/**
+ * Joins to an address that no file has, from a cluster whose servers all have theirs. That may be a retired server, or a
+ * machine of another cluster with the same name and key.
+ */
+function joinsBesideNamesake({ clusters, contacts }: Fleet): UnreadLocation[] {
+  const what = t`no file has this address, and it may belong to the other cluster of this name`;
+  return clusters.divisions.flatMap(({ sets }) => {
+    const servers = sets.length < 2 ? [] : sets.flatMap((agents) => describedServer(agents) ?? []);
+    const hasNamesake = (server: Agent): boolean =>
+      servers.some(
+        (other) => other !== server && other.site === server.site && canGossipTogether(server, other),
+      );
+    return servers
+      .filter(hasNamesake)
+      .flatMap((server) => clusters.of(server).agents.flatMap((agent) => contacts.of(agent)))
+      .flatMap(({ join: { at, list, target }, owners }): UnreadLocation[] =>
+        list === "lan" && owners.length === 0 && target.kind === "host" && !target.isName
+          ? [{ at, what, join: "fixed" }]
+          : [],
+      );
+  });
+}
+
+/** One of these servers, if as many have an IP address as they expect. */
+function describedServer(agents: readonly Agent[]): Agent | undefined {
+  const servers = agents.filter(
+    ({ isServer, addresses }) => isServer === true && addresses.some(({ isName }) => !isName),
+  );
+  return servers.find((server) => expectedServers(server) > 0 && expectedServers(server) <= servers.length);
 }
 
 function unappliedOverlays(files: readonly FileFacts[], agents: readonly Agent[]): UnreadLocation[] {

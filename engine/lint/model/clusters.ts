@@ -300,21 +300,33 @@ export class FleetClusters {
 
   /**
    * Sets of servers that can elect a leader alone: they all reach each other, and there are as many as they
-   * expect.
+   * expect. A server that no list names counts for those that it joins: the lists may still have the one that it replaced.
    */
   private serverSets(group: readonly Agent[]): Agent[][] {
     const servers = group.filter(isElector);
-    const candidates = stronglyConnectedComponents(servers, (server) =>
-      flattened(this.contacts.of(server), ({ owners }) => owners),
-    ).flatMap(splitByFolder);
+    const othersJoinedBy = (server: Agent): Agent[] =>
+      flattened(this.contacts.of(server), ({ owners }) => owners).filter((owner) => owner !== server);
+    const named = new Set(servers.flatMap(othersJoinedBy));
+    const unnamed = servers.filter((server) => !named.has(server) && othersJoinedBy(server).some(isElector));
+    const candidates = stronglyConnectedComponents(servers, othersJoinedBy).flatMap((component) =>
+      splitByFolder(component, unnamed),
+    );
+
     const users = new Map<string, number>();
     for (const component of candidates)
       for (const seed of this.seedsOf(component)) users.set(seed, (users.get(seed) ?? 0) + 1);
-    const complete = candidates.filter((component) => {
+    const isComplete = (component: readonly Agent[], joiners: readonly Agent[] = []): boolean => {
       const expected = Math.max(0, ...component.map(expectedServers));
       const elsewhere = [...this.seedsOf(component)].filter((seed) => users.get(seed) === 1).length;
-      return expected > 0 && component.length + (expected > 1 ? elsewhere : 0) >= expected;
-    });
+      return expected > 0 && component.length + Math.max(elsewhere, joiners.length) >= expected;
+    };
+
+    const setOf = new Map(
+      candidates.flatMap((set) => set.filter((one) => named.has(one)).map((one) => [one, set] as const)),
+    );
+    const dependent = unnamed.filter((server) => !isComplete([server]));
+    const joiners = Map.groupBy(dependent, (server) => this.nearest(server, setOf));
+    const complete = candidates.filter((component) => isComplete(component, joiners.get(component)));
     return mergeSelfBootstrapping(complete);
   }
 
@@ -477,14 +489,15 @@ function nomadDatacenterOf({ product, settings }: Agent): string | undefined {
  * Splits servers by config folder if each folder has as many as they expect, even though their join lists
  * name the others.
  */
-function splitByFolder(component: readonly Agent[]): Agent[][] {
+function splitByFolder(component: readonly Agent[], unnamed: readonly Agent[]): Agent[][] {
   if (component.length < 2) return [[...component]];
   const expected = Math.max(0, ...component.map(expectedServers));
   const byFolder = new Map<string, Agent[]>();
   for (const server of component) addTo(byFolder, configFolderOf(server), server);
   const parts = [...byFolder.values()];
-  const areComplete = parts.every(
-    (part) => part.filter((one) => expectedServers(one) === expected).length >= expected,
-  );
+  const areComplete = [...byFolder].every(([folder, part]) => {
+    const all = [...part, ...unnamed.filter((server) => configFolderOf(server) === folder)];
+    return all.filter((one) => expectedServers(one) === expected).length >= expected;
+  });
   return expected > 1 && parts.length > 1 && areComplete ? parts : [[...component]];
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { COLLECT_SCRIPT } from "../../../engine/cli/commands/collect.ts";
 import { gapsOf } from "../../../engine/lint/coverage.ts";
 import { renderAdvice } from "../../../engine/lint/report/renderAdvice.ts";
@@ -44,6 +44,37 @@ it("is clear only if every join is worked out", () => {
     joins: 2,
     gaps: ["a.hcl:3"],
     isClear: false,
+  });
+});
+
+describe("two clusters called osl, whose join lists have a retired server", () => {
+  /** Servers 10.1.0.1 to 3 in red/, and 10.2.0.1 to 3 in blue/. A join of `1.9` is 10.1.0.9. */
+  function fleet(red: string, blue: string): Record<string, string> {
+    const files = Object.entries({ red, blue }).flatMap(([folder, joins], side) =>
+      [1, 2, 3].map((number) => [
+        `${folder}/${folder}-${number}.hcl`,
+        `${consul(joins.replaceAll(/(\d)\.(\d)/g, '"10.$1.0.$2"'))}server = true\nbootstrap_expect = 3\nbind_addr = "10.${side + 1}.0.${number}"\n`,
+      ]),
+    );
+    return Object.fromEntries(files) as Record<string, string>;
+  }
+
+  it.each([
+    ["one joins the other", "1.1, 1.2, 1.9", "2.1, 2.2, 2.9, 1.1"],
+    ["each joins the other", "1.1, 1.2, 1.9, 2.1", "2.1, 2.2, 2.9, 1.1"],
+    ["only one of their servers is still listed", "1.1, 1.8, 1.9", "2.1, 2.8, 2.9, 1.1"],
+  ])("merge if %s", (_, red, blue) => {
+    const session = createSession(Object.entries(fleet(red, blue)), { rules: RULES });
+    expect(session.findings().map(({ rule }) => rule)).toContain("lan-join-second-cluster");
+    expect(verdict(rehearse(session))).toBe("2 pools merge into one.");
+  });
+
+  it("get no all-clear, since that address may be the other's", () => {
+    expect(check(fleet("1.1, 1.2, 1.3", "2.1, 2.2, 2.3"))).toMatchObject({ gaps: [], isClear: true });
+    expect(check(fleet("1.1, 1.2, 1.3", "2.1, 2.2, 2.3, 1.9"))).toMatchObject({
+      gaps: ["blue/blue-1.hcl:3", "blue/blue-2.hcl:3", "blue/blue-3.hcl:3"],
+      isClear: false,
+    });
   });
 });
 
