@@ -316,10 +316,14 @@ export class Sessions implements vscode.Disposable {
       aliasesOf: (poolId) => this.stored.aliasesOf(poolId),
       isStored: (poolId) => this.ownPools().some(({ id }) => id === poolId),
       raftReaders: () => this.runbooks?.raftSessions() ?? [],
-      runbooksOf: (aliases) =>
-        (this.runbooks?.list() ?? [])
+      runbooksOf: (aliases) => [
+        ...(this.runbooks?.list() ?? [])
           .filter(({ poolId }) => aliases.includes(poolId) || aliases.includes(givenId(poolId)))
           .flatMap(({ merge }) => merge ?? []),
+        ...this.list().flatMap(({ pool }) =>
+          aliases.includes(pool.id) ? (this.namedPools.acceptancesOf(pool.entry)?.cleanedMerges() ?? []) : [],
+        ),
+      ],
     };
   }
 

@@ -7,6 +7,7 @@ import { userInfo } from "node:os";
 import path from "node:path";
 import { t } from "../../base/message.ts";
 import { fail, type Result } from "../../base/result.ts";
+import type { RunbookMerge } from "../../incidents/merges.ts";
 import { withLock } from "../../io/files/fileLock.ts";
 import { FolderStore } from "../../io/files/stateFolder.ts";
 import { decisionKey, type Choice, type Decision } from "../../observe/monitor/decision.ts";
@@ -37,9 +38,22 @@ export class SharedAcceptances {
   }
 
   active(): Decision[] {
-    const { store } = this;
-    const all = activeDecisions(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());
-    return all.filter(({ kind }) => kind === "condition");
+    return this.decisions().filter(({ kind }) => kind === "condition");
+  }
+
+  /**
+   * The watcher's merges whose sides were said to be clean, as a finished runbook would end them. A decision names its merge
+   * by the time when that watcher found it, which means nothing elsewhere.
+   */
+  cleanedMerges(): RunbookMerge[] {
+    return this.decisions().flatMap((decision) =>
+      decision.kind === "merge" && decision.isClean
+        ? Object.values(this.store.read("stories") ?? {})
+            .flatMap(({ tracking }) => tracking.merges ?? [])
+            .filter(({ sinceMs }) => sinceMs === decision.sinceMs)
+            .map((merge) => ({ ...merge, endedAtMs: decision.atMs }))
+        : [],
+    );
   }
 
   /** Throws if the folder can't be written. */
@@ -55,6 +69,11 @@ export class SharedAcceptances {
     if (this.active().some(isMeant)) await this.change((decisions) => decisions.remove(isMeant));
   }
 
+  private decisions(): Decision[] {
+    const { store } = this;
+    return activeDecisions(store.read("answers") ?? [], store.read("lapsed") ?? [], Date.now());
+  }
+
   private async change(change: (decisions: Decisions, store: Folder) => void): Promise<void> {
     const { store } = this;
     const changed = await whileLocked(store, () => change(new Decisions(store), store));
@@ -68,7 +87,7 @@ export class SharedAcceptances {
       const options = {
         mayWrite: () => true,
         warn: warnOnce,
-        shared: ["index", "answers", "lapsed", "clusters"],
+        shared: ["index", "answers", "lapsed", "clusters", "stories"],
       };
       this.found = { store: new FolderStore(folder, options), atMs: Date.now() };
     }

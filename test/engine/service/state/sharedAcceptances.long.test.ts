@@ -1,6 +1,9 @@
+import assert from "node:assert";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
+import { startJournal } from "../../../../engine/incidents/journal.ts";
+import { withRunbooks } from "../../../../engine/incidents/merges.ts";
 import { FolderStore } from "../../../../engine/io/files/stateFolder.ts";
 import type { StoredParts } from "../../../../engine/observe/monitor/store.ts";
 import { acceptArgument } from "../../../../engine/observe/monitor/decision.ts";
@@ -12,6 +15,7 @@ import {
 import { SharedAcceptances } from "../../../../engine/service/state/sharedAcceptances.ts";
 import { EMPTY_SURVEY } from "../../../../engine/view/cluster/survey.ts";
 import { runBuilt } from "../../../support/standInApi.ts";
+import { MergedWatch } from "../../judge/gather/mergedWatch.ts";
 
 it("VS Code and `lanekeeper accept` see and undo each other's acceptances, without a watcher's lock", async () => {
   const editor = new SharedAcceptances("shared", []);
@@ -31,6 +35,30 @@ it("VS Code and `lanekeeper accept` see and undo each other's acceptances, witho
   expect(
     existsSync(path.join(findStoredCluster(clustersFolder(undefined), "shared", []).folder, "writer")),
   ).toBe(false);
+});
+
+it("`both-clean` ends that merge in VS Code too, which has found it at another time, but no later one", async () => {
+  const watch = new MergedWatch();
+  watch.watch(60);
+  const { merge } = watch;
+  assert(merge !== undefined);
+
+  const { folder } = findStoredCluster(clustersFolder(undefined), "parted", []);
+  const store = new FolderStore<StoredParts & { index: ClusterIndex }>(folder, {
+    mayWrite: () => true,
+    warn: console.error,
+  });
+  const journal = startJournal("parted");
+  store.write("index", { name: "parted", ways: [], readAtMs: 0 });
+  store.write("stories", { parted: { ...journal, tracking: { ...journal.tracking, merges: [merge] } } });
+  store.write("questions", [{ kind: "merge", sinceMs: merge.sinceMs, isClean: true }]);
+
+  const editor = new SharedAcceptances("parted", []);
+  const remembered = (sinceMs: number) => withRunbooks([{ ...merge, sinceMs }], editor.cleanedMerges());
+  expect(remembered(merge.sinceMs + 700)).toHaveLength(1);
+  expect(await runBuilt(["accept", "parted", "both-clean"])).toMatchObject({ code: 0 });
+  expect(remembered(merge.sinceMs + 700)).toEqual([]);
+  expect(remembered(Date.now() + 1)).toHaveLength(1);
 });
 
 it.each([
