@@ -99,7 +99,16 @@ export function withKnownMerges(
     return reason ?? [];
   });
   const unseen = kept.flatMap((reason) => failedBeyond(reason, cluster));
-  return [...kept, ...unseen, ...reasons.filter((reason) => !replaced.has(reason))];
+  const others = reasons.filter((reason) => !replaced.has(reason));
+  const hasRunbook = merges.some(({ cure }) => cure !== undefined);
+  return [...kept, ...unseen, ...(hasRunbook ? others.map(withoutNewId) : others)];
+}
+
+/** A side that is reset has the ID of an empty cluster until its restore. */
+function withoutNewId(reason: Reason): Reason {
+  if (reason.kind !== "replacedData") return reason;
+  const text = msg`A reset or a restore changes the ID too. Accept no new ID until the runbook is finished.`;
+  return { ...reason, step: [...(reason.step ?? []).filter(({ caution }) => caution), { text }] };
 }
 
 /** The other side's pool may be observed too, and see the merge a moment sooner. The words must not depend on that. */

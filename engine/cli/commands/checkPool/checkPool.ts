@@ -15,7 +15,7 @@ import {
   type CheckPoolOptions,
 } from "../../input/checkCluster.ts";
 import { namedClusters } from "../../../service/watch/namedClusters.ts";
-import { hasOpenRunbook } from "../../../service/advice/openRunbook.ts";
+import { runbookHints } from "../../../service/advice/openRunbook.ts";
 import { usualApis, type UsualApi } from "../../input/poolArguments.ts";
 import { streams, warn } from "../../../io/log.ts";
 import { exitWith, terminalOf } from "../../terminal.ts";
@@ -72,7 +72,12 @@ async function printCheck(
 
   const { run, readings, acceptCommand, answering = addresses } = checked.value;
   const isJson = options.format === "json";
-  const hints = isJson ? {} : await hintsOf(checked.value, answering, options);
+  const hints = isJson
+    ? {}
+    : {
+        ...(await hintsOf(checked.value, answering, options)),
+        ...(await runbookHints())(readings.cluster?.own),
+      };
   const report = makeReport(readings, { ...hints, acceptCommand, isOneLook: true });
   const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };
   const text = isJson
@@ -92,7 +97,6 @@ async function hintsOf(
   const hints = {
     ...words.hints(readings.cluster),
     source: words.answering(sessions),
-    ...((await hasOpenRunbook()) && { openPorts: undefined }),
     onePool: `lanekeeper check-pool ${words.observing()} --one-pool`,
   };
   if (apiView === undefined)

@@ -4,7 +4,7 @@
  */
 import { parseClusterAccess, type ClusterAccess } from "../../../io/network/access/clusterAccess.ts";
 import { NameComparison } from "../../../observe/cluster/nameComparison.ts";
-import { hasOpenRunbook } from "../../../service/advice/openRunbook.ts";
+import { runbookHints } from "../../../service/advice/openRunbook.ts";
 import { whileReading } from "../../input/waiting.ts";
 import { WatchRun } from "../../../service/watchRun.ts";
 import { streams, warn } from "../../../io/log.ts";
@@ -89,7 +89,7 @@ function open(
 /** Ends the run. */
 async function observe(run: WatchRun, options: ObserveOptions, stopped: Promise<void>): Promise<number> {
   try {
-    const observation = new ObserveOutput(run, { ...options, hasOpenRunbook: await hasOpenRunbook() });
+    const observation = new ObserveOutput(run, { ...options, runbookHints: await runbookHints() });
     const nothingLeft = Promise.withResolvers<undefined>();
     run.onChange = () => {
       observation.printNew();

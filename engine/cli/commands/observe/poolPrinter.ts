@@ -51,8 +51,8 @@ export interface PoolPrintOptions {
   readonly federation?: boolean;
   /** Set for a cluster of `clusters.yaml`. A name stands for the whole federation. */
   readonly named?: NamedAccess;
-  /** A separation blocks ports on purpose, so the report offers no rules that open them. */
-  readonly hasOpenRunbook?: boolean;
+  /** What the runbook in this folder changes about the advice. */
+  readonly runbookHints?: (view: PoolView) => Hints;
   /** The table ends after this many members. */
   readonly rowsMax?: number;
 }
@@ -86,7 +86,7 @@ export class PoolPrinter implements UpdateSink {
     const first = this.view();
     this.changes = new Changes(first);
     this.leaders = new Map(first.servers?.map(({ cluster, leader }) => [cluster, leader]));
-    this.lastPlan = planCommand(first, pool);
+    this.lastPlan = planCommand(first, pool, options);
   }
 
   handle(update: RecordedUpdate): void {
@@ -200,7 +200,7 @@ export class PoolPrinter implements UpdateSink {
       return;
 
     // The command is printed again when the sides change. In a ring, `--from` changes with every restart.
-    const plan = this.options.format === "text" ? planCommand(view, this.pool) : "";
+    const plan = this.options.format === "text" ? planCommand(view, this.pool, this.options) : "";
     const comparable = isRingView(view) ? plan.replace(/--from \S+/, "") : plan;
     const isInIncident =
       isForPeople(this.options) && this.lastPlan === "" && hasMerge(this.pool.cluster().report);
@@ -270,8 +270,8 @@ function isForPeople({ format }: PoolPrintOptions): boolean {
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
-function planCommand(view: PoolView, { words }: PrintedPool): string {
-  const { sides, separate } = separation(view, words);
+function planCommand(view: PoolView, { words }: PrintedPool, options: PoolPrintOptions): string {
+  const { sides, separate } = { ...separation(view, words), ...options.runbookHints?.(view) };
   if (sides === undefined) return "";
 
   const condition = view.census?.question === undefined ? "If these are two pools:" : "If not   ";
@@ -343,7 +343,7 @@ export function printFirst(shown: PrintedPool, options: PoolPrintOptions): void 
   const plan =
     isAlone && (hasMerge(report) || hasProblem(report, "pastMerge", "question"))
       ? ""
-      : planCommand(own, shown);
+      : planCommand(own, shown, options);
   print(`${toTerminal(document, terminalOf(streams().stdout))}${plan}`.trimEnd());
   if (!leadershipIn(own).some(isLeaderRead)) leader.forEach(print);
 
@@ -361,7 +361,7 @@ function printReport(
     ...words.hints(whole),
     ...separation(own, words),
     isOneLook: options.once === true,
-    ...(options.hasOpenRunbook === true && { openPorts: undefined }),
+    ...options.runbookHints?.(own),
     onePool,
   });
   printBelow([

@@ -163,3 +163,22 @@ it.each([
   const { problems } = makeReport({ cluster: wholeOf(gossip, { ...api, raftAnswers }) });
   expect(problems.some(({ kind }) => kind === "quorumLost")).toBe(isLost);
 });
+
+it("offers no new ID while a runbook is open, and still asks for the copy", () => {
+  const step = [{ text: "Copy Raft.", caution: "urgent" }, { text: "Accept new-id." }] as const;
+  const view = withFinding(STG, "replacedData", /stg-s1/, { brief: { names: [], step } });
+  const sides = [
+    { name: "prod", members: ["prod-s1"] },
+    { name: "stg", members: ["stg-s1", "stg-c1"] },
+  ] as const;
+  const cure = { runbook: "r", nextStep: "Restore", alarm: "" };
+  const merges = [{ plane: "lan", datacenters: ["fra"], sides, sinceMs: 1, untilMs: 1, cure }] as const;
+  const { problems } = makeReport({
+    cluster: wholeOf(view),
+    background: { accepted: [], inWaves: [], merges },
+  });
+
+  expect(problems.find(({ kind }) => kind === "replacedData")?.step?.map(({ text }) => textOf(text))).toEqual(
+    ["Copy Raft.", expect.stringContaining("Accept no new ID until the runbook is finished")],
+  );
+});
