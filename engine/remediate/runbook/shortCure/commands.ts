@@ -10,6 +10,7 @@ import type { ActionCommands, CureTask } from "../state/step.ts";
 import {
   cureMembers,
   holderOf,
+  holderOrOther,
   skipsLeave,
   runningMembers,
   runningServers,
@@ -28,11 +29,12 @@ export type Leaving = Pick<SurvivorChoice, "stays" | "alsoClients">;
 
 const SAVE_LINE = 'sh cure.sh save "$MARK_A" "$MARK_B"';
 
-/** `check` passes once the server has a leader. */
-const UNTIL_LEADER = "until sh cure.sh check >/dev/null; do sleep 2; done";
+/** Passes once the server has a leader and, after a reset, all servers have caught up with it. */
+const CHECK = "sh cure.sh check >/dev/null";
+const UNTIL_LEADER = `until ${CHECK}; do sleep 2; done`;
 
 /** A Consul agent keeps the empty cluster's CA in memory. */
-export const RESTART_LINE = `systemctl restart consul && ${UNTIL_LEADER}`;
+export const RESTART_LINE = `${CHECK} && systemctl restart consul && ${UNTIL_LEADER}`;
 
 /** For the other tasks, the hosts have the script already. In step 3, a new one would let a server leave too early. */
 const WITH_SCRIPT: readonly CureTask[] = [
@@ -148,8 +150,9 @@ function leavingHosts(
   };
 }
 
-function reviewBlock(journal: Journal, { stays, file, cleanIndex }: SurvivorChoice): Block {
-  return [holderOf(journal, file), "", `sh cure.sh review ${cleanIndex[otherSide(stays)]}`];
+function reviewBlock(journal: Journal, decision: SurvivorChoice): Block {
+  const { stays, cleanIndex } = decision;
+  return [holderOrOther(journal, decision), "", `sh cure.sh review ${cleanIndex[otherSide(stays)]}`];
 }
 
 function restoreCommands(

@@ -106,7 +106,18 @@ export function serversToCheck(journal: Journal, decision: SurvivorChoice): Case
   const running = runningServers(journal).filter(
     ({ id }) => holders.includes(id) || alsoClients.includes(id),
   );
-  return running.length > 0 ? running : holderOf(journal, decision.file);
+  return running.length > 0 ? running : holderOrOther(journal, decision);
+}
+
+/** Whether the user has said that a server with a file to restore stays stopped. */
+export function isHolderGone(journal: Journal, decision: SurvivorChoice): boolean {
+  return offeredFiles(decision).some(({ agent }) => downMembers(journal).has(agent));
+}
+
+export function holderOrOther(journal: Journal, decision: SurvivorChoice): CaseMember[] {
+  return isHolderGone(journal, decision)
+    ? runningServers(journal, otherSide(decision.stays)).slice(0, 1)
+    : holderOf(journal, decision.file);
 }
 
 export function holderOf(journal: Journal, { agent }: DataSnapshot): CaseMember[] {

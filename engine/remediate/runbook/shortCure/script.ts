@@ -114,7 +114,7 @@ echo "alive: NAME ADDRESS" >>${files.serfSnapshot}    # for each server of its o
 ${isNomad ? pause : ""}
 # restore, on the server with the file
 ${program} acl bootstrap    # only with ACLs
-${snapshot} restore FILE
+${snapshot} restore FILE    # restart no server until its applied_index has passed last_snapshot_index, and grows
 `;
 }
 

@@ -1,4 +1,4 @@
-# --- Reporting. Nothing here changes anything.
+# --- Reporting. Nothing here changes any data.
 
 begin_report() { echo "== $1 report $runbook/$number $name"; }
 
@@ -12,9 +12,9 @@ show() {
   esac
 }
 
-# check: reports the members and peers of this server, also without a leader.
+# check: reports the members and peers of this server, also without a leader. Once it passes, a restart is safe.
 check() {
-  find_leader || :
+  if find_leader && is_reset; then await_followers; fi
   report_state
 }
 

@@ -38,5 +38,6 @@ resume() {
     "After step 6, start the servers. $restore_advice"
   with_config
   find_leader || no_leader
+  await_followers
   rm -f "$config/zz-paused-client.hcl"
 }

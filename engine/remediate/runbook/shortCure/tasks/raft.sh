@@ -35,11 +35,12 @@ If 'leave' has passed here, keep it stopped: systemctl stop $program. If not, st
 }
 
 # has_quorum ADDRESS: whether most voters are alive, not counting the one at that address. Sets $down.
+# One that is listed as leaving still answers gossip, or it would be left.
 has_quorum() {
   ask list_members || :
   down=$(printf '%s\n' "$answer" == "$peers" | awk -v without="$1" -v state="$state_column" '
     $0 == "==" { raft = 1 }
-    !raft && $state == "alive" { alive[$1] }
+    !raft && ($state == "alive" || $state == "leaving") { alive[$1] }
     raft && $5 == "true" && $3 != without { if ($1 in alive) up++; else printf "%s%s", down++ ? ", " : "", $1 }
     END { exit down && up <= down }')
 }

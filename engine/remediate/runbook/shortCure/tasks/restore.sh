@@ -1,6 +1,6 @@
 # --- Giving that side its data back.
 
-# restore SIDE FILE [--backup]: restores the file once, into a new Raft that has only this side's servers.
+# restore SIDE FILE [--backup]: restores the file once, into a new Raft that has no server of the other side.
 restore() {
   file=${2:-}
   identify_file "${3:-}"
@@ -70,7 +70,7 @@ is_new_raft_ready() {
   peers=$answer
   { in_peers leader && in_peers "$rpc"; } || not_yet "a leader among $(server_names "$side")" || return
 
-  strangers=$(echo "$peers" | awk -v own="$(servers_of "$side")" '$3 ~ /:[0-9]+$/ && !index(own, " " $3 " ") { printf " %s", $1 }')
+  strangers=$(echo "$peers" | awk -v other="$(servers_of "$stays")" 'index(other, " " $3 " ") { printf " %s", $1 }')
   [ -z "$strangers" ] || refuse "Raft has servers that aren't of this side:$strangers." \
     "Stop no server. The sides have merged again, so start a new runbook, and offer $file as a backup."
 }
@@ -87,4 +87,25 @@ not_accepted() {
 The empty cluster has a management token already: initial_management in its config, or one from an earlier bootstrap.
 Export that one as TOKEN_$(echo "$side" | tr ab AB), and run this again. Nothing was restored."
   not_yet "$1: $errors"
+}
+
+# A restore returns once most servers have the snapshot. If one is restarted before it has acknowledged the first entries
+# after that, the leader sends it the snapshot again and again. That empties a write-ahead log, but Raft still counts the
+# entries, and so panics under the next leader (hashicorp/raft#697).
+await_followers() {
+  wait_for 120 have_caught_up || fail "it still waits for $awaited
+Restart no server yet. Start those that are stopped, and run this again.
+If the log of one keeps saying 'Installed remote snapshot', restart only that one."
+}
+
+# Whether this server has twice applied entries past its snapshot, and the others have them too, if the peers show that.
+have_caught_up() {
+  earlier=${position:-0 0} position=''
+  { ask harmless_write && ask agent_info; } || not_yet "$name to take a write: $answer" || return
+  position=$(echo "$answer" | awk '$1 == "applied_index" { applied = $3 } $1 == "last_snapshot_index" { print $3, applied }')
+  read_raft
+  behind=$(echo "$peers" | awk -v own="$name" -v indexes="$earlier $position" '
+    BEGIN { split(indexes, at); if (!(at[1] == at[3] && at[1] < at[2] && at[2] < at[4])) { print own; exit } }
+    $7 ~ /^[0-9]+$/ && $7 < at[2] { printf "%s%s", n++ ? ", " : "", $1 }')
+  [ -z "$behind" ] || not_yet "$behind to catch up with the leader"
 }

@@ -66,6 +66,7 @@ export class Hosts {
       return `${name} ${ip} ${port} ${this.product.raft.port} ${isServer(member) ? "server" : "client"} ${side}\n`;
     });
     this.write("agents", rows.join(""));
+    this.write("writes", "");
     this.write(
       "shared",
       members

@@ -169,6 +169,12 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
     expect(run("b1", "restore b file.snap").asked).toContain("snapshot restore file.snap");
   });
 
+  it("restores into a Raft that has the replacement of one of its servers", () => {
+    run("b1", "reset b", { NEW_KEY });
+    withRaft({ peers: ["b1", "b2", "b4"], leader: "b1" });
+    expect(run("b1", "restore b file.snap").asked).toContain("snapshot restore file.snap");
+  });
+
   it("runs nothing that a member's name says", () => {
     const { members, ...rest } = onPort(9);
     const named = members.map((each) =>

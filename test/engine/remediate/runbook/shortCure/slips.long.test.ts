@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
 import { openJournal } from "../../../../../engine/remediate/runbook/state/journal.ts";
+import { RESTART_LINE } from "../../../../../engine/remediate/runbook/shortCure/commands.ts";
 import { STORED } from "../../../../promises/user.ts";
 import { Hosts, type Command, type Ran } from "./hosts.ts";
 import { AGENTS, B, caseOf, nomadCase, NOW, SERVERS } from "./outputs.ts";
@@ -125,7 +126,7 @@ describe.skipIf(process.platform !== "linux").each([
   let lastScreen = "";
 
   function record(command: Command): Ran {
-    const task = /^sh cure\.sh (\w+)/.exec(command.line)?.[1] ?? "copy";
+    const task = /^sh cure\.sh (\w+)(?! >)\b/.exec(command.line)?.[1] ?? "copy";
     if (moments.has(task)) return hosts.run(command);
     const goBack = hosts.checkpoint();
     const ran = hosts.run(command);
@@ -277,6 +278,24 @@ describe.skipIf(process.platform !== "linux").each([
     hosts.run(moment);
     for (const host of ["a2", "a3"]) slip(moment, host, `systemctl stop ${product}`);
     expect(slip(moment, "b2", moment.line)).toMatch(/^exit 1.*lose its quorum without b2.*Start a2, a3/);
+  });
+
+  it("counts a voter that is listed as leaving", () => {
+    const moment = before("leave");
+    for (const host of ["a2", "a3", "b3"]) hosts.write(`${host}${suffix}/leaving`, "");
+    expect(slip(moment, "b1", moment.line)).toMatch(PASSES);
+  });
+
+  it("restarts no server while it, or one whose index the peers show, is still installing the snapshot", () => {
+    const moment = before("restore");
+    hosts.run(moment);
+    hosts.write(`b2${suffix}/stuck`, "");
+    const line = product === "nomad" ? momentOf("resume").line : RESTART_LINE.replace(/ && until.*/, "");
+    const refused = /^exit 1.*waits for b2 to catch up.*Restart no server yet/;
+
+    expect(slip(moment, "b2", line)).toMatch(refused);
+    expect(slip(moment, "b3", line, { SHOWS_INDEXES: "1" })).toMatch(refused);
+    expect(slip(moment, "b2", `rm stuck; ${line}`, { SHOWS_INDEXES: "1" })).toMatch(PASSES);
   });
 
   it("asks at once for a forgotten token", () => {

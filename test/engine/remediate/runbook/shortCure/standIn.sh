@@ -8,6 +8,8 @@ die() { echo "$1" >&2; exit 1; }
 runs() { grep -q : "../$1/udp"; }
 is_new() { [ -e "../$1/config/zz-gossip-key.hcl" ]; }
 unlist() { grep -vx "$1" ../shared >../shared.new; cat ../shared.new >../shared; }
+# A server with the file `stuck` keeps installing the snapshot.
+applied() { if [ -e "../$1/stuck" ]; then echo 1; else echo $(($(wc -l <../writes) + 1)); fi; }
 
 # The agents in this agent's pool, and the servers in its Raft.
 pool() { if is_new "$me"; then grep ' b$' ../agents; else cat ../agents; fi; }
@@ -26,7 +28,12 @@ leader() {
 list_peers() {
   first=$(leader) || [ "$1" = -stale ] || die "Unexpected response code: 500 (No cluster leader)"
   echo "Node  ID  Address  State  Voter  RaftProtocol"
-  raft | awk -v first="$first" '{ print $1 "  " $2 ":" $4 "  " $2 ":" $4 "  " ($1 == first ? "leader" : "follower") "  true  3" }'
+  raft | while read -r name ip _ port _; do
+    state=follower index=
+    [ "$name" != "$first" ] || state=leader
+    [ -z "${SHOWS_INDEXES:-}" ] || index=$(applied "$name")
+    echo "$name  $ip:$port  $ip:$port  $state  true  3  $index"
+  done
 }
 
 list_members() {
@@ -38,6 +45,7 @@ list_members() {
   pool | while read -r name ip port _ type _; do
     state=failed
     runs "$name" && state=alive
+    [ -e "../$name/leaving" ] && state=leaving
     [ -e "../$name/left" ] && ! is_new "$me" && state=left
     case $program$1$type in
       nomad*) echo "$name  $ip  $port  $state  false  3  1.11.3  dc1  global" ;;
@@ -71,7 +79,10 @@ case $* in
     [ "${INITIAL_TOKEN:-$token}" = "$token" ] || die "Unexpected response code: 403 (ACL not found: $token)"
     is_new "$me" || [ "$last" = -stale ] || [ "$token" = token-a ] || die "Unexpected response code: 403 (ACL not found)"
     list_peers "$last" ;;
-  info | agent-info) [ ! -e info ] || cat info ;;
+  info | agent-info)
+    [ ! -e info ] || cat info
+    if is_new "$me"; then printf 'applied_index = %s\nlast_snapshot_index = 1\n' "$(applied "$me")"; fi ;;
+  "kv delete"* | "system reconcile"*) echo write >>../writes ;;
   *members*) list_members "$last"; [ -z "${MEMBERS_ERROR:-}" ] || die "$MEMBERS_ERROR" ;;
   leave) unlist "$me"; echo heading >udp; : >left ;;
   *remove-peer*) unlist "$(awk -v id="$last" '$2 ":" $4 == id { print $1 }' ../agents)" ;;
