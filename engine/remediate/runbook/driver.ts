@@ -46,7 +46,7 @@ import { withReports } from "./shortCure/steps.ts";
 import { removableStray } from "./shortCure/stray.ts";
 import { judgeData } from "./shortCure/sideData.ts";
 import { actionKey, type Action, type RunbookContext } from "./state/step.ts";
-import { placeNewcomer, withNewcomers } from "./steps/newcomers.ts";
+import { placeNewcomer, withNewcomers, withNewServers } from "./steps/newcomers.ts";
 import { placeDatacenter, withOtherDatacenters } from "./steps/otherDatacenters.ts";
 import { hasOwnPeersOnly, noteOwnLeaders, secondReading } from "./twoRafts.ts";
 import { sideToGiveUp } from "./readings/unreadSide.ts";
@@ -315,12 +315,17 @@ export class RunbookDriver implements RunbookContext {
   }
 }
 
-/** Keeps the Raft peers and WAN lists of the servers' reports, so that the runbook for pools needn't ask for them again. */
+/**
+ * Until the decision, keeps the Raft peers and WAN lists of the servers' reports, so that the runbook for pools needn't ask
+ * for them again. After it, notes the servers that are new.
+ */
 function withReportedTables(journal: Journal, text: string, atMs: number): Journal {
-  if (journal.verified.survivor !== undefined) return journal;
+  const tables = reportedTables(text, journal.case);
+  if (journal.verified.survivor !== undefined)
+    return { ...journal, case: withNewServers(journal.case, observeEvidence(tables, journal.case, atMs)) };
 
   const forPools = withKind({ ...journal.case, hasForeignPeers: true }, "pools");
-  const seen = observeEvidence(reportedTables(text, journal.case), forPools, atMs);
+  const seen = observeEvidence(tables, forPools, atMs);
   const { federated } = withOtherDatacenters({ journal: { ...journal, case: forPools }, seen, nowMs: atMs });
   const known = federated === undefined ? journal : { ...journal, case: { ...journal.case, federated } };
   return rememberReadings(known, [{ source: "", seen }]);

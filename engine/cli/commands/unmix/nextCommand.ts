@@ -60,9 +60,11 @@ export function nextCommandText(folder: string, shown: ShownStep, options: NextC
   // `unmix next unmix` would look like a typo.
   const dir = quoteIfNeeded(folder === "unmix" || folder.startsWith("-") ? `./${folder}` : folder);
   const lists = quoteIfNeeded(path.join(folder, "lists"));
-  const paragraphs = isShortCure(shown.journal.case)
-    ? withStrayOffer(dir, shown, shortContinuation(folder, dir, shown))
-    : (sideQuestions(dir, shown) ?? continuation(dir, lists, shown, options.live));
+  const paragraphs =
+    sideQuestions(dir, shown) ??
+    (isShortCure(shown.journal.case)
+      ? withStrayOffer(dir, shown, shortContinuation(folder, dir, shown))
+      : continuation(dir, lists, shown, options.live));
   const others = alternatives(dir, shown, options);
   const toRun = paragraphs.flatMap(([text, ...lines]) => [paragraph(text), script(lines)]);
   return `\n${toTerminal([toRun, paragraph(...others.map(unbroken))], options.terminal)}`;

@@ -50,7 +50,9 @@ export function serverProblems(journal: Journal, decision: Leaving, report: Serv
   const problems: Message[] = [];
   if (inRaft.length > 0) problems.push(msg`The Raft of ${name} still has ${memberNames(inRaft)}.`);
   if (peers.some(({ id }) => id === undefined))
-    problems.push(msg`The Raft of ${name} has an unknown server.`);
+    problems.push(
+      msg`The Raft of ${name} has an unknown server. If that is gone for good, remove it with \`operator raft remove-peer\`.`,
+    );
   if (inGossip.length > 0) problems.push(msg`${name} still lists ${memberNames(inGossip)}.`);
   if (isClientPaused)
     problems.push(msg`The client of ${name} is still paused. Run there: \`${resumeLine(decision)}\``);
@@ -83,7 +85,9 @@ export function sideProblems(journal: Journal, side: SideKey, report: ServerRepo
   );
   const problems: Message[] = [];
   if (absent.length > 0)
-    problems.push(msg`Not back in ${name}: ${memberNames(absent)}. Start what is stopped, and check again.`);
+    problems.push(
+      msg`Not back in ${name}: ${memberNames(absent)}. Start what is stopped, and check again. If one is gone for good, record it as stopped.`,
+    );
   if (withoutVote.length > 0)
     problems.push(msg`Not voting in ${name}: ${memberNames(withoutVote)}. Check again in a minute.`);
   return problems;

@@ -19,12 +19,14 @@ import { otherSide, type RunbookCase } from "../state/case.ts";
 import { hasStatement, type SurvivorChoice, type Journal, type StepId } from "../state/journal.ts";
 import { mayGainFromSaving, withEarlierFreezes } from "./sideData.ts";
 import { confirmationCheck, type CureTask, type Runbook, type RunbookStep } from "../state/step.ts";
+import { afterNewcomers } from "../steps/newcomers.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand, pauseText } from "../steps/productText.ts";
 import { cureCommands, saveLine } from "./commands.ts";
 import {
   checkReportsOn,
   cureMembers,
+  isHolderGone,
   skipsLeave,
   reportsOf,
   runningMembers,
@@ -46,7 +48,7 @@ export function shortCure(runbookCase: RunbookCase): Runbook {
   const { stray } = runbookCase;
   if (stray !== undefined)
     return {
-      steps: [copy, save(runbookCase), removeStray(runbookCase, stray)],
+      steps: [copy, save(runbookCase), afterNewcomers(removeStray(runbookCase, stray))],
       relapse: () => undefined,
       remaining: (journal) => afterStray(journal, stray),
     };
@@ -58,10 +60,10 @@ export function shortCure(runbookCase: RunbookCase): Runbook {
       save(runbookCase),
       pause(runbookCase),
       { ...stop(runbookCase), ...words.stop },
-      { ...remove, ...words.remove },
+      afterNewcomers({ ...remove, ...words.remove }),
       { ...reset(runbookCase), ...words.reset },
       restore,
-      check,
+      afterNewcomers(check),
     ],
     relapse: () => undefined,
     remaining: (journal) => ({ notes: remainingNotes(journal), commands: cureCommands(journal, "review") }),
@@ -277,7 +279,7 @@ const check: RunbookStep = {
   instruction: msg`Let the clients join first.`,
   why: msg`An agent that kept the old key can't join its own side, and may join the other one.`,
   doneWhen: msg`each side has a leader, all its voters, and only its own members, and the side that left has its data and a new key.`,
-  otherwise: msg`For an agent that is missing or on the wrong side: stop it, and repeat steps 5 to 7 for it, without the restore.`,
+  otherwise: msg`For an agent that is missing or on the wrong side: stop it, and repeat steps 5 to 7 for it, without the restore. If a server was replaced, record the old one as stopped.`,
   goBack: msg`Nothing was changed.`,
   check: ({ journal }) => {
     const { stays, leaves, leaving } = decided(journal);
@@ -293,14 +295,20 @@ const check: RunbookStep = {
         ...unreported,
       ]);
 
+    const isRestoreUnknown = !ofFile.isRestored && isHolderGone(journal, decided(journal));
     const missing = [
       ...reportsOf(journal, "check").flatMap((report) => serverProblems(journal, decided(journal), report)),
       ...sideProblems(journal, stays, ofStaying),
       ...sideProblems(journal, leaves, ofFile),
-      ...(ofFile.isRestored ? [] : [notRestoredText(journal, decided(journal))]),
+      ...(ofFile.isRestored || isRestoreUnknown ? [] : [notRestoredText(journal, decided(journal))]),
     ];
     if (missing.length > 0) return failing(missing);
 
+    if (isRestoreUnknown)
+      return confirmationCheck(
+        hasStatement(journal, "watch"),
+        msg`Only the stopped server knew of the restore. Confirm that ${leaving} has its own data, and a new gossip key.`,
+      );
     return ofFile.hasNewKey
       ? { isDone: true, progress: msg`the sides are separate`, missing }
       : confirmationCheck(

@@ -1,14 +1,16 @@
 /**
- * Takes agents that start during the runbook for pools into its case, such as the replacement of a server. The rules
- * don't name such an agent, so it can keep the sides connected, and only the user knows whose it is.
+ * Takes agents that start during a runbook into its case, such as the replacement of a server. Neither the rules nor
+ * `cure.sh` name such an agent, so it can keep the sides connected, and only the user knows whose it is.
  */
 import { msg, t } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { isPresent } from "../../../diagnose/evidence/member.ts";
+import { clusterName, isPresent, isServer, type Member } from "../../../diagnose/evidence/member.ts";
+import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { memberNames, withAddresses } from "../readings/listChecks.ts";
-import { addressesOf, type CaseMember, type RunbookCase } from "../state/case.ts";
+import { addressesOf, caseSplit, type CaseMember, type RunbookCase } from "../state/case.ts";
 import { addToLog, wereRulesShown, type Journal } from "../state/journal.ts";
+import type { Observation } from "../state/observation.ts";
 import { currentInstruction, instructionOf, type RunbookContext, type RunbookStep } from "../state/step.ts";
 
 /** The next ones are asked about after these. */
@@ -25,11 +27,25 @@ export function withNewcomers({ journal, seen }: RunbookContext): RunbookCase {
   const running = [...newcomers, ...(seen.strangers ?? []).filter(isPresent)].filter(({ name }) =>
     seen.unknownMembers.includes(name),
   );
+  return withLatest(journal.case, running);
+}
+
+/** The short cure asks only about servers. A report shows just one side, so it takes no newcomer away. */
+export function withNewServers(runbookCase: RunbookCase, { strangers = [] }: Observation): RunbookCase {
+  const shared = sharedCluster(caseSplit(runbookCase));
+  const servers = strangers.filter(
+    (each) => isPresent(each) && isServer(each) && clusterName(each) === shared,
+  );
+  return withLatest(runbookCase, [...(runbookCase.newcomers ?? []), ...servers]);
+}
+
+function withLatest(runbookCase: RunbookCase, running: readonly Member[]): RunbookCase {
+  const { newcomers = [] } = runbookCase;
   const latest = [...new Map(running.map((member) => [member.name, member])).values()];
-  const isSame = ({ name, ip }: (typeof latest)[number], at: number): boolean =>
+  const isSame = ({ name, ip }: Member, at: number): boolean =>
     name === newcomers[at]?.name && ip === newcomers[at].ip;
-  if (latest.length === newcomers.length && latest.every(isSame)) return journal.case;
-  return { ...journal.case, newcomers: latest.map((member, id) => ({ ...member, id, side: "apart" })) };
+  if (latest.length === newcomers.length && latest.every(isSame)) return runbookCase;
+  return { ...runbookCase, newcomers: latest.map((member, id) => ({ ...member, id, side: "apart" })) };
 }
 
 /** The same step, but it first asks for the side of each newcomer that `matters`. */
@@ -80,6 +96,7 @@ export function placeNewcomer(
     case: { ...placed.case, newcomers: newcomers.filter((each) => each !== newcomer) },
     // What was read and verified so far doesn't know this member.
     readings: undefined,
+    reports: [],
     isolation: undefined,
     stepSinceMs: nowMs,
   };
