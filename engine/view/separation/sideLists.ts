@@ -73,7 +73,9 @@ export function readSides(
 
   // Gossip tells the view of a failure before any list does. But the other side may still reach ours through a hole.
   const reachesOther = (side: SideIndex): boolean | undefined => {
-    const [newest] = listsOf(side);
+    // An agent may hear of the merge only with its next push/pull. Until then, its list says nothing of the other side.
+    const hasHeard = (list: List): boolean => list.other.some((id) => stateIn(list, id) !== "unknown");
+    const newest = listsOf(side).find(hasHeard) ?? listsOf(side)[0];
     if (newest?.other.some((id) => isActive(stateIn(newest, id)))) return true;
 
     // A list from before the other side came shows no separation.

@@ -318,6 +318,15 @@ describe("while the rules go on", () => {
     expect(watch.headline).toBe("Pools cache and queue have merged");
   });
 
+  it("an agent that hasn't heard of the merge yet shows no separation", () => {
+    const watch = merged();
+    watch.asked = ["cache-2"];
+    watch.unlist("cache", QUEUE).watch(5);
+    watch.set("cache", "alive", QUEUE).watch(10);
+
+    expect(watch.headline).toBe("Pools cache and queue have merged");
+  });
+
   it("an undo shows no split while some lists are still from behind the block", () => {
     const watch = merged("cache-2", ...QUEUE);
     watch.block().watch(60);

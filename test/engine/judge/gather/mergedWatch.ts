@@ -86,6 +86,11 @@ export class MergedWatch {
     return this;
   }
 
+  unlist(on: Side, names: readonly string[]): this {
+    for (const name of names) this.lists[on].delete(name);
+    return this;
+  }
+
   block(): this {
     return this.set("cache", "failed", QUEUE).set("queue", "failed", CACHE);
   }
