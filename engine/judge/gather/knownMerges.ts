@@ -31,6 +31,7 @@ import { idsByName, type FindingWords, type PoolView, type RaftPeer } from "../.
 import { isCompared } from "../../view/report/places.ts";
 import {
   areOneMerge,
+  CLEAN_MS,
   hasForgotten,
   hasLostMembers,
   hasMergedAgain,
@@ -58,11 +59,6 @@ import { partingOf } from "./parting.ts";
 import { surveyPool } from "./surveyPools.ts";
 
 const HOUR_MS = 3_600_000;
-/**
- * How long both sides must stay clean. A reconnect that was under way can undo a force-leave for some seconds, and the
- * problems that the block has caused take a while to clear.
- */
-const CLEAN_MS = 60_000;
 /** Limits what is stored for one cluster. */
 const MERGES_MAX = 10;
 

@@ -146,6 +146,12 @@ export function mayBeClean({ isMixed, near, far }: SideLists): boolean {
 /** Through one host without rules, the sides meet again and again. Each agent tries to reconnect every 30 s. */
 const APART_MS = 90_000;
 
+/**
+ * How long both sides must stay clean. A reconnect that was under way can undo a force-leave for some seconds, and the
+ * problems that the block has caused take a while to clear.
+ */
+export const CLEAN_MS = 60_000;
+
 /** Whether it would be news if the sides gossiped again. */
 export function isLongApart({ apartSinceMs = Infinity }: KnownMerge, nowMs: number): boolean {
   return nowMs - apartSinceMs >= APART_MS;

@@ -11,6 +11,7 @@ import type { RunbookMerge } from "../../../incidents/merges.ts";
 import { hasTwoSides } from "../../../view/kinds/findingKinds.ts";
 import { distinctDatacenters } from "../../../view/kinds/subject.ts";
 import { isInPool } from "../../../view/members/memberStates.ts";
+import { CLEAN_MS } from "../../../view/separation/knownMerge.ts";
 import type { RunbookState } from "../driver.ts";
 import { otherSideSightings } from "../readings/listChecks.ts";
 import { caseSplit } from "../state/case.ts";
@@ -41,7 +42,8 @@ export function runbookMerge(state: RunbookState): RunbookMerge | undefined {
   } as const;
   // With the undo, two pools are separate. The last step only watches them, and goes back if a member returns.
   const isUndone = runbookCase.kind === "pools" && verified.lift !== undefined && status.alarm === "";
-  if (status.current === undefined || isUndone)
+  const hasSettled = state.nowMs - (journal.leftAtMs ?? 0) >= CLEAN_MS;
+  if (status.current === undefined || (isUndone && hasSettled))
     return { ...merge, endedAtMs: Math.max(...Object.values(verified)) };
 
   const isCleaned = journal.leftAtMs !== undefined;

@@ -220,11 +220,14 @@ describe("with both sides read", () => {
     repair.answer("done");
     expect([repair.step, nextStep()]).toEqual(["lift", "Keep the rules, and wait"]);
 
-    repair.wait(60);
+    repair.wait(20);
     expect(nextStep()).toBe("Remove the rules");
 
+    // Findings that the block has caused outlast it, and would show as faults without the merge.
     repair.commands();
     repair.answer("done");
+    expect(nextStep()).toBe("Check that no member returns");
+    repair.wait(30);
     expect([repair.step, runbookMerge(repair.state)?.cure]).toEqual(["watch", undefined]);
 
     repair.wait(10, { cache: "alive", queue: "alive" });
