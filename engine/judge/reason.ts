@@ -117,10 +117,11 @@ export function isAbout({ subject }: Pick<Reason, "subject">, datacenter: string
 
 /**
  * Whether the reason only suspects that two pools have merged. It takes the pool's owners, or more evidence, to settle
- * that. What is left of a merge that has paged asks for no answer, but for its sides to be cleaned.
+ * that. What is left of a merge that has paged asks for no answer, but for its sides to be cleaned. Nor does one
+ * that a runbook separates.
  */
 export function isMergeInDoubt({ kind, finding, merge }: Reason): boolean {
-  if (kind === "pastMerge" && merge !== undefined) return false;
+  if (merge !== undefined && (kind === "pastMerge" || merge.cure !== undefined)) return false;
   if (finding === undefined) return kind === "question";
   return isMerge(finding) && (finding.certainty === "possible" || finding.isByLooks === true);
 }

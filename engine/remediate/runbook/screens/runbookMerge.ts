@@ -14,7 +14,7 @@ import { isInPool } from "../../../view/members/memberStates.ts";
 import { CLEAN_MS } from "../../../view/separation/knownMerge.ts";
 import type { RunbookState } from "../driver.ts";
 import { otherSideSightings } from "../readings/listChecks.ts";
-import { caseSplit } from "../state/case.ts";
+import { caseSplit, isShortCure } from "../state/case.ts";
 import { wereRulesShown } from "../state/journal.ts";
 import { rulesGoneText } from "../steps/productText.ts";
 
@@ -46,7 +46,7 @@ export function runbookMerge(state: RunbookState): RunbookMerge | undefined {
   if (status.current === undefined || (isUndone && hasSettled))
     return { ...merge, endedAtMs: Math.max(...Object.values(verified)) };
 
-  const isCleaned = journal.leftAtMs !== undefined;
+  const isCleaned = (isShortCure(runbookCase) ? verified.clean : journal.leftAtMs) !== undefined;
   const failed = isCleaned ? [] : otherSideSightings(state, journal.stepSinceMs, (each) => each === "failed");
   const stillListed = [...new Set(failed.map(({ member }) => member.name))];
 

@@ -6,7 +6,7 @@ import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { choicesIn } from "../../../../engine/observe/monitor/decision.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
 import { knownMergesIn, type Report } from "../../../../engine/view/report/report.ts";
-import { askedAt, poolOf, withFinding } from "../../../webview/overview/scenes.ts";
+import { askedAt, poolOf, withFinding, withMerge } from "../../../webview/overview/scenes.ts";
 import { wholeOf } from "../../view/judged.ts";
 
 /** Two clusters that both call themselves fra, and each side's list after its force-leaves. ams belongs to prod. */
@@ -181,4 +181,25 @@ it("offers no new ID while a runbook is open, and still asks for the copy", () =
   expect(problems.find(({ kind }) => kind === "replacedData")?.step?.map(({ text }) => textOf(text))).toEqual(
     ["Copy Raft.", expect.stringContaining("Accept no new ID until the runbook is finished")],
   );
+});
+
+it("asks no more whether a possible merge is one pool once a runbook separates it, and keeps it an error", () => {
+  const pool = askedAt(poolOf("lan", { fra: "prod-s1 stg-s1" }), "prod-s1");
+  const view = withMerge(pool, "fra", "fra", /stg/);
+  const findings = view.findings.map((each) => ({ ...each, kind: "raft", certainty: "possible" }) as const);
+  const sides = [
+    { name: "prod", members: ["prod-s1"] },
+    { name: "stg", members: ["stg-s1"] },
+  ] as const;
+  const cure = { runbook: "r", nextStep: "Stop", alarm: "" };
+  const merges = [
+    { plane: "lan", datacenters: ["fra"], sides, sinceMs: 1, untilMs: 1, cure, finding: findings[0] },
+  ] as const;
+  const { headline, problems } = makeReport({
+    cluster: wholeOf({ ...view, findings }),
+    background: { accepted: [], inWaves: [], merges },
+  });
+
+  expect(textOf(headline)).toBe("Separating prod and stg. Next: Stop");
+  expect(problems[0]).toMatchObject({ kind: "raft", status: "error" });
 });
