@@ -188,6 +188,11 @@ export default {
         pathNot: ["^engine/(view|incidents)/", SHARED_BASE, MAKE_REPORT],
       },
     ),
+    forbid(
+      "first-page-loads-no-cluster-page",
+      { path: "^webview/wall/main\\.ts$" },
+      { path: "^webview/state/dashboard\\.", reachable: true },
+    ),
     forbid("no-cycles", {}, { circular: true }),
   ],
   options: {

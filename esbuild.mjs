@@ -193,8 +193,12 @@ const BUNDLES = [
     platform: "browser",
     target: "es2024",
     format: "iife",
-    // `browser` replaces VS Code in a plain browser; only the command line needs it.
-    entryPoints: { dashboard: "webview/main.ts", browser: "webview/browser/host.ts" },
+    // `browser` replaces VS Code in a plain browser, and `wall` is its first page; only the command line needs them.
+    entryPoints: {
+      dashboard: "webview/main.ts",
+      browser: "webview/browser/host.ts",
+      wall: "webview/wall/main.ts",
+    },
     outdir: "dist/webview",
     conditions: ["module", "svelte", "browser", dev ? "development" : "production"],
     plugins: [sveltePlugin],

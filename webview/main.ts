@@ -7,8 +7,7 @@ import AllPools from "./pools/AllPools.svelte";
 import { ALL_POOLS } from "./protocol.ts";
 import { registerToolkit } from "./controls/toolkit.ts";
 import "./theme.css";
-import { IS_BROWSER, keepState, SHOWN_CLUSTER } from "./vscodeApi.ts";
-import Wall from "./wall/Wall.svelte";
+import { keepState } from "./vscodeApi.ts";
 
 // Each in a task of its own: together with loading this script, they would block for too long.
 setTimeout(registerToolkit);
@@ -17,6 +16,5 @@ setTimeout(() => {
   if (target === null) return;
   const poolId = target.dataset["pool"];
   if (poolId !== undefined) keepState({ poolId });
-  if (IS_BROWSER && SHOWN_CLUSTER === undefined) mount(Wall, { target });
-  else mount(poolId === ALL_POOLS ? AllPools : App, { target });
+  mount(poolId === ALL_POOLS ? AllPools : App, { target });
 });

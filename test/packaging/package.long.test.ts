@@ -61,7 +61,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
         "extension/docs/rings.md",
         "dist/lanekeeper.cjs",
         "dist/lanekeeper.1",
-        ...["browser.js", "browser.css", "dashboard.js", "dashboard.css"].map(
+        ...["browser.js", "browser.css", "wall.js", "dashboard.js", "dashboard.css"].map(
           (name) => `dist/webview/${name}`,
         ),
       ]),

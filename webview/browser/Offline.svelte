@@ -2,9 +2,9 @@
   /** Says that the process is gone or a proxy refuses, and how old the page therefore is. */
   import { durationText } from "../../engine/view/text/formatting.ts";
   import { t } from "../l10n.ts";
-  import { dashboard } from "../state/dashboard.svelte.ts";
+  import { service } from "../state/service.svelte.ts";
 
-  const { isOffline, isSignedOut, heardAtMs } = $derived(dashboard.service);
+  const { isOffline, isSignedOut, heardAtMs, silentMs } = $derived(service);
 </script>
 
 {#if isOffline}
@@ -12,7 +12,7 @@
     <strong role="alert">
       ⚠ {isSignedOut ? t`The proxy wants a new sign-in.` : t`Lanekeeper doesn't answer.`}
     </strong>
-    {#if heardAtMs > 0}{t`This picture is ${durationText(dashboard.nowMs - heardAtMs)} old.`}{/if}
+    {#if heardAtMs > 0}{t`This picture is ${durationText(silentMs)} old.`}{/if}
     {isSignedOut ? t`This page reloads shortly.` : t`The page comes back by itself.`}
   </p>
 {/if}

@@ -39,8 +39,12 @@ export interface PageName {
   readonly cluster?: string | undefined;
 }
 
-export function codeFile(version: string, ending: "js" | "css"): string {
-  return `dashboard-${version}.${ending}`;
+/** The script of the first page, that of a cluster's pages, and the styles of both. */
+export const CODE_FILES = ["wall.js", "dashboard.js", "dashboard.css"] as const;
+export type CodeName = (typeof CODE_FILES)[number];
+
+export function codeFile(version: string, name: CodeName): string {
+  return name.replace(".", `-${version}.`);
 }
 
 export function passFor(secret: string, challenge: string): string {

@@ -37,13 +37,16 @@ function pause(): Promise<void> {
 }
 
 async function run(): Promise<never> {
-  const styles = load(() => newElement("link", { rel: "stylesheet", href: codeFile(VERSION, "css") }));
+  const styles = load(() =>
+    newElement("link", { rel: "stylesheet", href: codeFile(VERSION, "dashboard.css") }),
+  );
   const { clusters } = await enter();
   cluster = clusters.find((name) => name === linkedCluster());
   if (cluster !== undefined) element("app").dataset["cluster"] = cluster;
 
   await styles;
-  await load(() => newElement("script", { src: codeFile(VERSION, "js") }));
+  const src = codeFile(VERSION, cluster === undefined ? "wall.js" : "dashboard.js");
+  await load(() => newElement("script", { src }));
   await listening;
   element("retrying").hidden = true;
   for (;;) {

@@ -36,7 +36,7 @@ import { FederationState } from "./federation.svelte.ts";
 import { JournalState } from "./journal.svelte.ts";
 import { MomentState, PoolState } from "./pool.svelte.ts";
 import { rowAfter } from "./rowAfter.ts";
-import { ServiceState } from "./service.svelte.ts";
+import { service } from "./service.svelte.ts";
 
 /** A report also changes with the age of its view. */
 const JUDGED_EVERY_MS = 5_000;
@@ -81,7 +81,7 @@ class Dashboard {
     if (!IS_BROWSER)
       this.send("noteSelected", { members: ids.filter((id) => id < (this.pool.view?.count ?? 0)) });
   });
-  readonly service = new ServiceState();
+  readonly service = service;
   readonly remedy = new RemedyState();
   readonly announcer = new Announcer();
   /** Undefined until the user has chosen one, or the first snapshot has come. */

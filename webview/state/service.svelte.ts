@@ -10,10 +10,15 @@ export class ServiceState {
   /** All of its clusters, the worst first. */
   rows = $state.raw<readonly ShownRow[]>([]);
   alerts = $state.raw<AlertStatus>({ route: "", receivers: [], isFailing: false, troubles: [] });
-  /** When it last answered, by this browser's clock. */
+  /** This browser's clock. */
+  private clockMs = $state(Date.now());
+  /** When it last answered, by that clock. */
   heardAtMs = $state(0);
   /** How far that clock is ahead of the process's. */
-  aheadMs = $state(0);
+  private aheadMs = $state(0);
+  /** The process's time. It moves each second. */
+  readonly nowMs = $derived(this.clockMs - this.aheadMs);
+  readonly silentMs = $derived(this.clockMs - this.heardAtMs);
   isOffline = $state(false);
   /** While it is offline: the cause is a proxy that wants a new sign-in. */
   isSignedOut = $state(false);
@@ -25,7 +30,8 @@ export class ServiceState {
 
   /** Call it each second. */
   tick(nowMs: number): void {
-    if (this.heardAtMs > 0 && nowMs - this.heardAtMs >= SILENT_MS) this.isOffline = true;
+    this.clockMs = nowMs;
+    if (this.heardAtMs > 0 && this.silentMs >= SILENT_MS) this.isOffline = true;
   }
 
   handle(push: PostedPush): void {
@@ -44,3 +50,5 @@ export class ServiceState {
     }
   }
 }
+
+export const service = new ServiceState();

@@ -1,13 +1,12 @@
 <script lang="ts">
   /** On a browser's Overview: the cluster's last 24 hours, as the first page has them. */
-  import { dashboard } from "../state/dashboard.svelte.ts";
+  import { service } from "../state/service.svelte.ts";
   import { SHOWN_CLUSTER } from "../vscodeApi.ts";
   import DayBar from "./DayBar.svelte";
   import RecentIncidents from "./RecentIncidents.svelte";
 
-  const { rows, isOffline, aheadMs } = $derived(dashboard.service);
+  const { rows, isOffline, nowMs } = $derived(service);
   const row = $derived(rows.find(({ name }) => name === SHOWN_CLUSTER));
-  const nowMs = $derived(dashboard.nowMs - aheadMs);
 </script>
 
 {#if row?.card !== undefined}

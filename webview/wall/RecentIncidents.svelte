@@ -2,7 +2,6 @@
   /** The incidents of all clusters in the last 24 hours: those that are open, and then the latest. */
   import { escapeControlChars } from "../../engine/view/text/formatting.ts";
   import { clusterLink } from "../browser/links.ts";
-  import Button from "../controls/Button.svelte";
   import type { ShownRow } from "../feeds/shownRow.ts";
   import { byUrgency, DAY_MS, dayStart, isOpenIncident, mostUrgent } from "../feeds/day.ts";
   import { t } from "../l10n.ts";
@@ -39,11 +38,9 @@
       {heading}
     </h2>
     {#if incidents.length > SHOWN_MAX}
-      <Button
-        label={areAllShown ? t`Show Fewer` : t`Show ${incidents.length - SHOWN_MAX} More`}
-        look="link"
-        onclick={() => (areAllShown = !areAllShown)}
-      />
+      <button type="button" class="link" onclick={() => (areAllShown = !areAllShown)}>
+        {areAllShown ? t`Show Fewer` : t`Show ${incidents.length - SHOWN_MAX} More`}
+      </button>
     {/if}
   </header>
   {#if count > 0}<Hours fromMs={startMs} />{/if}

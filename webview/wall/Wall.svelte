@@ -9,7 +9,8 @@
   import { byState } from "../feeds/states.ts";
   import { actionForKey } from "../frame/shortcuts.ts";
   import { t } from "../l10n.ts";
-  import { dashboard } from "../state/dashboard.svelte.ts";
+  import { service } from "../state/service.svelte.ts";
+  import { keepState, keptState } from "../vscodeApi.ts";
   import Card from "./Card.svelte";
   import { STATE_LOOKS } from "./looks.ts";
   import RecentIncidents from "./RecentIncidents.svelte";
@@ -21,15 +22,14 @@
   /** How many cards are in a row of a wide screen, by the number of clusters. More clusters are a list. */
   const COLUMNS = [1, 1, 2, 2, 2, 3, 3, 4, 4, 3, 4, 4, 4];
 
-  const { filter } = dashboard;
-  const { rows, isOffline, aheadMs, heardAtMs } = $derived(dashboard.service);
-  const nowMs = $derived(dashboard.nowMs - aheadMs);
+  let filter = $state(keptState().filter ?? "");
+  const { rows, isOffline, nowMs, heardAtMs } = $derived(service);
   const columns = $derived(COLUMNS[rows.length]);
   const isDense = $derived(columns === undefined);
   const parts = $derived(
     isOffline ? [{ state: "unknown", text: STATE_LOOKS.unknown.word } as const] : headingParts(rows),
   );
-  const words = $derived(isDense ? filter.text.toLowerCase().split(/\s+/) : []);
+  const words = $derived(isDense ? filter.toLowerCase().split(/\s+/) : []);
   const shown = $derived(
     rows
       .filter(({ name, state, headline, card }) => {
@@ -40,8 +40,6 @@
   );
   const gone = linkedCluster();
   let field = $state<HTMLInputElement>();
-
-  dashboard.connect();
 
   // An element loses the focus when it is moved to its new rank.
   $effect.pre(() => {
@@ -63,12 +61,12 @@
   }
 </script>
 
-<svelte:window {onkeydown} onpopstate={() => dashboard.followAddress()} />
+<svelte:window {onkeydown} />
 
 {#if heardAtMs > 0 || isOffline}
   <TabLook state={parts[0]?.state ?? "unknown"} title={`${wallTitle(isOffline ? [] : rows)} — Lanekeeper`} />
   <div class={["wall", { "is-stale": isOffline }]}>
-    <WallHead {nowMs} />
+    <WallHead />
     <main>
       <div class="wall-summary">
         <h1>
@@ -84,7 +82,8 @@
             aria-label={t`Filter clusters`}
             placeholder={t`Filter by name, product or state`}
             bind:this={field}
-            bind:value={() => filter.text, (text) => filter.set(text)}
+            bind:value={filter}
+            oninput={({ currentTarget }) => keepState({ filter: currentTarget.value })}
           />
         {/if}
       </div>

@@ -2,13 +2,11 @@
   /** The first page's top line: whether alerts arrive, and the time, whose seconds show that the screen hasn't frozen. */
   import { clockText } from "../../engine/view/text/formatting.ts";
   import { listed, t } from "../l10n.ts";
-  import { dashboard } from "../state/dashboard.svelte.ts";
+  import { service } from "../state/service.svelte.ts";
   import StateSign from "./StateSign.svelte";
   import { shortTime, weekday } from "./texts.ts";
 
-  let { nowMs }: { nowMs: number } = $props();
-
-  const { alerts, isOffline } = $derived(dashboard.service);
+  const { alerts, isOffline, nowMs } = $derived(service);
   const zone = new Intl.DateTimeFormat("en", { timeZoneName: "short" });
   const zoneName = $derived(zone.formatToParts(nowMs).find(({ type }) => type === "timeZoneName")?.value);
 

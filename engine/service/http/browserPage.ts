@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
-import { codeFile } from "../../../webview/browser/contract.ts";
+import { CODE_FILES, codeFile, type CodeName } from "../../../webview/browser/contract.ts";
 
 export interface BrowserPage {
   /** Changes with the code. */
@@ -23,11 +23,9 @@ export interface CodeFile {
 }
 
 /** The built files in `dist/webview`. */
-interface Bundles {
+interface Bundles extends Readonly<Record<CodeName, string>> {
   readonly hostScript: string;
   readonly hostStyles: string;
-  readonly script: string;
-  readonly styles: string;
 }
 
 export async function readBrowserPage(): Promise<BrowserPage> {
@@ -35,15 +33,20 @@ export async function readBrowserPage(): Promise<BrowserPage> {
   return browserPageOf({
     hostScript: await read("browser.js"),
     hostStyles: await read("browser.css"),
-    script: await read("dashboard.js"),
-    styles: await read("dashboard.css"),
+    "wall.js": await read("wall.js"),
+    "dashboard.js": await read("dashboard.js"),
+    "dashboard.css": await read("dashboard.css"),
   });
 }
 
 export function browserPageOf(bundles: Bundles): BrowserPage {
   const sha256 = (text: string) => createHash("sha256").update(text);
   const version = sha256(JSON.stringify(bundles)).digest("hex").slice(0, 16);
-  const file = (type: string, plain: string): CodeFile => ({ type, plain, gzipped: gzipSync(plain) });
+  const file = (name: CodeName): CodeFile => ({
+    type: `text/${name.endsWith(".css") ? "css" : "javascript"}; charset=utf-8`,
+    plain: bundles[name],
+    gzipped: gzipSync(bundles[name]),
+  });
   // The UI toolkit puts it on its style elements too.
   const nonce = crypto.randomUUID();
 
@@ -60,10 +63,7 @@ export function browserPageOf(bundles: Bundles): BrowserPage {
       "form-action 'none'",
       "frame-ancestors 'none'",
     ].join("; "),
-    files: new Map([
-      [codeFile(version, "js"), file("text/javascript; charset=utf-8", bundles.script)],
-      [codeFile(version, "css"), file("text/css; charset=utf-8", bundles.styles)],
-    ]),
+    files: new Map(CODE_FILES.map((name) => [codeFile(version, name), file(name)])),
   };
 }
 

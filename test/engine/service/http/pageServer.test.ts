@@ -41,7 +41,13 @@ function mountShare(): void {
 
 const PUBLIC = { publicUrl: "https://ops.example.com/lanes" };
 
-const BUNDLES = { hostScript: "logIn()", hostStyles: "", script: "show();".repeat(1_000), styles: "" };
+const BUNDLES = {
+  hostScript: "logIn()",
+  hostStyles: "",
+  "wall.js": "",
+  "dashboard.js": "show();".repeat(1_000),
+  "dashboard.css": "",
+};
 const PAGE = browserPageOf(BUNDLES);
 
 function newFolder(): string {
@@ -126,20 +132,20 @@ describe("without the login", () => {
 describe("the page's code", () => {
   it("is compressed for those who take that, and may be kept", async () => {
     const { port, request } = await serve();
-    const name = codeFile(PAGE.version, "js");
+    const name = codeFile(PAGE.version, "dashboard.js");
     const response = await fetch(`http://127.0.0.1:${port}/${name}`);
-    expect(await response.text()).toBe(BUNDLES.script);
+    expect(await response.text()).toBe(BUNDLES["dashboard.js"]);
     expect(Number(response.headers.get("content-length"))).toBeLessThan(100);
     expect(response.headers.get("cache-control")).toContain("immutable");
 
     for (const headers of [{}, { "accept-encoding": "gzip;q=0, br" }])
-      expect((await request("GET", `/${name}`, headers)).body).toBe(BUNDLES.script);
+      expect((await request("GET", `/${name}`, headers)).body).toBe(BUNDLES["dashboard.js"]);
   });
 
   it("gets another name when it changes, and neither the old name nor the HTML is kept", async () => {
     const { request } = await serve();
-    const { version } = browserPageOf({ ...BUNDLES, styles: "p{}" });
-    const unknown = await request("GET", `/${codeFile(version, "css")}`);
+    const { version } = browserPageOf({ ...BUNDLES, "wall.js": "list()" });
+    const unknown = await request("GET", `/${codeFile(version, "dashboard.css")}`);
     expect(unknown).toMatchObject({ status: 404, headers: { "cache-control": "no-store" } });
     expect((await request("GET", "/")).headers["cache-control"]).toBe("no-store");
   });
