@@ -8,6 +8,7 @@
  *     failed         web-7 is a leftover              known    leftover
  *     failed         its datacenter is cut off        unknown  unreachable
  *     failed         it is across a merge's cut       (as its own side lists it, or unknown: not read)
+ *     left           srv-3 is down                    failed   missing, listed as left
  *     alive          nothing about web-7              (no mark)
  *
  * A "leftover" is a client that failed long ago, or at an unknown time, and is still listed. A "row" is a member's id
@@ -15,7 +16,7 @@
  */
 import { memoize } from "../../base/collections.ts";
 import { t, textOf } from "../../base/message.ts";
-import { shownDatacenter } from "../members/datacenters.ts";
+import { isMissed, shownDatacenter } from "../members/datacenters.ts";
 import { countsServers, hasTwoSides, titleOf } from "../kinds/findingKinds.ts";
 import { wholeText } from "../text/formatting.ts";
 import { isDown, STATE_NAMES } from "../members/memberStates.ts";
@@ -141,6 +142,11 @@ function ofMembers(whole: WholeCluster, report: Report): Pick<MemberMarks, "memb
 
     const problems = named.get(row) ?? [];
     if (state === "alive") return ofAlive(problems);
+    // Autopilot lists a crashed server as left, and a watch that has started since then hasn't seen it fail.
+    if (state === "left" && isMissed(view, row)) {
+      if (problems.length > 0) return { look: "failed", word: t`missing, listed as left` };
+      if (accepted.has(row)) return { look: "known", word: t`accepted` };
+    }
     if (!isDown(state)) return { look: state, word: stateWord(state) };
     if (isSplit && runsOnItsSide(whole.placeOf(row))) return { look: "warned", word: t`split off` };
     if (problems.length > 0 && hasCrashed(view, row)) return { look: state, word: t`failed, then left` };

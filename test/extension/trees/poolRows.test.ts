@@ -45,7 +45,7 @@ it("is cluster, datacenters and members, with an outage first and open", () => {
     "[outage] ams LAN: Quorum lost in fra",
     "  [outage] fra: Quorum lost",
     "    [failed] fra-s1: failed",
-    "    [left] fra-s3: left",
+    "    [failed] fra-s3: missing, listed as left",
     "    [alive] fra-s2:",
     "    [failed] fra-c2: failed",
     "    [group] 1 client:",
