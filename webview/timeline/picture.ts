@@ -235,7 +235,7 @@ function paintSwimlane(brush: Painter, lane: Swimlane, row: number): void {
   // A short failure is widened, and must not be painted over.
   const rankOf = ({ state }: StateSpan): number => ["suspect", "failed"].indexOf(state);
   for (const span of lane.spans.toSorted((a, b) => rankOf(a) - rankOf(b))) {
-    if (span.toMs < window.fromMs || span.fromMs > window.toMs) continue;
+    if (span.toMs <= window.fromMs || span.fromMs > window.toMs) continue;
     const from = Math.max(labelPx, Math.min(widthPx - SPAN_PX_MIN, xOf(picture, span.fromMs)));
     const to = Math.min(widthPx, Math.max(from + SPAN_PX_MIN, xOf(picture, span.toMs)));
     paintSpan(brush, span.state, from, to, middle);
