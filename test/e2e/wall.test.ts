@@ -1,4 +1,5 @@
 /** The first page and the addresses of `lanekeeper dashboard`, in a real browser. The clusters are stand-ins. */
+import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -31,8 +32,9 @@ async function serve(network: number, isEncrypted = false) {
   };
   writeFileSync(file, (await entryOf("prod", prod)) + (await entryOf("staging", staging)));
 
+  const stored = ["--clusters-file", file, "--state-dir", folder];
   const running = await startDashboard([
-    ...["--all", "--clusters-file", file, "--state-dir", folder],
+    ...["--all", ...stored],
     ...["--webhook", await serveApi((_, response) => response.end()), "--webhook-format", "slack"],
   ]);
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: CHROMIUM_FLAGS });
@@ -40,7 +42,7 @@ async function serve(network: number, isEncrypted = false) {
     await Promise.all([browser.close(), killed(running.child)]);
     rmSync(folder, { recursive: true });
   });
-  return { browser, file, staging, url: running.url, login: `#login=${running.secret}` };
+  return { browser, file, stored, staging, url: running.url, login: `#login=${running.secret}` };
 }
 
 async function newTab(browser: Browser, options: BrowserContextOptions = {}): Promise<Page> {
@@ -55,6 +57,18 @@ function card(tab: Page, name: string) {
 
 async function iconOf(tab: Page): Promise<string> {
   return decodeURIComponent((await tab.locator("#icon").getAttribute("href")) ?? "");
+}
+
+/** Such as `wall.js: kept`, if it came from the browser's cache. */
+function loadedCode(tab: Page): Promise<string[]> {
+  return tab.evaluate(() =>
+    (performance.getEntriesByType("resource") as PerformanceResourceTiming[]).flatMap(
+      ({ name, transferSize }) => {
+        const [, file, ending] = /(\w+)-\w+\.(css|js)$/.exec(name) ?? [];
+        return file === undefined ? [] : `${file}.${ending}: ${transferSize === 0 ? "kept" : "sent"}`;
+      },
+    ),
+  );
 }
 
 /** The shapes and texts that are drawn in green. */
@@ -158,6 +172,34 @@ it.skipIf(isSkipped)(
   },
 );
 
+it.skipIf(isSkipped)("says what is accepted, and warns while no other server can be lost", async () => {
+  const { browser, stored, staging, url, login } = await serve(7);
+  const tab = await newTab(browser);
+  const shown = card(tab, "staging");
+  await tab.goto(url + login);
+  await tab.getByRole("heading", { name: "All 2 clusters are healthy" }).waitFor();
+  staging.kill("ams-3");
+  await shown.getByText("Critical").waitFor();
+
+  const accept = ["accept", "staging", "ams-3", "--why", "disk swap", ...stored];
+  expect(spawnSync(process.execPath, ["dist/lanekeeper.cjs", ...accept]).status).toBe(0);
+  await shown.getByText(/^\s*Accepted: ams-3\S*\. Don't stop another server\s*$/).waitFor();
+  await shown.getByText("is accepted (disk swap)").waitFor();
+  expect(await tab.locator("h1 > span").allInnerTexts()).toEqual(["1 accepted", "1 healthy"]);
+
+  staging.kill("ams-2");
+  staging.agent("ams-1").raft = "voter";
+  await shown.getByText("Outage", { exact: true }).waitFor();
+  await shown.getByText("is accepted (disk swap)").waitFor();
+  await shown.getByText("Don't stop another server").waitFor();
+
+  for (const name of ["ams-2", "ams-3"]) staging.agent(name).status = "alive";
+  staging.agent("ams-1").raft = "leader";
+  await shown.getByText("Don't stop another server").waitFor({ state: "detached" });
+  await tab.getByRole("link", { name: /^Earlier, at .*: Quorum lost in ams staging · Outage/ }).click();
+  await tab.getByRole("region", { name: "Who was alerted" }).waitFor();
+});
+
 it.skipIf(isSkipped)("has an address for each place, and Back returns from it", async () => {
   const { browser, file, url, login } = await serve(3);
   const tab = await newTab(browser);
@@ -208,14 +250,16 @@ it.skipIf(isSkipped)("loads its code once, tries a failed load again, and lists 
   const { browser, url, login } = await serve(5, true);
   const tab = await newTab(browser);
   await tab.goto(url + login);
+  await card(tab, "prod").waitFor();
+  expect(await loadedCode(tab)).toEqual(["dashboard.css: sent", "wall.js: sent"]);
   await card(tab, "prod").click();
   await tab.getByRole("heading", { name: "is healthy" }).waitFor();
-  const loaded = await tab.evaluate(() =>
-    (performance.getEntriesByType("resource") as PerformanceResourceTiming[])
-      .filter(({ name }) => name.includes("dashboard-"))
-      .map(({ transferSize }) => transferSize),
-  );
-  expect(loaded).toEqual([0, 0]);
+  await tab.getByRole("link", { name: "All Clusters" }).click();
+  await card(tab, "staging").waitFor();
+  expect(await loadedCode(tab)).toEqual(["dashboard.css: kept", "wall.js: kept"]);
+  await card(tab, "staging").click();
+  await tab.getByRole("heading", { name: "is healthy" }).waitFor();
+  expect(await loadedCode(tab)).toEqual(["dashboard.css: kept", "dashboard.js: kept"]);
 
   // An error from a time without the service doesn't stay on a live page.
   await tab.goto(`${url}?cluster=staging&tab=keys`);
@@ -228,7 +272,7 @@ it.skipIf(isSkipped)("loads its code once, tries a failed load again, and lists 
   await tab.getByRole("button", { name: "Dismiss" }).waitFor({ state: "detached" });
 
   const other = await newTab(browser);
-  await other.route("**/dashboard-*", (route) => route.abort());
+  await other.route("**/*.{css,js}", (route) => route.abort());
   await other.route("**/updates", async (route) => {
     const [push] = (await (await route.fetch()).json()) as [{ rows: ShownRow[] }];
     const rows = Array.from({ length: 60 }, (_, at) => ({ ...push.rows[0], name: `edge-${at + 1}` }));
@@ -236,7 +280,7 @@ it.skipIf(isSkipped)("loads its code once, tries a failed load again, and lists 
   });
   await other.goto(url + login);
   await other.getByText("This page keeps trying.").waitFor();
-  await other.unroute("**/dashboard-*");
+  await other.unroute("**/*.{css,js}");
   await card(other, "edge-60").waitFor();
   expect(await other.getByText("This page keeps trying.").isVisible()).toBe(false);
   await expectToFit(other, "list");

@@ -91,6 +91,12 @@ export function isOpenIncident({ outcome }: DayIncident): boolean {
   return outcome === "ongoing" || outcome === "unread";
 }
 
+/** The worst of those that are over or recovering, and of equally bad ones the latest. */
+export function worstPast<Each extends DayIncident>(incidents: readonly Each[]): Each | undefined {
+  const past = incidents.filter(({ outcome }) => outcome === "over" || outcome === "recovering");
+  return mostUrgent(past, 1)[0];
+}
+
 /** If not all fit, last night's outage counts for more than a later warning. */
 export function mostUrgent<Each extends DayIncident>(incidents: readonly Each[], max: number): Each[] {
   return incidents

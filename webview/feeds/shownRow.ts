@@ -2,7 +2,7 @@
 import type { ClusterRow } from "../../engine/incidents/clusterRows.ts";
 import type { MemberMark } from "../../engine/view/report/memberMarks.ts";
 import type { SignKind } from "../overview/signs.ts";
-import type { Day } from "./day.ts";
+import type { Day, DayIncident } from "./day.ts";
 import type { CardState } from "./states.ts";
 
 export interface ShownRow extends ClusterRow {
@@ -14,6 +14,8 @@ export interface ShownRow extends ClusterRow {
 export interface ClusterCard {
   /** Such as `Consul`; "" until the cluster has answered. */
   readonly product: string;
+  /** Replaces the row's headline if all that is wrong is accepted; else "". */
+  readonly acceptedHeadline: string;
   readonly sketch: Sketch;
   /** What is accepted, and what is about to expire. */
   readonly notes: readonly CardNote[];
@@ -49,4 +51,9 @@ export interface SketchBox {
 interface SketchLink {
   readonly kind: SignKind;
   readonly label: string;
+}
+
+/** The incidents of all these clusters, each with its cluster's name. */
+export function incidentsIn(rows: readonly ShownRow[]): (DayIncident & { readonly name: string })[] {
+  return rows.flatMap(({ name, card }) => (card?.day.incidents ?? []).map((each) => ({ ...each, name })));
 }

@@ -21,7 +21,8 @@
 
   const { name, card, sinceMs } = $derived(row);
   const state = $derived(isOffline ? "unknown" : row.state);
-  const headline = $derived(escapeControlChars(isOffline ? t`Last known: ${row.headline}` : row.headline));
+  const latest = $derived(card?.acceptedHeadline || row.headline);
+  const headline = $derived(escapeControlChars(isOffline ? t`Last known: ${latest}` : latest));
   const minuteMs = $derived(nowMs - (nowMs % 60_000));
 </script>
 

@@ -2,7 +2,7 @@
   /** The incidents of all clusters in the last 24 hours: those that are open, and then the latest. */
   import { escapeControlChars } from "../../engine/view/text/formatting.ts";
   import { clusterLink } from "../browser/links.ts";
-  import type { ShownRow } from "../feeds/shownRow.ts";
+  import { incidentsIn, type ShownRow } from "../feeds/shownRow.ts";
   import { byUrgency, DAY_MS, dayStart, isOpenIncident, mostUrgent } from "../feeds/day.ts";
   import { t } from "../l10n.ts";
   import Hours from "./Hours.svelte";
@@ -14,11 +14,7 @@
 
   const SHOWN_MAX = 6;
   let areAllShown = $state(false);
-  const incidents = $derived(
-    rows
-      .flatMap(({ name, card }) => (card?.day.incidents ?? []).map((each) => ({ ...each, name })))
-      .sort(byUrgency),
-  );
+  const incidents = $derived(incidentsIn(rows).sort(byUrgency));
   const count = $derived(rows.reduce((sum, { card }) => sum + (card?.day.incidentCount ?? 0), 0));
   const heading = $derived.by(() => {
     if (count === 0) return t`No incident seen in the last 24 hours`;

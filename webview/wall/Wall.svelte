@@ -12,6 +12,7 @@
   import { service } from "../state/service.svelte.ts";
   import { keepState, keptState } from "../vscodeApi.ts";
   import Card from "./Card.svelte";
+  import Earlier from "./Earlier.svelte";
   import { STATE_LOOKS } from "./looks.ts";
   import RecentIncidents from "./RecentIncidents.svelte";
   import StateSign from "./StateSign.svelte";
@@ -76,6 +77,7 @@
             {t`No cluster is watched`}
           {/each}
         </h1>
+        <Earlier {rows} {nowMs} />
         {#if isDense}
           <input
             type="search"

@@ -11,6 +11,7 @@ import { givenIn } from "../../observe/cluster/session.ts";
 import { acceptArgument } from "../../observe/monitor/decision.ts";
 import { federationName } from "../../view/cluster/clusterDatacenters.ts";
 import type { PoolInfo, PoolView } from "../../view/pool/poolView.ts";
+import { acceptedNote, toleranceWarning } from "../../view/report/acceptedNote.ts";
 import { conditionText } from "../../view/report/background.ts";
 import { coversProblems, isAdvanceWarning, overallTone } from "../../view/report/report.ts";
 import { clusterStateOf, productName, sketchOf } from "../../../webview/feeds/cards.ts";
@@ -76,11 +77,16 @@ export class ClusterOnPage {
       const { why, untilMs } = decisions.find((each) => acceptArgument(each) === what) ?? {};
       return { text: why ? t`${what} is accepted (${why})` : t`${what} is accepted`, untilMs };
     });
+    // Worse news has the headline to itself.
+    const warning = textOf(toleranceWarning(report.survey));
+    const cautions = textOf(report.headline).includes(warning) ? [] : [{ text: warning }];
 
     return {
       product: own === undefined ? "" : productName(own, report),
+      acceptedHeadline: report.status === "ok" ? textOf(acceptedNote(report)) : "",
       sketch: sketchOf(report),
       notes: [
+        ...cautions,
         ...accepted,
         ...report.notes.filter(isAdvanceWarning).map(({ sentence }) => ({ text: textOf(sentence) })),
       ],

@@ -8,8 +8,12 @@ import { coversProblems, type Accepted, type Report } from "./report.ts";
 export function acceptedNote({ accepted, survey }: Pick<Report, "accepted" | "survey">): Message {
   const subjects = accepted.filter(coversProblems).map(subjectOf);
   if (subjects.length === 0) return "";
-  const warning = withoutTolerance(survey).length > 0 ? msg`Don't stop another server` : "";
-  return joinMessages([msg`Accepted: ${listed(subjects)}`, warning], ". ");
+  return joinMessages([msg`Accepted: ${listed(subjects)}`, toleranceWarning(survey)], ". ");
+}
+
+/** "" if no server is accepted, or one more may fail. */
+export function toleranceWarning(survey: Survey): Message {
+  return withoutTolerance(survey).length > 0 ? msg`Don't stop another server` : "";
 }
 
 /** The datacenters that lack an accepted server, and would lose their quorum with one more. */

@@ -1,5 +1,12 @@
 import { expect, it } from "vitest";
-import { DAY_MS, dayOf, SLOT_MS, type DayIncident, type StoredDay } from "../../../webview/feeds/day.ts";
+import {
+  DAY_MS,
+  dayOf,
+  worstPast,
+  SLOT_MS,
+  type DayIncident,
+  type StoredDay,
+} from "../../../webview/feeds/day.ts";
 import { dayText } from "../../../webview/wall/texts.ts";
 
 const MINUTE_MS = 60_000;
@@ -62,4 +69,30 @@ it("lets no storm of incidents push out one that is open, or an outage", () => {
   const { incidents, incidentCount } = dayOf({ ...CALM, incidents: [...over, open] }, "warning", NOW_MS);
   expect([0, 1, -1].map((at) => incidents.at(at)?.id)).toEqual(["open", "0", "29"]);
   expect(incidentCount).toBe(31);
+});
+
+it("recalls last night's outage before a later warning, and nothing that goes on", () => {
+  const incident = (
+    state: DayIncident["state"],
+    outcome: DayIncident["outcome"],
+    minutes: number,
+  ): DayIncident => ({
+    id: `${state} ${minutes}`,
+    state,
+    label: "",
+    outcome,
+    ...ago(minutes),
+  });
+  const going = [
+    incident("outage", "ongoing", 2),
+    incident("outage", "unread", 3),
+    incident("outage", "accepted", 4),
+  ];
+  const over = [
+    incident("outage", "over", 900),
+    incident("outage", "over", 400),
+    incident("warning", "over", 9),
+  ];
+  expect(worstPast([...going, ...over])?.id).toBe("outage 400");
+  expect(worstPast(going)).toBeUndefined();
 });
