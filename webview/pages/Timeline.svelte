@@ -7,7 +7,6 @@
   /** The Timeline page: what has happened, and what came first? It shows the journal, so it needs no member list. */
   import { onMount } from "svelte";
   import { isWithin, JOURNAL_MS } from "../../engine/incidents/past/journalLog.ts";
-  import { hasId } from "../../engine/incidents/past/pastIncidents.ts";
   import { pastSentence } from "../../engine/incidents/past/pastWords.ts";
   import { readJournal } from "../../engine/incidents/past/readJournal.ts";
   import { rowIn, type JournalEvent } from "../../engine/view/cluster/journalEvents.ts";
@@ -23,6 +22,7 @@
   import EventTable from "../timeline/EventTable.svelte";
   import Incidents from "../timeline/Incidents.svelte";
   import IncidentView from "../timeline/IncidentView.svelte";
+  import { linkedIncident } from "../timeline/linkedIncident.ts";
   import MostSuspected from "../timeline/MostSuspected.svelte";
   import Picture from "../timeline/Picture.svelte";
   import { LIVE, moved, RANGES, windowOf, zoomed, type Zoom } from "../timeline/picture.ts";
@@ -49,9 +49,7 @@
   const past = $derived(
     readJournal(dashboard.log, { fromMs: playback?.fromMs ?? lastMs - spanMs, toMs: lastMs }),
   );
-  const incident = $derived(
-    past.incidents.find((each) => incidentId !== undefined && hasId(each, incidentId)),
-  );
+  const incident = $derived(incidentId === undefined ? undefined : linkedIncident(past, incidentId));
   /** A young journal fills the picture. */
   const all = $derived({ fromMs: Math.min(past.beginsAtMs ?? past.fromMs, lastMs), toMs: lastMs });
   const shown = $derived(windowOf(zoom, all));
