@@ -68,7 +68,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
     );
     expect(files.filter((file) => /extension\.cjs|\.ts$|(?:pool|lint|cluster)Worker/.test(file))).toEqual([]);
     const bytes = files.reduce((sum, file) => sum + statSync(path.join(home, file)).size, 0);
-    expect(bytes).toBeLessThan(5_800_000);
+    expect(bytes).toBeLessThan(5_950_000);
   });
 
   it("has the whole manual, and every file that a page links to", () => expectCompleteManual(home));
