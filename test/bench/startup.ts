@@ -10,12 +10,8 @@ const RUNS = 15;
 const CONFIG = "test/fixtures/workspace/accident/west.hcl";
 const LIST = "test/fixtures/outputs/P-serf.txt";
 const LINE = "memberlist: Was able to connect to web-1 but other probes failed, network may be misconfigured";
-const COMMANDS = {
-  "diagnose one list": ["diagnose", LIST],
-  "explain one line": ["explain", LINE],
-  "--help": ["--help"],
-  "--version": ["--version"],
-};
+const ANSWERS = { "diagnose one list": ["diagnose", LIST], "explain one line": ["explain", LINE] };
+const COMMANDS = { ...ANSWERS, "--help": ["--help"], "--version": ["--version"] };
 const CLI = "dist/lanekeeper.cjs";
 
 const nodes = new Map([[parseInt(process.versions.node), process.execPath]]);
@@ -32,9 +28,10 @@ if (consul !== undefined)
     "validate",
     CONFIG,
   ]);
-await compareWithEarlierBuild("lint one file", (dist) =>
-  timeOf([process.execPath, `${dist}/lanekeeper.cjs`, "lint", CONFIG]),
-);
+for (const [what, words] of Object.entries({ ...ANSWERS, "lint one file": ["lint", CONFIG] }))
+  await compareWithEarlierBuild(what, (dist) =>
+    timeOf([process.execPath, `${dist}/lanekeeper.cjs`, ...words]),
+  );
 
 /** The two take turns, so that other load on the machine slows both. */
 function compare(what: string, own: readonly string[], peerName: string, peer: readonly string[]): void {
