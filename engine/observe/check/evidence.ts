@@ -14,8 +14,7 @@ import type { Results } from "./results.ts";
 export function evidenceOf(results: Results): Evidence {
   const { kind, unsettledLists } = results;
   // In a healthy pool all lists agree, and one stands for them.
-  const firstAlike = (list: LiveMemberList) => results.lists.find((other) => areAlike(list, other));
-  const distinct = [...Map.groupBy(results.lists, firstAlike).values()].flatMap(
+  const distinct = [...Map.groupBy(results.lists, contentOf).values()].flatMap(
     (alike) => alike.find(({ isSettled }) => isSettled) ?? alike.slice(0, 1),
   );
 
@@ -40,14 +39,9 @@ export function evidenceOf(results: Results): Evidence {
   };
 }
 
-/** Whether the same members are present in both, at the same IP addresses. */
-function areAlike(a: LiveMemberList, b: LiveMemberList): boolean {
-  const isWithin = (one: LiveMemberList, other: LiveMemberList): boolean =>
-    one.members.values().every((member) => {
-      const twin = other.members.get(member.name);
-      return !isPresent(member) || (twin?.ip === member.ip && isPresent(twin));
-    });
-  return a === b || (isWithin(a, b) && isWithin(b, a));
+function contentOf({ members }: LiveMemberList): string {
+  const present = [...members.values()].filter(isPresent);
+  return String(present.map(({ name, ip }) => `${name} ${ip}`).sort());
 }
 
 function signalsOf(results: Results): PoolSignals {

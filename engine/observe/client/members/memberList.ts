@@ -1,7 +1,7 @@
 /** The member lists that were read by push/pull, and the pool that they describe together. */
 import { formatAddress, type Address } from "../../../base/address.ts";
 import { sameBytes } from "../../../base/bytes.ts";
-import { addTo, majorityOf, memoize } from "../../../base/collections.ts";
+import { addTo, majorityOf } from "../../../base/collections.ts";
 import { hasRaft } from "../../../base/products.ts";
 import { decodeSerfState } from "../../../protocol/serf/pushPullMessage.ts";
 import { decodeTags } from "../../../protocol/serf/tags.ts";
@@ -75,15 +75,14 @@ export function readMemberList(
     }
 
     const agent = factsOf(name, rows.meta(row), tags);
-    const ip = rows.ip(row);
-    const port = rows.ports[row] ?? 0;
+    const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
     const state = stateOfRow(rows, row, name, serf);
     const incarnation = rows.incarnations[row] ?? 0;
     const inRings = ringFacts(rings?.members.get(name)?.rings ?? 0, name);
-    members.set(name, { name, ip, port, state, agent, known: "tags", incarnation, ...inRings });
+    members.set(name, { name, ...address, ...inRings, state, agent, known: "tags", incarnation });
 
     if (hasRaft(agent.product)) kind = agent.product;
-    if (state === "alive" && formatAddress({ ip, port }) === askedAt) reporter = name;
+    if (state === "alive" && formatAddress(address) === askedAt) reporter = name;
   }
 
   // Signals keep the empty name for this machine.
@@ -112,12 +111,12 @@ export function listsAsActive({ members }: LiveMemberList, name: string, address
 }
 
 /** Whether one list lacks a member that is present in another. */
-export const doListsDiffer = memoize((lists: readonly LiveMemberList[]): boolean => {
+export function doListsDiffer(lists: readonly LiveMemberList[]): boolean {
   const present = new Set<string>();
   for (const { members } of lists)
     for (const member of members.values()) if (isPresent(member)) present.add(member.name);
   return lists.some(({ members }) => present.values().some((name) => !members.has(name)));
-});
+}
 
 export interface LatestLists {
   readonly lists: readonly LiveMemberList[];
