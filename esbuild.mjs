@@ -139,7 +139,7 @@ const FOR_EDITOR = {
 const CLI = "engine/cli/cli.ts";
 
 /**
- * The command line is one file, because a check that opened its 130 chunks took a fifth longer. esbuild turns each `import()`
+ * The command line is one file, because a check would otherwise open 130 chunks. esbuild turns each `import()`
  * into a function, so a command still runs only its own modules. CommonJS keeps Node's own modules just as lazy.
  */
 const commandLine = {
