@@ -322,8 +322,12 @@ function withAcceptedTime(
   troubles: readonly AcceptedTrouble[],
   nowMs: number,
 ): JournalEntry {
-  if (entry.kind !== "incident" || !hasEndedByAcceptance(entry) || entry.acceptedToMs !== undefined)
-    return entry;
+  if (entry.kind !== "incident") return entry;
+  // An acceptance that is undone within seconds lets the same entry go on.
+  if (!hasEndedByAcceptance(entry))
+    return entry.isStillAccepted === true ? { ...entry, isStillAccepted: false } : entry;
+  if (entry.acceptedToMs !== undefined) return entry;
+
   const own = troubles.filter(({ sinceMs }) => sinceMs === entry.fromMs);
   if (own.some(({ goneAtMs }) => goneAtMs === undefined))
     return entry.isStillAccepted === true ? entry : { ...entry, isStillAccepted: true };

@@ -197,6 +197,19 @@ it("ends an accepted incident when its server is back", () => {
   expect(watcher.lines).toEqual(["100-300 Server down: s2 (accepted)"]);
 });
 
+it("ends an incident whose acceptance was undone at once", () => {
+  const watcher = new Watcher();
+  const down = withFinding(fra("s1 s2:failed s3 web-1"), "serversDown", /s2/);
+  watcher.see(fra(), 100);
+  watcher.see(down, 60, "s2 Failed");
+  watcher.accepted = [{ condition: { kind: "name", name: "s2" } }];
+  watcher.see(down, 10);
+  watcher.accepted = [];
+  watcher.see(down, 10);
+  watcher.see(fra(), 120, "s2 Joined");
+  expect(watcher.lines).toEqual(["100-180 Server down: s2 (recovered after 80 s)"]);
+});
+
 it("tells who has accepted a dead client, for as long as that holds", () => {
   const watcher = new Watcher();
   const down = fra("s1 s2 s3 web-1:failed");
