@@ -5,6 +5,7 @@ import path from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { entryText } from "../../engine/incidents/journal.ts";
+import { entriesIn } from "../../engine/incidents/past/journalLog.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { PoolSecrets } from "../../extension/pools/secrets.ts";
 import { backgroundOf } from "../../engine/incidents/track.ts";
@@ -98,7 +99,7 @@ it("goes on with the journal of before, and ends its open incident", () => {
   for (let seconds = 1_200; seconds < 1_320; seconds += 5)
     journals.follow(POOL, [], healthy, seconds * 1_000);
 
-  expect(journals.entriesOf(POOL).map((entry) => textOf(entryText(entry)))).toEqual([
+  expect(entriesIn(journals.logOf(POOL)).map((entry) => textOf(entryText(entry)))).toEqual([
     "Quorum lost in dc1 (recovered after 3 min)",
     "dc1-s3 became the leader of dc1",
     "Not watched for 10 min",

@@ -7,9 +7,11 @@ import {
   type ClusterJournal,
   type JournalEntry,
 } from "../../incidents/journal.ts";
+import type { Lead } from "../../incidents/lead.ts";
 import { withAcceptedMembers } from "../../incidents/past/acceptedMembers.ts";
 import { EMPTY_LOG, type JournalLog } from "../../incidents/past/journalLog.ts";
 import { withPartings } from "../../incidents/past/partings.ts";
+import { startOf } from "../../incidents/past/trueTimes.ts";
 import type { Tracking } from "../../incidents/track.ts";
 import type { Report } from "../../view/report/report.ts";
 import type { PoolEvents } from "./eventCollector.ts";
@@ -36,8 +38,10 @@ export class Journals {
     this.journals = new Map(Object.entries(store.read("stories") ?? {}));
   }
 
-  entriesOf(mainId: string): readonly JournalEntry[] {
-    return this.journals.get(mainId)?.entries ?? [];
+  /** When the trouble in the cluster's headline began, if that is known. */
+  startOf(mainId: string, lead: Lead, nowMs: number): number | undefined {
+    const journal = this.journals.get(mainId);
+    return journal && startOf(lead, journal.entries, this.keeperOf(mainId).lanesWith(journal), nowMs);
   }
 
   /** The latest part of the log, as pages show it. */

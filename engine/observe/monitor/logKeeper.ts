@@ -13,7 +13,7 @@ import {
 } from "../../incidents/past/journalLog.ts";
 import { joinedItems } from "../../incidents/past/logNews.ts";
 import { changesAtHome, sidesBehindCut } from "../../incidents/past/partings.ts";
-import { swimlanesOf } from "../../incidents/past/swimlanes.ts";
+import { swimlanesOf, type Swimlane } from "../../incidents/past/swimlanes.ts";
 import { withTrueTimes } from "../../incidents/past/trueTimes.ts";
 import type { JournalEvent } from "../../view/cluster/journalEvents.ts";
 import { knownMergesIn, type Report } from "../../view/report/report.ts";
@@ -67,6 +67,11 @@ export class LogKeeper {
     };
   }
 
+  lanesWith({ entries }: ClusterJournal): readonly Swimlane[] {
+    const partings = entries.filter(({ kind }) => kind === "parted");
+    return this.lanesOf(this.log.events, partings);
+  }
+
   collect(pools: readonly PoolEvents[], report: Report): void {
     const nowMs = report.whole?.pools[0]?.nowMs;
     const atHome = sidesBehindCut(report).flatMap((side) => {
@@ -83,10 +88,9 @@ export class LogKeeper {
     if (this.log.fromMs === undefined && journal.readAtMs !== undefined)
       this.log = { ...this.log, fromMs: journal.readAtMs };
 
-    const partings = journal.entries.filter(({ kind }) => kind === "parted");
     const entries = journal.entries.map((entry) =>
       entry.kind === "incident" && entry.members?.length && !this.isLogged(entry)
-        ? withTrueTimes(entry, journal.entries, this.lanesOf(this.log.events, partings))
+        ? withTrueTimes(entry, journal.entries, this.lanesWith(journal))
         : entry,
     );
     this.add({ entries: entries.filter((entry) => isFinal(entry) && !this.isLogged(entry)), events: [] });

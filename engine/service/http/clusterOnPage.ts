@@ -5,7 +5,6 @@ import { poolTitle, PRODUCTS } from "../../base/products.ts";
 import { clusterRow, unreadRow } from "../../incidents/clusterRows.ts";
 import { leadOf } from "../../incidents/lead.ts";
 import { byTone, type PoolStatus } from "../../incidents/poolStatus.ts";
-import { startOf } from "../../incidents/past/trueTimes.ts";
 import { preflightReport } from "../../io/network/attach.ts";
 import { givenIn } from "../../observe/cluster/session.ts";
 import { acceptArgument } from "../../observe/monitor/decision.ts";
@@ -59,9 +58,7 @@ export class ClusterOnPage {
     if (failure !== "") return { ...unreadRow(name, failure, blindSinceMs), state: "unknown" };
 
     const lead = leadOf(judged.report, incidents, atMs);
-    const entries = monitor.memory.journals.entriesOf(givenIn(judged).pool.id);
-    // A card counts in minutes, so the members' events would add nothing.
-    const sinceMs = lead === undefined ? undefined : startOf(lead, entries, [], atMs);
+    const sinceMs = lead && monitor.memory.journals.startOf(givenIn(judged).pool.id, lead, atMs);
     const report = monitor.shownReportOf(judged);
     const headline = this.steady.next(report, atMs);
     return { ...clusterRow(name, report, sinceMs), headline, state: clusterStateOf(report) };

@@ -8,6 +8,7 @@ import {
   startJournal,
   type JournalEntry,
 } from "../../../engine/incidents/journal.ts";
+import { entriesIn } from "../../../engine/incidents/past/journalLog.ts";
 import { phaseText } from "../../../engine/incidents/past/pastWords.ts";
 import { backgroundOf } from "../../../engine/incidents/track.ts";
 import { endSentence } from "../../../engine/incidents/words.ts";
@@ -60,8 +61,7 @@ class Window {
       this.journals.save(["fra"], () => true, this.nowMs);
     }
     // No screen has a line for an entry of that kind.
-    return this.journals
-      .entriesOf("fra")
+    return entriesIn(this.journals.logOf("fra"))
       .filter(({ kind }) => kind !== "accepted")
       .map(lineOf);
   }
@@ -178,7 +178,7 @@ it("a quick reload leaves no gap, and doesn't move the start of a trouble that h
   window.see(down, 5);
   window.reloadAfter(5);
   window.see(down, 60);
-  expect(window.journals.entriesOf("fra")).toMatchObject([{ kind: "incident", fromMs: 10_000 }]);
+  expect(entriesIn(window.journals.logOf("fra"))).toMatchObject([{ kind: "incident", fromMs: 10_000 }]);
 });
 
 it("tells a cut that is only possible", () => {
@@ -211,7 +211,7 @@ it("tells a dead datacenter once: from its first sign, and by its cause", () => 
   for (const sentence of ["Down, or cut off.", "All are down."])
     window.see(withFinding(WAN, "wanUnreachable", /nyc/, { subject, sentence }), 30);
   window.see(WAN, 60);
-  expect(window.journals.entriesOf("fra")).toMatchObject([
+  expect(entriesIn(window.journals.logOf("fra"))).toMatchObject([
     { fromMs: 0, sentence: "All are down.", state: "over" },
   ]);
 });
