@@ -19,7 +19,7 @@
 
     const to = t`Alerts go to ${listed(receivers, 3)}`;
     return deliveredAtMs === undefined
-      ? ({ state: undefined, text: to, detail: t`none sent since the start` } as const)
+      ? ({ state: undefined, text: to, detail: t`none sent since Lanekeeper started` } as const)
       : ({
           state: "healthy",
           text: to,
