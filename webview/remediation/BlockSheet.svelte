@@ -33,7 +33,11 @@
   const addresses = $derived(Array.from({ length: view.count }, (_, id) => addressOf(view, id)).join());
   /** Changes only with those updates of the pool that can change the rules. */
   const poolKey = $derived(
-    [addresses, view.raft?.length, ...view.findings.map(({ id, certainty }) => id + certainty)].join(),
+    JSON.stringify([
+      addresses,
+      view.raft?.length,
+      view.findings.map(({ id, certainty, sides }) => [id, certainty, sides]),
+    ]),
   );
   const reply = new LatestReply<RulesView>();
   const rules = $derived(reply.value);
