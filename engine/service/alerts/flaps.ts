@@ -31,4 +31,10 @@ export class Flaps {
       isAfterCalm: count === 1 && now - this.startedAt >= FLAPPING.calmMs,
     };
   }
+
+  /** If an acceptance ends and the symptom alerts again, that is no further failure. */
+  forget(symptom: Symptom): void {
+    for (const severity of ["warning", "critical"] as const)
+      this.seen.delete(flapKeyOf(symptom, severity) ?? "");
+  }
 }

@@ -224,6 +224,7 @@ export class Notifier {
   private end(event: IncidentEvent & { kind: "ended" }, wasTold?: (alert: Alert) => boolean): void {
     const alerts = this.alertsOf(event.incident);
     this.owed.delete(event.incident.id);
+    if (event.isAccepted === true) for (const symptom of event.incident.symptoms) this.flaps.forget(symptom);
     if (alerts.length === 0) return;
 
     const isRecovery = event.isAccepted !== true && event.isUnlisted !== true;

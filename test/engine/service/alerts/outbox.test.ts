@@ -209,6 +209,17 @@ describe("a server that is down for 45 s of every 90", () => {
   });
 });
 
+it("an acceptance that ends is no further failure", async () => {
+  const scene = new Scene({ kind: "chat" });
+  for (const isAccepted of [false, true, false, true, false]) {
+    scene.accepted = isAccepted ? [{ kind: "name", name: "fra-s3" }] : [];
+    await scene.see(45, DEAD_SERVER);
+  }
+  await scene.see(45);
+  expect(scene.texts).toHaveLength(6);
+  expect(scene.texts.join()).not.toContain("keeps failing");
+});
+
 it("an incident ends although the clock was set back while it recovered", async () => {
   const scene = new Scene({ kind: "chat" });
   scene.playback.nowMs = 3 * HOUR_MS;

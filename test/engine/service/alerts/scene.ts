@@ -2,13 +2,15 @@
 import { fail, ok } from "../../../../engine/base/result.ts";
 import { takeOverIncidents } from "../../../../engine/incidents/track.ts";
 import type { WebhookFailure } from "../../../../engine/io/network/http/webhook.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import type { Alert } from "../../../../engine/service/alerts/alert.ts";
 import { Notifier, type NotifierOptions } from "../../../../engine/service/alerts/notifier.ts";
 import type { Receiver } from "../../../../engine/service/alerts/receivers.ts";
 import type { FindingRow } from "../../../../engine/view/pool/poolView.ts";
+import type { Condition } from "../../../../engine/view/report/background.ts";
 import { askedAt, idsOf, poolOf } from "../../../webview/overview/scenes.ts";
 import { Playback } from "../../incidents/playback.ts";
-import { reportOn } from "../../view/judged.ts";
+import { wholeOf } from "../../view/judged.ts";
 
 const MEMBERS = "fra-s1 fra-s2 fra-s3 web-1 web-2 web-3 web-4";
 const FRA = { kind: "datacenter", name: "fra" } as const;
@@ -22,6 +24,7 @@ export const LOST_QUORUM: Trouble = ["quorumLost", "fra has lost its quorum.", /
 
 export class Scene {
   readonly playback = new Playback();
+  accepted: Condition[] = [];
   readonly notifier: Notifier;
   readonly warnings: string[] = [];
   /** Each attempt, also one that has failed. */
@@ -57,7 +60,7 @@ export class Scene {
 
   async see(seconds: number, ...troubles: readonly Trouble[]): Promise<void> {
     const { playback, notifier } = this;
-    const report = reportWith(troubles);
+    const report = reportWith(troubles, this.accepted);
     for (let second = 0; second < seconds; second += 1) {
       const earlier = notifier.restore(() => true, playback.tracking.open);
       playback.tracking = takeOverIncidents(playback.tracking, earlier);
@@ -74,7 +77,7 @@ export class Scene {
   }
 }
 
-function reportWith(troubles: readonly Trouble[]) {
+function reportWith(troubles: readonly Trouble[], accepted: readonly Condition[]) {
   const dead = troubles.flatMap(([kind, , who]) => (kind === "flapping" ? [] : who));
   const names = MEMBERS.split(" ").map((name) =>
     dead.some((who) => who.test(name)) ? `${name}:failed` : name,
@@ -91,5 +94,8 @@ function reportWith(troubles: readonly Trouble[]) {
   const servers = [
     { cluster: "fra", size: 3, running, leader, mayFail: running - 2, areFollowersRead: true },
   ];
-  return reportOn({ ...view, servers, findings });
+  return makeReport({
+    cluster: wholeOf({ ...view, servers, findings }),
+    background: { accepted, inWaves: [] },
+  });
 }
