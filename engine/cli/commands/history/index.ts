@@ -90,7 +90,8 @@ async function printHistory(
   options: HistoryOptions,
 ): Promise<Result<void, string>> {
   const { all = false, incident, format } = options;
-  if (all === (cluster !== undefined)) return fail(t`name one cluster, or give --all`);
+  if (cluster === undefined ? !all && incident === undefined : all)
+    return fail(t`name one cluster, or give --all`);
   if (format === "markdown" && incident === undefined) return fail(t`--format markdown needs --incident ID`);
 
   const root = clustersFolder(options.stateDir);

@@ -49,7 +49,7 @@ it("prints one incident, by its short ID or by the one in its alerts", async () 
   expect(stdout).toMatch(
     /^## Server down: fra-s3\n\n2027-01-09 01:56:41 to 01:57:31 \(UTC\+05:30\), 50 s\.[^]*\| 01:57:16 \| fra-s3: joined/,
   );
-  const byAlert = await history("--all", "--incident", "http://127.93.1.1:8500 1799440031282-0");
+  const byAlert = await history("--incident", "http://127.93.1.1:8500 1799440031282-0");
   expect(byAlert.stdout).toMatch(/^Server down: fra-s3\n/);
 });
 
