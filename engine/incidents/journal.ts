@@ -21,6 +21,7 @@ import { stateOf } from "../view/pool/poolView.ts";
 import { acceptedTroubles, acceptanceOf, type Acceptance, type AcceptedTrouble } from "./acceptances.ts";
 import type { Incident, IncidentEvent } from "./incident.ts";
 import { TRACES_MS } from "./lead.ts";
+import { areReplaced } from "./missing.ts";
 import { steadySinceMs } from "./recovery.ts";
 import { alertingProblem, MEMBER_TROUBLES, severityOf, type AlertSeverity } from "./severity.ts";
 import { isOutage, isPossibleCut, isSameSymptom, symptomOf, type Symptom, type Topic } from "./symptom.ts";
@@ -144,6 +145,8 @@ export interface IncidentEntry {
   readonly cause?: Message | undefined;
   /** The entry ends because its members are no longer listed, and not because they have recovered. */
   readonly isUnlisted?: boolean;
+  /** The entry ends because new servers have taken the place of the dead ones. */
+  readonly isReplaced?: boolean;
 }
 
 /** A longer time without an answer from the cluster counts as not watched. */
@@ -516,6 +519,7 @@ function updatedEntry(
       state: "recovering",
       toMs: Math.max(entry.fromMs, entry.state === "recovering" ? (entry.toMs ?? toMs) : toMs),
       isAccepted: areAccepted(symptoms, report),
+      isReplaced: !entry.isOutage && areReplaced(symptoms, report),
       ...(isUnlisted(incident, report) && { isUnlisted: true }),
       ...(wasAway && { isEndUnseen: true }),
     };
@@ -625,6 +629,7 @@ export function entryText(entry: JournalEntry): Message {
   const { label, state, isEndUnseen } = entry;
   if (hasEndedByAcceptance(entry)) return msg`${label} (accepted)`;
   if (entry.isUnlisted === true && hasEnded(entry)) return msg`${label} (no longer listed)`;
+  if (entry.isReplaced === true && state === "over") return msg`${label} (replaced after ${duration})`;
   return {
     lasting: msg`${label} (ongoing)`,
     unread: msg`${label} (can't tell whether it is over)`,

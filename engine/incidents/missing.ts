@@ -129,6 +129,15 @@ function ofServers(absent: readonly string[], { kind, names }: Symptom, list: Se
   return states.includes("removed") ? "removed" : "accounted";
 }
 
+/** Whether the symptoms name servers, and new ones have come for all of them. */
+export function areReplaced(symptoms: readonly Followed[], report: Report): boolean {
+  const states = symptoms.flatMap((symptom) => {
+    const { servers = [] } = serverListOf(symptom, report) ?? {};
+    return symptom.names.map((name) => servers.find((server) => server.name === name)?.state);
+  });
+  return states.length > 0 && states.every((state) => state === "replaced");
+}
+
 /** The next value of `removed`: what earlier reports have shown and this one shows, without what is back. */
 export function removedOf(symptom: Followed, report: Report): string[] {
   const { whole } = report;

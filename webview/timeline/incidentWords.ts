@@ -22,7 +22,8 @@ export function phaseLines({ phases, accepted }: PastIncident): string[] {
 
 /** For an incident with only one receiver's alerts: `after 16 s · its end at 08:20:10`. */
 export function deliveryText(incident: PastIncident): string {
-  const end = incident.alerts.findLast(({ isEnd }) => isEnd);
+  // An end that a later alert has overtaken says nothing about the present.
+  const end = incident.alerts.slice(-1).find(({ isEnd }) => isEnd);
   const endText =
     end?.kind === "delivered" ? t`its end at ${clockText(end.fromMs)}` : t`its end not delivered`;
   return [textOf(alertedText(incident)), end && endText].filter(Boolean).join(" · ");

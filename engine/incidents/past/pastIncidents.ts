@@ -36,14 +36,23 @@ export interface PastIncident {
   readonly phases: readonly [IncidentEntry, ...IncidentEntry[]];
   /** The entries that an acceptance has ended, whether or not the trouble was taken up again. */
   readonly accepted: readonly IncidentEntry[];
+  /** When it was taken up again, because an acceptance had run out or was undone. */
+  readonly reopenedAtMs: readonly number[];
   readonly alerts: readonly AlertEntry[];
 }
 
 /** Failures that begin within this time of each other are listed together, and so is a member's next failure. */
 const TOGETHER_MS = 60_000;
 
+/** Autopilot marks a crashed server as left before its alert is due. So for this long, only a return ends a failure. */
+const FRESH_MS = 120_000;
+
 /** Oldest first. `entries` are in that order too. */
-export function pastIncidents(entries: readonly JournalEntry[], lanes: readonly Swimlane[]): PastIncident[] {
+export function pastIncidents(
+  entries: readonly JournalEntry[],
+  lanes: readonly Swimlane[],
+  readAtMs: number,
+): PastIncident[] {
   const alerts = Map.groupBy(
     entries.filter(
       (entry): entry is AlertEntry => entry.kind === "delivered" || entry.kind === "undelivered",
@@ -55,7 +64,7 @@ export function pastIncidents(entries: readonly JournalEntry[], lanes: readonly 
   );
   const accepted = entries.filter((entry) => entry.kind === "accepted");
   const minor = [...untoldFailures(lanes, told)].flatMap(([fromMs, run]) =>
-    incidentOf([withAcceptance(minorEntry(fromMs, run), run, accepted)], () => []),
+    incidentOf([withAcceptance(minorEntry(fromMs, run, readAtMs), run, accepted)], () => []),
   );
   return [...told, ...minor].sort((a, b) => a.fromMs - b.fromMs);
 }
@@ -97,6 +106,7 @@ function troubleEnd(entry: IncidentEntry): number | undefined {
 
 function incidentOf(entries: readonly IncidentEntry[], alertsOf: (id: string) => readonly AlertEntry[]) {
   const phases: IncidentEntry[] = [];
+  const reopenedAtMs: number[] = [];
   for (const entry of entries) {
     const at = phases.findIndex(
       (each) => isSamePhase(each, entry) && (troubleEnd(each) ?? Infinity) > entry.fromMs,
@@ -104,6 +114,10 @@ function incidentOf(entries: readonly IncidentEntry[], alertsOf: (id: string) =>
     const known = phases[at];
     if (known === undefined) phases.push(entry);
     else phases[at] = joined(known, entry);
+
+    const { concludedAtMs = -Infinity } = entry;
+    if (known && hasEndedByAcceptance(known) && concludedAtMs > (known.toMs ?? Infinity))
+      reopenedAtMs.push(concludedAtMs);
   }
   const [first, ...later] = phases;
   if (first === undefined) return [];
@@ -123,6 +137,7 @@ function incidentOf(entries: readonly IncidentEntry[], alertsOf: (id: string) =>
     failures: Math.max(...entries.map(({ failures = 0 }) => failures)),
     phases: [first, ...later],
     accepted: entries.filter(hasEndedByAcceptance),
+    reopenedAtMs,
     alerts: ids.flatMap(alertsOf).sort((a, b) => a.fromMs - b.fromMs),
   };
   return [incident];
@@ -185,9 +200,11 @@ function tellsOf(incident: PastIncident, failure: Failure): boolean {
   return isAbout(incident, lane) || incident.phases.some(({ label }) => mentions(label, lane.title));
 }
 
-function minorEntry(fromMs: number, run: readonly Failure[]): IncidentEntry {
+function minorEntry(fromMs: number, run: readonly Failure[], readAtMs: number): IncidentEntry {
   const members = sortedNames(new Set(run.map(({ lane }) => lane.title)));
-  const toMs = run.reduce((last, each) => Math.max(last, each.toMs ?? each.unlistedAtMs ?? Infinity), 0);
+  const endOfFailure = (failure: Failure): number | undefined =>
+    failure.toMs ?? (readAtMs - failure.fromMs < FRESH_MS ? undefined : failure.unlistedAtMs);
+  const toMs = run.reduce((last, each) => Math.max(last, endOfFailure(each) ?? Infinity), 0);
   const label = msg`${listed(members)} failed`;
   return {
     kind: "incident",
@@ -221,19 +238,21 @@ function withAcceptance(
   const lastFailures = new Map(run.map((failure) => [failure.lane, failure]));
   const found = [...lastFailures].flatMap(([lane, { toMs = endMs ?? Infinity }]) => {
     const covers = (each: AcceptedEntry): boolean =>
-      each.fromMs <= toMs && (each.toMs ?? Infinity) >= toMs - TOGETHER_MS && isAbout(each, lane);
+      reachesInto(each, { fromMs: toMs - TOGETHER_MS, toMs: toMs + TOGETHER_MS }) && isAbout(each, lane);
     return all.find((each) => (each.toMs ?? Infinity) >= fromMs && covers(each)) ?? [];
   });
   const last = found.toSorted((a, b) => a.fromMs - b.fromMs).at(-1);
   if (last === undefined || found.length < lastFailures.size) return entry;
 
+  // A crashed server is missed for longer than it is listed as failed.
+  const acceptedToMs = entry.isUnlisted === true ? last.toMs : endMs;
   return {
     ...entry,
     state: "over",
     toMs: Math.max(fromMs, last.fromMs),
     isAccepted: true,
     acceptance: last.acceptance,
-    isStillAccepted: endMs === undefined,
-    acceptedToMs: endMs,
+    isStillAccepted: acceptedToMs === undefined,
+    acceptedToMs,
   };
 }

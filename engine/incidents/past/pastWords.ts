@@ -102,7 +102,7 @@ export function lanesOf(incident: PastIncident, { lanes }: ClusterPast): Swimlan
 
 /** What happened, in order. `past` must cover the incident's time. */
 export function stepsOf(incident: PastIncident, past: ClusterPast): IncidentStep[] {
-  const { fromMs, toMs = past.toMs, phases, accepted, alerts } = incident;
+  const { fromMs, toMs = past.toMs, phases, accepted, reopenedAtMs, alerts } = incident;
   const time = { fromMs, toMs: toMs + AFTER_MS };
   const step = (kind: IncidentStep["kind"], atMs: number, text: Message): IncidentStep => ({
     atMs,
@@ -117,6 +117,7 @@ export function stepsOf(incident: PastIncident, past: ClusterPast): IncidentStep
       return endMs === undefined ? found : [found, step("over", endMs, phaseText(phase))];
     }),
     ...accepted.map((entry) => step("note", entry.toMs ?? entry.fromMs, acceptanceText(entry))),
+    ...reopenedAtMs.map((atMs) => step("note", atMs, msg`It is no longer accepted, and counts again`)),
     ...alerts.map(({ fromMs: atMs, label }) => step("alert", atMs, label)),
     ...past.notes
       .filter((note) => note.kind === "leader" && isWithin(note.fromMs, time))

@@ -60,8 +60,8 @@ export function readJournal(log: JournalLog, range: TimeWindow): ClusterPast {
   const events = eventsWithin(all, range);
   const lanesOf = (own: readonly JournalEvent[]): Swimlane[] =>
     swimlanesOf({ fromMs: log.eventsFromMs ?? log.fromMs ?? range.fromMs, events: own }, range.toMs);
-  const incidents = pastIncidents(entries, lanesOf(ofFailedMembers(all))).filter((each) =>
-    reachesInto(each, range),
+  const incidents = pastIncidents(entries, lanesOf(ofFailedMembers(all)), log.readAtMs ?? range.toMs).filter(
+    (each) => reachesInto(each, range),
   );
   let lanes: Swimlane[] | undefined;
   const { fromMs: beginsAtMs = range.toMs, eventsFromMs = 0 } = log;

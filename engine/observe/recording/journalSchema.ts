@@ -42,6 +42,7 @@ function entrySchema(treatment: TextTreatment) {
       failures: v.optional(count),
       isEndUnseen: flag,
       isUnlisted: flag,
+      isReplaced: flag,
       isAccepted: flag,
       isStillAccepted: flag,
       acceptedToMs: maybeTime,

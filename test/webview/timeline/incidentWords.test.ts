@@ -20,7 +20,10 @@ function down(more: Partial<IncidentEntry> = {}): IncidentEntry {
 }
 
 function rowOf(...entries: JournalEntry[]): string[] {
-  return pastIncidents(entries, []).flatMap((each) => [lastedText(each, NOW_MS), ...phaseLines(each)]);
+  return pastIncidents(entries, [], NOW_MS).flatMap((each) => [
+    lastedText(each, NOW_MS),
+    ...phaseLines(each),
+  ]);
 }
 
 it("claims no duration that wasn't seen", () => {
@@ -43,9 +46,12 @@ it("says which of a receiver's alerts didn't arrive", () => {
   const alert = (kind: "delivered" | "undelivered", isEnd: boolean): JournalEntry => ({
     ...{ kind, isEnd, incident: "1", fromMs: isEnd ? 130_000 : 16_000, label: "", receiver: "Slack" },
   });
-  const told = (...alerts: JournalEntry[]) => pastIncidents([down(), ...alerts], []).map(deliveryText);
+  const told = (...alerts: JournalEntry[]) =>
+    pastIncidents([down(), ...alerts], [], NOW_MS).map(deliveryText);
   expect(told(alert("undelivered", false))).toEqual(["not delivered"]);
   expect(told(alert("delivered", false), alert("undelivered", true))).toEqual([
     "after 16 s · its end not delivered",
   ]);
+  const again = { ...alert("delivered", false), fromMs: 140_000 };
+  expect(told(alert("delivered", false), alert("delivered", true), again)).toEqual(["after 16 s"]);
 });

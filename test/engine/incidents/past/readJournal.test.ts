@@ -109,6 +109,7 @@ it.each([
   ["-900 web-1 Suspected, -890 web-1 Failed, -600 web-1 Joined", ["web-1 failed (recovered after 5 min)"]],
   ["-900 web-1 Failed, -890 web-2 Failed, -600 web-1 Joined", ["web-1 and web-2 failed (ongoing)"]],
   ["-900 web-1 Failed, -600 web-1 Left", ["web-1 failed (no longer listed)"]],
+  ["-20 s2 Failed, -16 s2 Left", ["s2 failed (ongoing)"]],
   [
     "-900 web-1 Failed, -880 web-1 Joined, -830 web-1 Failed, -820 web-1 Joined",
     ["web-1 failed, 2 failures (recovered after 80 s)"],

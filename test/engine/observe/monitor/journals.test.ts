@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { StoredLog } from "../../../../engine/incidents/past/journalLog.ts";
-import { phaseText } from "../../../../engine/incidents/past/pastWords.ts";
+import { phaseText, stepsOf } from "../../../../engine/incidents/past/pastWords.ts";
 import { bandOf, readJournal } from "../../../../engine/incidents/past/readJournal.ts";
 import { backgroundOf } from "../../../../engine/incidents/track.ts";
 import type { Acceptance } from "../../../../engine/incidents/acceptances.ts";
@@ -12,6 +12,7 @@ import { storeInRam } from "../../../../engine/observe/monitor/store.ts";
 import { storedDay } from "../../../../engine/service/http/storedDay.ts";
 import { EventRing, type PoolEvent } from "../../../../engine/view/pool/event.ts";
 import type { PoolView } from "../../../../engine/view/pool/poolView.ts";
+import type { ServerList } from "../../../../engine/view/pool/serverList.ts";
 import { poolOf, withFinding } from "../../../webview/overview/scenes.ts";
 import { SAMPLE_MS } from "../../../webview/samplePool.ts";
 import { wholeOf } from "../../view/judged.ts";
@@ -29,6 +30,7 @@ function fra(members = "s1 s2 s3 web-1"): PoolView {
 
 class Watcher {
   accepted: Acceptance[] = [];
+  serverLists: ServerList[] = [];
   private readonly store = storeInRam();
   private stored: StoredLog | undefined;
   private nowMs = SAMPLE_MS;
@@ -52,10 +54,14 @@ class Watcher {
     this.ring.add({ events: added, before: [] });
 
     for (const endMs = this.nowMs + 1_000 * seconds; this.nowMs < endMs; this.nowMs += 1_000) {
-      const { accepted, journals, nowMs } = this;
+      const { accepted, serverLists, journals, nowMs } = this;
       const background = backgroundOf({ ...journals.trackingOf(["fra"]), accepted });
       const findings = view.findings.map((finding) => ({ ...finding, sinceMs: endMs - 1_000 * seconds }));
-      const report = makeReport({ cluster: wholeOf({ view: { ...view, findings }, nowMs }), background });
+      const report = makeReport({
+        cluster: wholeOf({ view: { ...view, findings }, nowMs }),
+        background,
+        serverLists,
+      });
       journals.collect("fra", [{ view, events: this.ring }], report);
       journals.follow("fra", [], report, nowMs, (each) => ({ ...each, accepted }));
       journals.save(["fra"], () => true, nowMs);
@@ -170,6 +176,8 @@ it("keeps a crash one incident through an acceptance, a restart, and the end of 
   watcher.see(fra(), 120, "s2 Joined");
   expect(watcher.lines).toEqual(["100-400 Server down: s2 (recovered after 5 min)"]);
   expect(watcher.past.incidents[0]?.accepted).toMatchObject([{ acceptance: { by: "kim" } }]);
+  const steps = watcher.past.incidents.flatMap((incident) => stepsOf(incident, watcher.past));
+  expect(steps.map(({ text }) => textOf(text))).toContain("It is no longer accepted, and counts again");
 });
 
 it("shows an incident that goes on after a restart with a clock that was set back", () => {
@@ -195,6 +203,27 @@ it("ends an accepted incident when its server is back", () => {
   watcher.see(down, 140);
   watcher.see(fra(), 120, "s2 Joined");
   expect(watcher.lines).toEqual(["100-300 Server down: s2 (accepted)"]);
+});
+
+it("says that a dead server was replaced, and not that it has recovered", () => {
+  const watcher = new Watcher();
+  watcher.see(fra(), 100);
+  watcher.see(withFinding(fra("s1 s2:failed s3 web-1"), "serversDown", /s2/), 60, "s2 Failed");
+  const servers = ["s1", "s2", "s3", "s4"].map(
+    (name) => ({ name, ip: "", state: name === "s2" ? "replaced" : "running" }) as const,
+  );
+  watcher.serverLists = [{ datacenter: "fra", size: 3, servers }];
+  watcher.see(fra("s1 s2:left s3 s4 web-1"), 120, "s2 Left");
+  expect(watcher.lines).toEqual(["100-160 Server down: s2 (replaced after 60 s)"]);
+});
+
+it("keeps a crash that was accepted beforehand going, although Autopilot marks the server as left", () => {
+  const watcher = new Watcher();
+  watcher.accepted = [{ condition: { kind: "name", name: "s2" }, by: "kim" }];
+  watcher.see(fra(), 100);
+  watcher.see(fra("s1 s2:failed s3 web-1"), 5, "s2 Failed");
+  watcher.see(withFinding(fra("s1 s2:left s3 web-1"), "serversDown", /s2/), 300, "s2 Left");
+  expect(watcher.lines).toEqual(["100- s2 failed (kim accepted s2)"]);
 });
 
 it("ends an incident whose acceptance was undone at once", () => {
