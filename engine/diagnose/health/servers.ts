@@ -163,12 +163,15 @@ export function serversIn(states: States): Servers[] {
   // An observer has no datacenter, and would pass for a cluster without servers.
   const agents = states.members.filter(({ agent }) => agent.isObserver !== true);
   const byName = Map.groupBy(agents, clusterName);
-  const untagged = (byName.get("") ?? []).filter(
+  const allUntagged = (byName.get("") ?? []).filter(
     (member) => member.ip === "" && !isPresent(member) && states.nonVoters?.has(member.name) !== true,
   );
   const clusters = [...byName].filter(([, members]) => members.some(isPresent));
 
   const listed = clusters.map(([cluster, members]) => {
+    // A stray agent has no datacenter either, but the dead without tags aren't its servers.
+    const areStrays = cluster === "" && clusters.length > 1 && !members.some(isServer);
+    const untagged = areStrays ? [] : allUntagged;
     const own = states.raft
       .filter(({ forwardedTo }) => forwardedTo === undefined)
       .filter((answer) => (answer.member === "" && clusters.length === 1) || isAnswerOf(answer, members));
