@@ -79,6 +79,8 @@ describe.skipIf(isSkipped)("two Consul clusters whose leaders only list each oth
     await merge();
     const page = await expectHeadline(workbench, "two-rafts-merged", /merged/);
     await operator.click(page.getByRole("tab", { name: "Separate" }));
+    // The WAN pool may show the merge some seconds before the LAN pool does.
+    await page.getByText("4 members of another pool").first().waitFor();
     await operator.click(page.getByText("Separate Pools…"));
     await operator.followRunbook("Wait until failed");
 
