@@ -247,7 +247,9 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
   const { journal, seen, nowMs, status, answers } = shown;
   const silent = neededReadings(journal, live ?? seen, nowMs);
   const isPartlyRead =
-    (seen.lists.length > 0 && silent.lists.length > 0) || (journal.reports ?? []).length > 0;
+    (seen.lists.length > 0 && silent.lists.length > 0) ||
+    (seen.raft.length > 0 && silent.raft.length > 0) ||
+    (journal.reports ?? []).length > 0;
   const mayBeDown = status.alarm !== "" || isPartlyRead;
   // The short cure already shows how to undo each step, so it mentions `--why` only once.
   const isWhyKnown = why || (isShortCure(journal.case) && stepNumber(journal) > 1 && !isPartlyRead);

@@ -138,9 +138,10 @@ function cleanCommands({ case: runbookCase }: Journal): ActionCommands {
   };
 }
 
-function startCommands({ case: runbookCase }: Journal, servers: boolean): ActionCommands {
-  const control = agentControl(runbookCase);
-  const which = hostsOf(runbookCase, "a").filter((member) => isServer(member) === servers);
+function startCommands(journal: Journal, servers: boolean): ActionCommands {
+  const control = agentControl(journal.case);
+  const down = downMembers(journal);
+  const which = hostsOf(journal.case, "a").filter((each) => isServer(each) === servers && !down.has(each.id));
   return {
     title: servers ? t`Start the servers` : t`Start the clients`,
     where:
@@ -242,11 +243,13 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
 }
 
 /** Restarts one server at a time, and the next one only after this one follows a leader again. */
-function forgetWanCommands({ case: runbookCase }: Journal, ids?: readonly number[]): ActionCommands {
+function forgetWanCommands(journal: Journal, ids?: readonly number[]): ActionCommands {
+  const { case: runbookCase } = journal;
   const control = agentControl(runbookCase);
+  const down = downMembers(journal);
   const servers = sidesOf(runbookCase)
     .flatMap((side) => wanHostsOf(runbookCase, side))
-    .filter(({ id }) => ids?.includes(id) ?? true);
+    .filter(({ id }) => !down.has(id) && (ids?.includes(id) ?? true));
   return {
     title: t`Restart the servers without their snapshot of the WAN pool`,
     where: t`Root on ${servers.length} servers, never two of one side at a time.`,

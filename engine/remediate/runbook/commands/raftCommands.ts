@@ -130,7 +130,7 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
     lines: [...onEach(servers), ...rules],
     notes: [
       t`Without these rules, ${other} would overwrite the data of ${own}: its servers kept their own Raft, and elect a leader as soon as ${own} removes them.`,
-      t`${other} can't write from now on, until it has a leader of its own.`,
+      t`${other} has no leader from now on, until it elects its own. Its clients may still write to ${own}, so pause its applications.`,
       t`Another firewall will do, if it blocks only this direction.`,
     ],
   };
@@ -286,8 +286,11 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const control = agentControl(journal.case);
   const folder = serverFolder(poolKind, control.dataDir);
 
-  const servers = members.filter(isServer).filter(({ side, id }) => side === on && !down.has(id));
+  const running = members.filter(isServer).filter(({ side, id }) => side === on && !down.has(id));
   const idOf = ({ id }: CaseMember): string => journal.raftIds[String(id)] ?? "";
+  // These weren't in Raft when it was read. A server without Raft data refuses to start with a peers.json.
+  const late = running.some(idOf) ? running.filter((server) => idOf(server) === "") : [];
+  const servers = running.filter((server) => !late.includes(server));
   const unknown = servers.filter((server) => !isNodeId(idOf(server)) || server.ip === "");
   const isKnown = servers.length > 0 && unknown.length === 0;
   const byDefault = servers.filter(({ agent }) => agent.rpcPort === 0);
@@ -319,6 +322,11 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       control.dataDirNote,
       ALL_VOTE_NOTE,
       ...(PRODUCTS[poolKind].onlyServersGossip ? [NOMAD_CLIENTS] : []),
+      ...(late.length === 0
+        ? []
+        : [
+            t`The file leaves out what has joined during this runbook: ${memberNames(late)}. Stop each of those too, rename its folder \`raft\`, and start it last.`,
+          ]),
       ...(down.size === 0 ? [] : [t`Servers that are said to be stopped for good are not in the file.`]),
     ],
   };

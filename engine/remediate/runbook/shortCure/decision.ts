@@ -119,7 +119,8 @@ class Sides {
         peers.some(({ id, voter }) => id === agent && (voter || this.replicas.includes(agent))),
       );
     const behind = reports.filter((report) => !following.includes(report) || !hasItsPlace(report));
-    if (behind.length > 0) return msg`Not yet voters under the leader: ${this.namesOf(behind)}.`;
+    if (behind.length > 0)
+      return msg`Not yet voters under the leader, by its Raft configuration or by their own: ${this.namesOf(behind)}.`;
 
     const silent = this.peersOn(side).filter(
       ({ id }) => !this.replicas.includes(id) && !reports.some(({ agent }) => agent === id),

@@ -8,7 +8,7 @@ import { clusterName, isPresent, isServer, type Member } from "../../../diagnose
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { memberNames, withAddresses } from "../readings/listChecks.ts";
-import { addressesOf, caseSplit, type CaseMember, type RunbookCase } from "../state/case.ts";
+import { addressesOf, caseSplit, isShortCure, type CaseMember, type RunbookCase } from "../state/case.ts";
 import { addToLog, wereRulesShown, type Journal } from "../state/journal.ts";
 import type { Observation } from "../state/observation.ts";
 import { currentInstruction, instructionOf, type RunbookContext, type RunbookStep } from "../state/step.ts";
@@ -21,7 +21,8 @@ const SAY_SIDES = msg`An agent has joined since this runbook began. Say which si
 /** The case, with the running agents that the lists have and its members lack. */
 export function withNewcomers({ journal, seen }: RunbookContext): RunbookCase {
   const { kind, newcomers = [] } = journal.case;
-  if (kind !== "pools" || seen.lists.length === 0) return journal.case;
+  if (!["pools", "raft"].includes(kind) || isShortCure(journal.case) || seen.lists.length === 0)
+    return journal.case;
 
   // A remembered list has only their names.
   const running = [...newcomers, ...(seen.strangers ?? []).filter(isPresent)].filter(({ name }) =>
@@ -76,6 +77,11 @@ export function afterNewcomers(
   };
 }
 
+/** For the step that waits until the sides list each other as failed. Once they do, a new agent knows only one of them. */
+export function untilParted(_newcomer: CaseMember, { failedSinceMs }: Journal): boolean {
+  return failedSinceMs === undefined;
+}
+
 /**
  * Gives a side to a newcomer; undefined if none has this name. Until the sides have lost each other, it knows both, so the
  * rules have to be applied again, with its address.
@@ -118,7 +124,8 @@ function withMember(journal: Journal, member: CaseMember): Journal {
   if (old !== undefined) {
     const moved = { ...member, id: old.id, alsoAt: addressesOf(old) };
     const said = journal.said.filter((each) => each.what !== "down" || each.member !== old.id);
-    return { ...journal, case: { ...journal.case, members: members.with(old.id, moved) }, said };
+    const { [old.id]: _replaced, ...raftIds } = journal.raftIds;
+    return { ...journal, case: { ...journal.case, members: members.with(old.id, moved) }, said, raftIds };
   }
 
   // The ids of other datacenters' servers follow those of the members.

@@ -15,7 +15,7 @@ import type { StepCheck, RunbookContext, Relapse, Remaining, Runbook, RunbookSte
 import { cause, lift } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
 import { checkAllRead, evidence, evidenceSinceMs, freeze, lanes, unreadRaft } from "./prepare.ts";
-import { afterNewcomers } from "./newcomers.ts";
+import { afterNewcomers, untilParted } from "./newcomers.ts";
 import { placeEveryone, unplacedRelapse } from "./otherDatacenters.ts";
 import { readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
@@ -158,7 +158,7 @@ export function poolsRunbook(runbookCase: RunbookCase): Runbook {
   const readAll = { ...evidence(runbookCase), check: checkAllReadAndSeparate };
   const block = [
     ...[readAll, placeEveryone, isolate(runbookCase)].map((step) => afterNewcomers(step)),
-    afterNewcomers(waitFailed(runbookCase), (_, { failedSinceMs }) => failedSinceMs === undefined),
+    afterNewcomers(waitFailed(runbookCase), untilParted),
   ];
   const clean = [
     forceLeave,

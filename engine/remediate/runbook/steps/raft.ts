@@ -7,6 +7,7 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
 import { NEVER_RETURN } from "../../../diagnose/steps/layerSteps.ts";
 import { takesPart } from "../../../view/members/memberStates.ts";
 import { damageNotes } from "./aftermath.ts";
@@ -37,6 +38,7 @@ import {
 } from "../state/step.ts";
 import { cause, lift, watch } from "./finish.ts";
 import { isolationRelapse, isolate, isolationCheck } from "./isolate.ts";
+import { afterNewcomers, untilParted } from "./newcomers.ts";
 import { restartOutage } from "./outages.ts";
 import { evidence, freeze, freshOf, lanes } from "./prepare.ts";
 import { hasRuleScripts, pauseText, readRaftText } from "./productText.ts";
@@ -335,10 +337,12 @@ function raftRelapse(context: RunbookContext): Relapse | undefined {
     };
 
   if (verified.leaveServers === undefined) return undefined;
-  const isMergedAgain = [...raftSince(context, verified.leaveServers)].some(
-    ([id, reading]) =>
-      context.journal.case.members[id]?.side === side && otherSidePeers(context, reading, side).length > 0,
-  );
+  // A new server is asked about instead. To go back would offer the restore again, which loses all writes since the first.
+  const { members, newcomers = [] } = context.journal.case;
+  const isMergedAgain = [...raftSince(context, verified.leaveServers)].some(([id, reading]) => {
+    const others = members[id]?.side === side ? otherSidePeers(context, reading, side) : [];
+    return others.some((peer) => peer.id !== undefined) || others.length > newcomers.filter(isServer).length;
+  });
   if (!isMergedAgain) return undefined;
   return {
     backTo: "leaveServers",
@@ -352,17 +356,17 @@ export function raftRunbook(runbookCase: RunbookCase): Runbook {
       ...(runbookCase.edition === undefined
         ? [freeze(runbookCase), withBackup(raftEvidence(runbookCase))]
         : [backup, freeze(runbookCase), raftEvidence(runbookCase)]),
-      lanes,
-      survivor(runbookCase),
-      withSecondSave(isolate(runbookCase)),
-      waitFailed(runbookCase),
-      leaveServers,
+      afterNewcomers(lanes),
+      afterNewcomers(survivor(runbookCase)),
+      afterNewcomers(withSecondSave(isolate(runbookCase))),
+      afterNewcomers(waitFailed(runbookCase), untilParted),
+      afterNewcomers(leaveServers, isServer),
       leaveClients,
-      blockRpc(runbookCase),
-      recover(runbookCase),
+      afterNewcomers(blockRpc(runbookCase), isServer),
+      afterNewcomers(recover(runbookCase), isServer),
       restore(runbookCase),
       leaveOther,
-      bothRafts(runbookCase),
+      afterNewcomers(bothRafts(runbookCase), isServer),
       cause,
       ...(hasWanPool(runbookCase.poolKind) ? [forgetWan] : []),
       lift,

@@ -62,7 +62,7 @@ describe("the side that stays", () => {
   it("is never one whose servers don't vote", () => {
     const raft = ledBy("b1", A);
     expect(decided({ holds: "a", ...raft }, { holds: "a", files: ["b/b"], ...raft })).toMatch(
-      /^Neither side can stay\. Not yet voters under the leader: a1, a2 and a3\. The data of b\* wasn't found/,
+      /^Neither side can stay\. Not yet voters under the leader, by its Raft configuration or by their own: a1, a2 and a3\. The data of b\* wasn't found/,
     );
   });
 

@@ -86,7 +86,9 @@ describe("a runbook", () => {
     const journal = journalOf("raft");
     const step = stepOf(journal, "recover");
     expect(textOf(currentInstruction(step, journal, []))).toMatch(/^Don't run anything yet/);
-    expect(currentInstruction(step, journal, [{ kind: "recoverPeers", on: "b" }])).toBe(step.instruction);
+    expect(currentInstruction(step, journal, [{ kind: "recoverPeers", on: "b" }])).toEqual(
+      instructionOf(step, journal),
+    );
   });
 });
 

@@ -1,15 +1,17 @@
 /** Two clusters called dc1 with a Raft each, as their agents print them. A server is replaced while they are separated. */
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../../engine/base/message.ts";
 import { membersAgainstRest } from "../../../../../engine/diagnose/census/sides.ts";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
+import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
 import { openCase, type CaseMember } from "../../../../../engine/remediate/runbook/state/case.ts";
 import {
   openJournal,
   reopeningOf,
   toStoredJournal,
   type Journal,
+  type StepId,
 } from "../../../../../engine/remediate/runbook/state/journal.ts";
 import { member, roster } from "../../firewall/rosters.ts";
 
@@ -21,7 +23,7 @@ class Repair {
   readonly running = new Map(FIRST.map((name) => [name, ipOf(name)]));
   /** How each side lists the other. */
   across = "alive";
-  /** Peers of side A's Raft that no member list has. */
+  /** Further peers of side A's Raft. */
   ghosts: string[] = [];
   journal: Journal;
   private nowMs = NOW;
@@ -74,6 +76,20 @@ class Repair {
     return this;
   }
 
+  /** Turns this into the runbook for a shared Raft with a firewall, in which side B has kept the leader. */
+  withRaftAt(step: StepId): this {
+    const runbookCase = { ...this.journal.case, kind: "raft", firewallReason: "It was chosen." } as const;
+    const ids = runbookOf(runbookCase).steps.map(({ id }) => id);
+    this.journal = {
+      ...this.journal,
+      case: runbookCase,
+      survivor: "b",
+      verified: Object.fromEntries(ids.slice(0, ids.indexOf(step)).map((id) => [id, this.nowMs])),
+      raftIds: Object.fromEntries(FIRST.map((_, id) => [id, `00000000-0000-4000-8000-00000000000${id}`])),
+    };
+    return this;
+  }
+
   replace(old: string, name: string, ip: string): this {
     this.running.delete(old);
     this.running.set(name, ip);
@@ -90,9 +106,14 @@ class Repair {
       ...["server", "1.8.7", "2", "dc1", "<all>"],
     ]);
     const ghosts = isOwn("a") ? this.ghosts.map((name) => [name, ipOf(name)] as const) : [];
-    const peers = [...this.running, ...ghosts]
-      .filter(([name]) => isOwn(name))
-      .map(([name, ip], at) => [name, `id-${name}`, `${ip}:8300`, at ? "follower" : "leader", "true", "3"]);
+    const peers = [...[...this.running].filter(([name]) => isOwn(name)), ...ghosts].map(([name, ip], at) => [
+      name,
+      `id-${name}`,
+      `${ip}:8300`,
+      at ? "follower" : "leader",
+      "true",
+      "3",
+    ]);
     return [
       ...table(["Node", "Address", "Status", "Type", "Build", "Protocol", "DC", "Segment"], ...members),
       "",
@@ -177,4 +198,49 @@ it("keeps what was said of another datacenter's server", () => {
   const { case: runbookCase, said } = repair.journal;
   expect([runbookCase.members[6]?.name, runbookCase.federated?.[0]?.id]).toEqual(["a4", 7]);
   expect(said.flatMap((each) => each.member ?? [])).toEqual([7]);
+});
+
+describe("with a shared Raft and a firewall", () => {
+  function at(step: StepId): Repair {
+    const repair = new Repair().withRaftAt(step);
+    repair.across = "left";
+    return repair;
+  }
+
+  it("asks for the side of a server that has joined the recovered side, and then goes on", () => {
+    const repair = at("recover").replace("a3", "a4", "10.1.0.44").read();
+    expect([repair.questions, repair.commands()]).toEqual([
+      ["Which side does a4 (10.1.0.44) belong to?"],
+      "[]",
+    ]);
+
+    repair.use((driver) => driver.place("a4", "a"));
+    expect(repair.read().status.current?.id).toBe("restore");
+  });
+
+  it.each(["a4", "a3"])("gives no peers.json to a replacement called %s", (name) => {
+    const repair = at("recover");
+    repair.ghosts = ["b1"];
+    repair.replace("a3", name, "10.1.0.44").read();
+    repair.use((driver) => driver.place(name, "a"));
+
+    const commands = repair.read().commands();
+    expect(commands.match(/10\.1\.0\.\d+(?=:8300)/g)).toEqual(["10.1.0.1", "10.1.0.2"]);
+    expect(commands).toContain(`has joined during this runbook: ${name}.`);
+  });
+
+  it("doesn't go back before the restore for a new server of the side that kept its leader", () => {
+    const repair = at("raftPeers").replace("b3", "b4", "10.2.0.44").read().read(15);
+    expect([repair.status.current?.id, repair.status.alarm, repair.questions.length]).toEqual([
+      "raftPeers",
+      "",
+      1,
+    ]);
+  });
+
+  it("restarts no server that was recorded as stopped", () => {
+    const repair = at("rollingRestart");
+    repair.use((driver) => driver.markStopped(2));
+    expect(repair.commands().match(/\b[ab]\d\b/g)).toEqual(["a1", "a2", "b1", "b2", "b3"]);
+  });
 });
