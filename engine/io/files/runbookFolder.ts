@@ -266,6 +266,7 @@ const decision = v.object({
   stays: side,
   file: snapshot,
   cleanFile: v.exactOptional(snapshot),
+  spareFiles: v.exactOptional(v.array(snapshot)),
   isSavedAgain: v.exactOptional(v.boolean()),
   isOverwritten: v.boolean(),
   order: v.array(whole),
@@ -358,7 +359,8 @@ function checkReferences(read: Journal): Result<Journal, string> {
       ? fail("decision: it is missing, although its step is done")
       : ok(read);
   const isOfLeavingSide = (id: number): boolean => opened.members[id]?.side === otherSide(made.stays);
-  return [made.file.agent, (made.cleanFile ?? made.file).agent, ...made.order].every(isOfLeavingSide)
+  const files = [made.file, made.cleanFile ?? [], made.spareFiles ?? []].flat();
+  return [...files.map(({ agent }) => agent), ...made.order].every(isOfLeavingSide)
     ? ok(read)
     : fail("decision: it names a server that isn't on the side that leaves");
 }

@@ -19,7 +19,7 @@ import {
   unsavedServers,
 } from "./members.ts";
 import { cureFiles } from "./script.ts";
-import { isFrozenFile, restoredFile } from "./snapshots.ts";
+import { filesToRestore, isFrozenFile, restoredFile, offeredFiles } from "./snapshots.ts";
 
 /** Lines for some hosts. `when` says in which order. */
 type Block = readonly [hosts: readonly CaseMember[], when: string, ...lines: string[]];
@@ -131,8 +131,10 @@ export function startAgainLine(journal: Journal, { stays, alsoClients = [] }: Le
   return alsoClients.length === 0 ? start : `sh cure.sh pause ${otherSide(stays)} && ${start}`;
 }
 
-export function restoreLine({ stays }: SurvivorChoice, file: DataSnapshot): string {
-  return `sh cure.sh restore ${otherSide(stays)} ${quoteIfNeeded(file.path)}`;
+/** The script knows only the decision's own files. Without a `file`, the user has to bring one. */
+export function restoreLine(decision: SurvivorChoice, file: DataSnapshot | undefined): string {
+  const line = `sh cure.sh restore ${otherSide(decision.stays)} ${file ? quoteIfNeeded(file.path) : "FILE"}`;
+  return file && offeredFiles(decision).includes(file) ? line : `${line} --backup`;
 }
 
 export function resumeLine({ stays }: Leaving): string {
@@ -159,21 +161,22 @@ function restoreCommands(
   journal: Journal,
   decision: SurvivorChoice,
 ): Pick<ActionCommands, "lines" | "afterwards"> {
-  const { stays, file, cleanFile, alsoClients = [] } = decision;
+  const { stays, alsoClients = [] } = decision;
+  const { file, cleanFile } = filesToRestore(journal, decision) ?? {};
   const { names, poolKind } = journal.case;
   const { servers, clients } = leavingHosts(journal, decision);
 
-  const from = (each: DataSnapshot, when = ""): Block => [
-    holderOf(journal, each),
+  const from = (each: DataSnapshot | undefined, when = ""): Block => [
+    each ? holderOf(journal, each) : holderOrOther(journal, decision),
     when,
     restoreLine(decision, each),
   ];
   // Only the server that has restored can tell that it wasn't restarted, so it goes last.
-  const isHolder = ({ id }: CaseMember): number => Number(id === file.agent || id === cleanFile?.agent);
+  const isHolder = ({ id }: CaseMember): number => Number(id === file?.agent || id === cleanFile?.agent);
   const toRestart = poolKind === "consul" ? servers.toSorted((a, b) => isHolder(a) - isHolder(b)) : [];
   const ofServers: Block[] = [
     [servers, "", startLine(poolKind)],
-    ...(cleanFile === undefined
+    ...(file === undefined || cleanFile === undefined
       ? [from(file)]
       : [
           from(file, isFrozenFile(journal, file) ? t`either the frozen one` : t`either the mixed one`),
@@ -185,7 +188,8 @@ function restoreCommands(
     [servers.filter(({ id }) => alsoClients.includes(id)), t`one at a time`, resumeLine(decision)],
     [clients, "", startLine(poolKind)],
   ];
-  if (file.isClean || isFrozenFile(journal, file)) return { lines: linesOf([...ofServers, ...ofClients]) };
+  if (file && (file.isClean || isFrozenFile(journal, file)))
+    return { lines: linesOf([...ofServers, ...ofClients]) };
 
   const check =
     poolKind === "nomad"

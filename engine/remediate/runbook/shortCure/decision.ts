@@ -13,7 +13,7 @@ import type { DataState, SurvivorChoice, Journal } from "../state/journal.ts";
 import { dataOn, judgeData, marksDoubt } from "./sideData.ts";
 import { runningServers, runningVoters } from "./members.ts";
 import { currentFile, replicasIn, reportsOn, type ServerReport } from "../state/serverReport.ts";
-import { choiceAmong, ownSnapshots } from "./snapshots.ts";
+import { bestOfEachServer, choiceAmong, ownSnapshots } from "./snapshots.ts";
 
 /** The error says why no agent may be stopped. Every running server must have reported. */
 export function decide(journal: Journal, reports: readonly ServerReport[]): Result<SurvivorChoice, Message> {
@@ -41,13 +41,15 @@ export function decideFor(
   const obstacle = sides.unknownServer() ?? sides.whyNoNewKey(leaves);
   if (obstacle !== undefined) return fail(obstacle);
 
-  const choice = choiceAmong(ownSnapshots(journal.case, reports, leaves));
+  const snapshots = ownSnapshots(journal.case, reports, leaves);
+  const choice = choiceAmong(snapshots);
   if (choice === undefined) return fail(sides.withoutFileText(leaves));
 
   const data = judgeData(journal.case, reports);
   return ok({
     stays,
     ...choice,
+    spareFiles: bestOfEachServer(snapshots),
     isOverwritten: data[leaves].state === "replaced",
     order: sides.leavingOrder(leaves),
     cleanIndex: { a: data.a.cleanFile?.index ?? 0, b: data.b.cleanFile?.index ?? 0 },

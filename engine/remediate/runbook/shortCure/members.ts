@@ -5,7 +5,7 @@ import { downMembers, type SurvivorChoice, type Journal, type DataSnapshot } fro
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { reportsOn, type ServerReport } from "../state/serverReport.ts";
-import { offeredFiles } from "./snapshots.ts";
+import { filesToRestore, offeredFiles } from "./snapshots.ts";
 
 /** The members of both sides, without Nomad's servers of other regions. */
 export function cureMembers(runbookCase: RunbookCase, side?: SideKey): CaseMember[] {
@@ -114,10 +114,10 @@ export function isHolderGone(journal: Journal, decision: SurvivorChoice): boolea
   return offeredFiles(decision).some(({ agent }) => downMembers(journal).has(agent));
 }
 
+/** The server on which the restore runs. */
 export function holderOrOther(journal: Journal, decision: SurvivorChoice): CaseMember[] {
-  return isHolderGone(journal, decision)
-    ? runningServers(journal, otherSide(decision.stays)).slice(0, 1)
-    : holderOf(journal, decision.file);
+  const { file } = filesToRestore(journal, decision) ?? {};
+  return file ? holderOf(journal, file) : runningServers(journal, otherSide(decision.stays)).slice(0, 1);
 }
 
 export function holderOf(journal: Journal, { agent }: DataSnapshot): CaseMember[] {

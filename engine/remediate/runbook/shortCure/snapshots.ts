@@ -7,7 +7,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { utcText } from "../../../base/time.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
-import type { SurvivorChoice, Journal, DataSnapshot } from "../state/journal.ts";
+import { downMembers, type SurvivorChoice, type Journal, type DataSnapshot } from "../state/journal.ts";
 import { waitText } from "../../waitTimes.ts";
 import { reportsOn, type ServerReport, type SavedFile } from "../state/serverReport.ts";
 
@@ -80,6 +80,21 @@ export function offeredFiles({ file, cleanFile }: SnapshotChoice): DataSnapshot[
   return cleanFile === undefined ? [file] : [file, cleanFile];
 }
 
+export function bestOfEachServer(snapshots: readonly DataSnapshot[]): DataSnapshot[] {
+  return [...Map.groupBy(snapshots, ({ agent }) => agent).values()]
+    .flatMap((own) => choiceAmong(own) ?? [])
+    .flatMap(offeredFiles);
+}
+
+/** The decision's files, or if a server with one of them stays stopped, the best of the others. Undefined if they have none. */
+export function filesToRestore(journal: Journal, decision: SurvivorChoice): SnapshotChoice | undefined {
+  const isThere = ({ agent }: DataSnapshot): boolean => !downMembers(journal).has(agent);
+  const offered = offeredFiles(decision);
+  return offered.every(isThere)
+    ? decision
+    : choiceAmong([...offered, ...(decision.spareFiles ?? [])].filter(isThere));
+}
+
 /** Takes the newer files from a later `save`. The error says why the earlier ones stand. */
 export function withNewerFiles(
   journal: Journal,
@@ -115,15 +130,19 @@ export function withNewerFiles(
     files.some(({ isCurrent, path }) => isCurrent && path === choice.file.path),
   );
   const isSavedAgain = decision.isSavedAgain === true || (isNew(choice.file) && isJustSaved);
+  const spareFiles = bestOfEachServer([...(decision.spareFiles ?? []), ...added]);
   return isSavedAgain || offeredFiles(choice).some(isNew)
-    ? ok({ ...kept, ...choice, isSavedAgain })
+    ? ok({ ...kept, ...choice, spareFiles, isSavedAgain })
     : fail(
         t`It shows no newer snapshot with the data of ${names[leaves]}. The one of ${dataTime(earlier)} stands.`,
       );
 }
 
 /** The age of each snapshot, and what it costs. */
-export function costText(journal: Journal, { stays, file, cleanFile }: SurvivorChoice): Message {
+export function costText(
+  journal: Journal,
+  { stays, file, cleanFile }: SnapshotChoice & Pick<SurvivorChoice, "stays">,
+): Message {
   const staying = journal.case.names[stays];
   const time = dataTime(file);
   if (file.isClean)

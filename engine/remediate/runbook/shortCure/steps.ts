@@ -14,9 +14,16 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { namesText } from "../../firewall/refusal.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { memberNames } from "../readings/listChecks.ts";
 import { SECRETS_SEEN } from "../steps/aftermath.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
-import { hasStatement, type SurvivorChoice, type Journal, type StepId } from "../state/journal.ts";
+import {
+  downMembers,
+  hasStatement,
+  type SurvivorChoice,
+  type Journal,
+  type StepId,
+} from "../state/journal.ts";
 import { mayGainFromSaving, withEarlierFreezes } from "./sideData.ts";
 import { confirmationCheck, type CureTask, type Runbook, type RunbookStep } from "../state/step.ts";
 import { afterNewcomers } from "../steps/newcomers.ts";
@@ -26,6 +33,7 @@ import { cureCommands, saveLine } from "./commands.ts";
 import {
   checkReportsOn,
   cureMembers,
+  holderOf,
   isHolderGone,
   skipsLeave,
   reportsOf,
@@ -40,7 +48,15 @@ import { awaiting, failing, notRestoredText, serverProblems, sideProblems } from
 import type { ServerReport } from "../state/serverReport.ts";
 import { save } from "./saveStep.ts";
 import { KEY_FILE, PAUSE_FILE } from "./script.ts";
-import { costText, dataTime, isFrozenFile, restoredFile, withNewerFiles } from "./snapshots.ts";
+import {
+  costText,
+  dataTime,
+  isFrozenFile,
+  restoredFile,
+  withNewerFiles,
+  filesToRestore,
+  offeredFiles,
+} from "./snapshots.ts";
 import { recoveryWords } from "./stoppedStray.ts";
 import { afterStray, removeStray } from "./stray.ts";
 
@@ -253,6 +269,25 @@ const reset = ({ poolKind }: RunbookCase): RunbookStep => ({
   goBack: msg`Move the files back from lanekeeper-*/old-*, and delete ${poolKind === "nomad" ? listed([KEY_FILE, PAUSE_FILE]) : KEY_FILE}.`,
 });
 
+/** What the user must know to choose a file. */
+function filesText(journal: Journal, decision: SurvivorChoice): Message {
+  if (!isHolderGone(journal, decision)) return decision.cleanFile ? costText(journal, decision) : "";
+
+  const lost = offeredFiles(decision)
+    .filter(({ agent }) => downMembers(journal).has(agent))
+    .map(
+      (file) =>
+        msg`${memberNames(holderOf(journal, file))} stays stopped, and has the snapshot ${file.path} (${dataTime(file)}).`,
+    );
+  const files = filesToRestore(journal, decision);
+  return joinMessages([
+    ...lost,
+    files === undefined
+      ? msg`No other server is known to have one. Copy that file or a backup to a running server, and give its path as FILE.`
+      : msg`If you can't copy that from its disk, restore the file below. ${costText(journal, { stays: decision.stays, ...files })}`,
+  ]);
+}
+
 const restore: RunbookStep = {
   ...confirmed("restore", msg`Confirm that the restore passed.`),
   ...running("restore"),
@@ -260,7 +295,7 @@ const restore: RunbookStep = {
   instruction: (journal) =>
     joinMessages([
       msg`The restore erases earlier writes, and brings back its old tokens.`,
-      journal.decision?.cleanFile === undefined ? "" : costText(journal, journal.decision),
+      journal.decision ? filesText(journal, journal.decision) : "",
       journal.case.poolKind === "nomad"
         ? msg`Start its clients within 5 minutes after it. Earlier or later, they lose all tasks.`
         : msg`Start its clients last.`,

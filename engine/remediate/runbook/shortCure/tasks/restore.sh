@@ -27,7 +27,7 @@ Check that $(server_names "$side") were reset with one NEW_KEY, run, and have th
 # Sets $source: newest, clean, or backup.
 identify_file() {
   [ -s "$file" ] || refuse "there is no file $file on $name." "$restore_advice"
-  [ "$name" = "$holder" ] || [ "$name" = "$clean_holder" ] ||
+  [ "$name" = "$holder" ] || [ "$name" = "$clean_holder" ] || [ "$1" = --backup ] ||
     refuse "$name isn't the server with this side's snapshot." "$restore_advice"
 
   if [ "$name" = "$holder" ] && cmp -s "$file" "$snapshot"; then

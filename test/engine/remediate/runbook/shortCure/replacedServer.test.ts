@@ -28,7 +28,8 @@ function use(act: (driver: RunbookDriver) => unknown): string {
     { ...state, commands },
     { live: undefined, why: false, terminal: PIPE },
   );
-  return (stepText(driver, state.status) + next).replace(/\s+/g, " ");
+  const lines = commands.flatMap((each) => each.lines);
+  return [stepText(driver, state.status), ...lines, next].join(" ").replace(/\s+/g, " ");
 }
 
 const paste = (text: string) =>
@@ -43,7 +44,7 @@ const confirm = () => use((driver) => driver.answer(driver.state().status.curren
 const markStopped = (name: string) =>
   use((driver) => driver.markStopped(journal.case.members.findIndex((member) => member.name === name)));
 
-beforeEach(() => {
+function untilRestore(): void {
   journal = openJournal(runbookCase, NOW);
   confirm();
   paste(saveOutputs(runbookCase, WINNER, OVERWRITTEN));
@@ -51,6 +52,10 @@ beforeEach(() => {
   confirm();
   check({ a1: A_ALONE });
   confirm();
+}
+
+beforeEach(() => {
+  untilRestore();
   confirm();
 });
 
@@ -79,4 +84,13 @@ it("takes the user's word for the restore if the server that did it is gone", ()
   use((driver) => driver.place("b4", "b"));
   expect(check({ a1: A_ALONE, b2: withB4 })).toMatch(/Step 8.*Confirm that b\* has its own data/);
   expect(confirm()).toMatch(/^Done/);
+});
+
+it("restores another server's snapshot if the one with the newest is lost before the restore", () => {
+  untilRestore();
+  expect(markStopped("b1")).toMatch(
+    /Step 7.*b1 stays stopped, and has the snapshot.*on b2 sh cure\.sh restore b \S+ --backup/,
+  );
+  markStopped("b2");
+  expect(markStopped("b3")).toContain("No other server is known to have one");
 });

@@ -320,6 +320,13 @@ describe.skipIf(process.platform !== "linux").each([
     expect(slip(moment, "b1", `${line} --backup`)).toMatch(PASSES);
   });
 
+  it("restores on another server only on request", () => {
+    const moment = before("restore");
+    const line = "tar czf other.snap state.bin; sh cure.sh restore b other.snap";
+    expect(slip(moment, "b2", line)).toMatch(/^exit 1.*b2 isn't the server with this side's snapshot/);
+    expect(slip(moment, "b2", `${line} --backup`)).toMatch(PASSES);
+  });
+
   it("shows why the empty cluster refuses the token, and passes with that of the config", () => {
     const moment = before("restore");
     hosts.write("bootstrapped", "");
