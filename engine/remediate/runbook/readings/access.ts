@@ -27,7 +27,7 @@ import { commandBlocks } from "../../../view/separation/runbookPage.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import { addressesOf, hasSharedRaft, isShortCure, type CaseMember, type RunbookCase } from "../state/case.ts";
 import { agentsToRead, federatedToRead } from "./listChecks.ts";
-import type { Access, Journal } from "../state/journal.ts";
+import { downMembers, type Access, type Journal } from "../state/journal.ts";
 
 /**
  * The command line option of each field. The less obvious ones:
@@ -139,15 +139,19 @@ function placeOf(text: string, usualPort = 1): { readonly host: string; readonly
  * until the user has given it as an option.
  */
 export function suggestAccess(journal: Journal, access: Access, usualApi?: string): Access {
-  const { gossip = [], cidr = [], http = [], rpc = [] } = access;
   const agents = agentsToRead(journal).filter(({ ip }) => ip !== "");
   if (access.kube !== undefined) return otherInstallations(agents, access.kube);
+
+  const { cidr = [] } = access;
+  const gossip = withoutGone(journal, access.gossip);
+  const http = withoutGone(journal, access.http);
+  const rpc = withoutGone(journal, access.rpc);
   const ips = [...agents, ...federatedToRead(journal)].map(({ ip }) => ip).filter((ip) => ip !== "");
   const isReadByApi = http.length + rpc.length >= agents.length;
   // Once a firewall separates the sides, a member can reach only its own side. So each side needs a gossip address.
   const seeds = gossip.length > 1 ? gossip : union(gossip, oneMemberPerSide(agents, gossip));
   const ranges = cidr.length === 0 ? coveringRanges(ips) : [...cidr, ...missingRanges(ips, cidr)];
-  const knownUrl = http[0] ?? usualApi;
+  const knownUrl = access.http?.[0] ?? usualApi;
   const apis = needsRaft(journal)
     ? serverApis(journal, knownUrl).filter((url) => !mayHaveOtherCa(journal, knownUrl, url))
     : [];
@@ -156,6 +160,22 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
     ...(isReadByApi || ranges.length === cidr.length ? {} : { cidr: ranges }),
     ...(http.length >= apis.length ? {} : { http: union(http, apis) }),
   };
+}
+
+/** Leaves out the addresses of members that were recorded as stopped, and those that a member has moved away from. */
+function withoutGone(journal: Journal, addresses: readonly string[] = []): string[] {
+  const down = downMembers(journal);
+  const isAt = (member: CaseMember, host: string): boolean =>
+    addressesOf(member).some(({ ip }) => ip === host);
+  // A further address of the other IP family is in use beside the first.
+  const runsAt = ({ id, ip }: CaseMember, host: string): boolean =>
+    !down.has(id) && (ip === host || ip.includes(":") !== host.includes(":"));
+
+  return addresses.filter((text) => {
+    const { host } = placeOf(text);
+    const there = journal.case.members.filter((member) => isAt(member, host));
+    return there.length === 0 || there.some((member) => runsAt(member, host));
+  });
 }
 
 /**

@@ -4,6 +4,7 @@ import { textOf } from "../../../../../engine/base/message.ts";
 import { membersAgainstRest } from "../../../../../engine/diagnose/census/sides.ts";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
+import { suggestAccess } from "../../../../../engine/remediate/runbook/readings/access.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
 import { openCase, type CaseMember } from "../../../../../engine/remediate/runbook/state/case.ts";
 import {
@@ -57,10 +58,10 @@ class Repair {
     return value;
   }
 
-  read(afterSeconds = 0): this {
+  read(afterSeconds = 0, unread = ""): this {
     this.nowMs += afterSeconds * 1_000;
     this.use((driver) => {
-      for (const agent of this.running.keys())
+      for (const agent of this.running.keys().filter((name) => name !== unread))
         driver.paste({ text: this.outputOf(agent), name: agent, agent, atMs: driver.nowMs });
     });
     return this;
@@ -216,6 +217,26 @@ describe("with a shared Raft and a firewall", () => {
 
     repair.use((driver) => driver.place("a4", "a"));
     expect(repair.read().status.current?.id).toBe("restore");
+  });
+
+  it("doesn't have a recovered side stopped again because its new server wasn't read", () => {
+    const repair = at("recover").replace("a3", "a4", "10.1.0.44").read();
+    repair.use((driver) => driver.place("a4", "a"));
+
+    expect([repair.read(0, "a4").status.current?.id, repair.commands()]).toEqual(["recover", "[]"]);
+  });
+
+  it.each(["a4", "a3"])("suggests the addresses of %s for those of the server that it replaced", (name) => {
+    const repair = at("recover").replace("a3", name, "10.1.0.44").read();
+    repair.use((driver) => driver.place(name, "a"));
+    const urls = FIRST.map((each) => `http://${ipOf(each)}:8500`);
+
+    expect(
+      suggestAccess(repair.journal, { http: urls, gossip: ["10.1.0.3:8301", "10.2.0.1:8301"] }),
+    ).toMatchObject({
+      http: [...urls.toSpliced(2, 1), "http://10.1.0.44:8500"],
+      gossip: ["10.2.0.1:8301", "10.1.0.1:8301"],
+    });
   });
 
   it.each(["a4", "a3"])("gives no peers.json to a replacement called %s", (name) => {
