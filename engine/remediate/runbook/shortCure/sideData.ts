@@ -103,9 +103,26 @@ function isFrozen(runbookCase: RunbookCase, reports: readonly ServerReport[], re
 
   // The test above misses a frozen server whose log is in the same term as the leader's. Such a server mistakes the
   // leader's entries for ones that it already has. So recognize it by two signs: it still lists the leader as a
-  // non-voter, and its index is at least the leader's.
-  const ofLeader = inSameRaft.filter(({ agent }) => agent === leader?.id).map(currentFile);
-  return leader?.voter === false && ofLeader.some((file) => file !== undefined && file.index <= data.index);
+  // non-voter or not at all, and its index is at least the leader's.
+  const ofLeader =
+    leader === undefined
+      ? reports.filter((each) => leadsUnseen(each, report))
+      : inSameRaft.filter(({ agent }) => agent === leader.id && !leader.voter);
+  return ofLeader.map(currentFile).some((file) => file !== undefined && file.index <= data.index);
+}
+
+/** Whether `leader` has `server` as a peer, in a term that isn't earlier, although `server` doesn't list it. */
+function leadsUnseen(leader: ServerReport, server: ServerReport): boolean {
+  const lists = ({ peers }: ServerReport, { agent }: ServerReport): boolean =>
+    peers.some(({ id }) => id === agent);
+  const termOf = (report: ServerReport): number => currentFile(report)?.term ?? 0;
+  return (
+    leaderIn(leader)?.id === leader.agent &&
+    lists(leader, server) &&
+    lists(server, server) &&
+    !lists(server, leader) &&
+    termOf(leader) >= termOf(server)
+  );
 }
 
 /**

@@ -58,6 +58,18 @@ it.each<[string, string, Saved, Saved, Record<string, Saved>?]>([
     { holds: "b", at: "3-5000", raft: { peers: SERVERS, leader: "a1", nonVoters: A } },
   ],
   [
+    "is ahead, and doesn't list the leader that lists it",
+    "own frozen",
+    WINNER,
+    { holds: "b", at: "3-5000", raft: { peers: B, leader: "" } },
+  ],
+  [
+    "is between two leaders of its own, in a later term",
+    "own own",
+    WINNER,
+    { holds: "b", at: "4-5000", raft: { peers: B, leader: "" } },
+  ],
+  [
     "is ahead in its own Raft",
     "own own",
     { holds: "a", ...ownRaft(A) },
