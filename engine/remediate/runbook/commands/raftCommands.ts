@@ -136,6 +136,11 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
   };
 }
 
+function setRaftAside(folder: string): string {
+  // Stays English (isn't translated), because it is a shell command.
+  return `mv "${folder}/raft" "${folder}/raft.$(date +%s)"`;
+}
+
 /** Restarts a server without its Raft folder, so that it gets all data from its leader. The old folder is only renamed. */
 export function resetCommands(runbookCase: RunbookCase, member: number): ActionCommands {
   const server = runbookCase.members.filter(({ id }) => id === member);
@@ -146,13 +151,7 @@ export function resetCommands(runbookCase: RunbookCase, member: number): ActionC
     title: t`Give ${hostNames(server)} the log of its own leader`,
     where: t`Root on ${hostNames(server)} only.`,
     files: [],
-    lines: [
-      ...onEach(server),
-      control.stop,
-      // Stays English (isn't translated), because it is a shell command.
-      `mv "${folder}/raft" "${folder}/raft.$(date +%s)"`,
-      control.start,
-    ],
+    lines: [...onEach(server), control.stop, setRaftAside(folder), control.start],
     notes: [
       t`This server took the other side's log, and takes no entries of its own leader. It starts empty and gets all data from that leader. Its old log stays on disk.`,
       t`A side of two servers has no leader while one of them restarts.`,
@@ -162,12 +161,12 @@ export function resetCommands(runbookCase: RunbookCase, member: number): ActionC
   };
 }
 
-/** A hint for a side that couldn't save a snapshot while Raft was shared: it can once it has a leader of its own. */
+/** A hint for a side that couldn't save a snapshot while Raft was shared, or has lost the server that had it. */
 function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
   const file = snapshotName(runbookCase, on);
   // Stays English (isn't translated), because it is a shell command.
   const save = `${raftProductOf(runbookCase.poolKind).raft.snapshot} save -stale ${file}`;
-  return t`If no server of ${runbookCase.names[on]} could save ${file} before, run \`${save}\` now, on one that lists the side's own data.`;
+  return t`If no running server of ${runbookCase.names[on]} has ${file}, run \`${save}\` now, on one that lists the side's own data.`;
 }
 
 /**
@@ -293,6 +292,8 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const servers = running.filter((server) => !late.includes(server));
   const unknown = servers.filter((server) => !isNodeId(idOf(server)) || server.ip === "");
   const isKnown = servers.length > 0 && unknown.length === 0;
+  const onLate = (when: string, ...lines: string[]): string[] =>
+    late.length === 0 ? [] : [...onEach(late, when), ...lines];
   const byDefault = servers.filter(({ agent }) => agent.rpcPort === 0);
 
   return {
@@ -304,6 +305,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
     lines: [
       ...onEach(servers, t`continue only if this passes on the one of them that has the file`),
       `${snapshot} inspect ${snapshotName(journal.case, on)}`,
+      ...onLate(t`then what has joined during this runbook`, control.stop, setRaftAside(folder)),
       ...onEach(servers, t`then all of them`),
       control.stop,
       ...onEach(servers, t`then, while all are stopped`),
@@ -311,6 +313,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       ownPeersJson(folder),
       ...onEach(servers, t`then all of them`),
       control.start,
+      ...onLate(t`last`, control.start),
     ],
     notes: [
       ...(isKnown ? [] : [unknownText(servers, unknown, poolKind)]),
@@ -325,7 +328,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       ...(late.length === 0
         ? []
         : [
-            t`The file leaves out what has joined during this runbook: ${memberNames(late)}. Stop each of those too, rename its folder \`raft\`, and start it last.`,
+            t`The file leaves out what has joined during this runbook: ${memberNames(late)}. The new leader adds and fills such a server.`,
           ]),
       ...(down.size === 0 ? [] : [t`Servers that are said to be stopped for good are not in the file.`]),
     ],

@@ -248,6 +248,9 @@ describe("with a shared Raft and a firewall", () => {
     const commands = repair.read().commands();
     expect(commands.match(/10\.1\.0\.\d+(?=:8300)/g)).toEqual(["10.1.0.1", "10.1.0.2"]);
     expect(commands).toContain(`has joined during this runbook: ${name}.`);
+    expect(commands).toMatch(
+      new RegExp(`on ${name}",.*?stop.*?mv .*?peers\\.json.*?start.*?on ${name}",.*?start`),
+    );
   });
 
   it("doesn't go back before the restore for a new server of the side that kept its leader", () => {
