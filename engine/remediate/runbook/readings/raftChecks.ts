@@ -43,8 +43,8 @@ export function otherSidePeers(
   return peers.filter(({ id }) => id === undefined || journal.case.members[id]?.side !== side);
 }
 
-/** Checks that every server of the side was read after `sinceMs`, names a leader, and lists only peers of that side. */
-export function ownPeersOnly(context: RunbookContext, side: SideKey, sinceMs: number): StepCheck {
+/** The side's servers, and which of them weren't read after `sinceMs`, list the other side, or name no leader. */
+function serversByRaft(context: RunbookContext, side: SideKey, sinceMs: number) {
   const servers = serversOf(context, side);
   const read = raftSince(context, sinceMs);
   const unread = servers.filter(({ id }) => !read.has(id));
@@ -53,7 +53,18 @@ export function ownPeersOnly(context: RunbookContext, side: SideKey, sinceMs: nu
     return reading !== undefined && otherSidePeers(context, reading, side).length > 0;
   });
   const leaderless = servers.filter(({ id }) => read.get(id)?.peers.every(({ leader }) => !leader) ?? false);
+  return { servers, unread, merged, leaderless };
+}
 
+/** Like `ownPeersOnly`, but only for the servers that were read. One must have been. */
+export function looksRecovered(context: RunbookContext, side: SideKey, sinceMs: number): boolean {
+  const { servers, unread, merged, leaderless } = serversByRaft(context, side, sinceMs);
+  return unread.length < servers.length && merged.length + leaderless.length === 0;
+}
+
+/** Checks that every server of the side was read after `sinceMs`, names a leader, and lists only peers of that side. */
+export function ownPeersOnly(context: RunbookContext, side: SideKey, sinceMs: number): StepCheck {
+  const { servers, unread, merged, leaderless } = serversByRaft(context, side, sinceMs);
   const isDone = servers.length > 0 && unread.length + merged.length + leaderless.length === 0;
   const sideName = context.journal.case.names[side];
   return {

@@ -5,7 +5,7 @@ import { downMembers, type SurvivorChoice, type Journal, type DataSnapshot } fro
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { reportsOn, type ServerReport } from "../state/serverReport.ts";
-import { filesToRestore, offeredFiles } from "./snapshots.ts";
+import { filesToRestore, lostFiles, offeredFiles } from "./snapshots.ts";
 
 /** The members of both sides, without Nomad's servers of other regions. */
 export function cureMembers(runbookCase: RunbookCase, side?: SideKey): CaseMember[] {
@@ -111,7 +111,7 @@ export function serversToCheck(journal: Journal, decision: SurvivorChoice): Case
 
 /** Whether the user has said that a server with a file to restore stays stopped. */
 export function isHolderGone(journal: Journal, decision: SurvivorChoice): boolean {
-  return offeredFiles(decision).some(({ agent }) => downMembers(journal).has(agent));
+  return lostFiles(journal, decision).length > 0;
 }
 
 /** The server on which the restore runs. */

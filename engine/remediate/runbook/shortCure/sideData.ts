@@ -119,6 +119,7 @@ function leadsUnseen(leader: ServerReport, server: ServerReport): boolean {
   return (
     leaderIn(leader)?.id === leader.agent &&
     lists(leader, server) &&
+    // A server that refused its token has printed no peers, which proves nothing.
     lists(server, server) &&
     !lists(server, leader) &&
     termOf(leader) >= termOf(server)

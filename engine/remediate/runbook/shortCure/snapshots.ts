@@ -80,19 +80,24 @@ export function offeredFiles({ file, cleanFile }: SnapshotChoice): DataSnapshot[
   return cleanFile === undefined ? [file] : [file, cleanFile];
 }
 
+/** The files that would be offered if each server were the only one. */
 export function bestOfEachServer(snapshots: readonly DataSnapshot[]): DataSnapshot[] {
   return [...Map.groupBy(snapshots, ({ agent }) => agent).values()]
     .flatMap((own) => choiceAmong(own) ?? [])
     .flatMap(offeredFiles);
 }
 
+/** The decision's files on servers that were recorded as stopped. */
+export function lostFiles(journal: Journal, decision: SurvivorChoice): DataSnapshot[] {
+  return offeredFiles(decision).filter(({ agent }) => downMembers(journal).has(agent));
+}
+
 /** The decision's files, or if a server with one of them stays stopped, the best of the others. Undefined if they have none. */
 export function filesToRestore(journal: Journal, decision: SurvivorChoice): SnapshotChoice | undefined {
-  const isThere = ({ agent }: DataSnapshot): boolean => !downMembers(journal).has(agent);
-  const offered = offeredFiles(decision);
-  return offered.every(isThere)
-    ? decision
-    : choiceAmong([...offered, ...(decision.spareFiles ?? [])].filter(isThere));
+  if (lostFiles(journal, decision).length === 0) return decision;
+
+  const known = [...offeredFiles(decision), ...(decision.spareFiles ?? [])];
+  return choiceAmong(known.filter(({ agent }) => !downMembers(journal).has(agent)));
 }
 
 /** Takes the newer files from a later `save`. The error says why the earlier ones stand. */

@@ -17,13 +17,7 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { memberNames } from "../readings/listChecks.ts";
 import { SECRETS_SEEN } from "../steps/aftermath.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
-import {
-  downMembers,
-  hasStatement,
-  type SurvivorChoice,
-  type Journal,
-  type StepId,
-} from "../state/journal.ts";
+import { hasStatement, type SurvivorChoice, type Journal, type StepId } from "../state/journal.ts";
 import { mayGainFromSaving, withEarlierFreezes } from "./sideData.ts";
 import { confirmationCheck, type CureTask, type Runbook, type RunbookStep } from "../state/step.ts";
 import { afterNewcomers } from "../steps/newcomers.ts";
@@ -55,7 +49,7 @@ import {
   restoredFile,
   withNewerFiles,
   filesToRestore,
-  offeredFiles,
+  lostFiles,
 } from "./snapshots.ts";
 import { recoveryWords } from "./stoppedStray.ts";
 import { afterStray, removeStray } from "./stray.ts";
@@ -273,12 +267,10 @@ const reset = ({ poolKind }: RunbookCase): RunbookStep => ({
 function filesText(journal: Journal, decision: SurvivorChoice): Message {
   if (!isHolderGone(journal, decision)) return decision.cleanFile ? costText(journal, decision) : "";
 
-  const lost = offeredFiles(decision)
-    .filter(({ agent }) => downMembers(journal).has(agent))
-    .map(
-      (file) =>
-        msg`${memberNames(holderOf(journal, file))} stays stopped, and has the snapshot ${file.path} (${dataTime(file)}).`,
-    );
+  const lost = lostFiles(journal, decision).map(
+    (file) =>
+      msg`${memberNames(holderOf(journal, file))} stays stopped, and has the snapshot ${file.path} (${dataTime(file)}).`,
+  );
   const files = filesToRestore(journal, decision);
   return joinMessages([
     ...lost,

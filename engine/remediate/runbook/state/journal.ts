@@ -212,7 +212,7 @@ export interface SurvivorChoice {
   readonly file: DataSnapshot;
   /** If `file` may hold the other side's data: the newest snapshot from before the merge. The user chooses between them. */
   readonly cleanFile?: DataSnapshot;
-  /** The same two of each server, in case the one with `file` is lost. Absent in what 0.6.0 has stored. */
+  /** Each server's own best snapshots, in case the server with `file` is lost. Absent in what 0.6.0 has stored. */
   readonly spareFiles?: readonly DataSnapshot[];
   /** Whether `file` comes from a second save, before which the user was asked to pause the side's writes. */
   readonly isSavedAgain?: boolean;

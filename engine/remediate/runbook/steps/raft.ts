@@ -14,11 +14,11 @@ import { damageNotes } from "./aftermath.ts";
 import { otherSide, ambiguousMembers, type RunbookCase } from "../state/case.ts";
 import { otherSideSightings } from "../readings/listChecks.ts";
 import { hasStatement, offeredAt, type Journal } from "../state/journal.ts";
-import type { RaftReading } from "../state/observation.ts";
 import {
   agreedLeader,
   otherSidePeers,
   keepsQuorum,
+  looksRecovered,
   ownPeersOnly,
   raftSince,
   serversOf,
@@ -208,15 +208,6 @@ const blockRpc = (runbookCase: RunbookCase): RunbookStep => ({
   },
 });
 
-/** Whether all servers of `side` that were read have a Raft of their own. The unread ones are no reason to stop it again. */
-function looksRecovered(context: RunbookContext, side: SideKey): boolean {
-  const read = raftSince(context, context.journal.stepSinceMs);
-  const readings = serversOf(context, side).flatMap(({ id }) => read.get(id) ?? []);
-  const isOwn = (reading: RaftReading): boolean =>
-    reading.peers.some(({ leader }) => leader) && otherSidePeers(context, reading, side).length === 0;
-  return readings.length > 0 && readings.every(isOwn);
-}
-
 const recover = (runbookCase: RunbookCase): RunbookStep => ({
   id: "recover",
   title: msg`Recover the other side`,
@@ -232,7 +223,10 @@ const recover = (runbookCase: RunbookCase): RunbookStep => ({
     const side = context.journal.survivor;
     // With the RPC port still open, a recovered side could vote with the other one.
     if (side === undefined || !ownPeersOnly(context, side, freshSince(context)).isDone) return [];
-    return looksRecovered(context, otherSide(side)) ? [] : [{ kind: "recoverPeers", on: otherSide(side) }];
+
+    // A server that wasn't read is no reason to stop a recovered side again.
+    const on = otherSide(side);
+    return looksRecovered(context, on, context.journal.stepSinceMs) ? [] : [{ kind: "recoverPeers", on }];
   },
   check: (context) =>
     ownPeersOnly(context, otherSide(context.journal.survivor ?? "a"), context.journal.stepSinceMs),
