@@ -1,2 +1,2 @@
 /** Lanekeeper's version, as in `package.json`; a test compares the two. */
-export const VERSION = "0.6.0";
+export const VERSION = "0.7.0";

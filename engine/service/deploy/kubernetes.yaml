@@ -49,7 +49,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: lanekeeper
-          image: registry.example.com/lanekeeper:0.6.0
+          image: registry.example.com/lanekeeper:0.7.0
           args:
             - dashboard
             - --all
