@@ -18,9 +18,11 @@ export function deadClientsAfter(
   const leftovers = accepted
     .flatMap(({ condition, problems }) => (condition.kind === "leftovers" ? problems : []))
     .flatMap(({ names }) => names);
-  const isKnown = ({ name, datacenter }: DeadClient): boolean =>
-    before.some((each) => each.name === name && each.datacenter === datacenter);
-  return [...before, ...justFailed(report, nowMs).filter((client) => !isKnown(client))]
+  // A client is in several views if its pool is read through both gossip and an API.
+  const isFirst = ({ name, datacenter }: DeadClient, index: number, all: readonly DeadClient[]): boolean =>
+    all.findIndex((each) => each.name === name && each.datacenter === datacenter) === index;
+  return [...before, ...justFailed(report, nowMs)]
+    .filter(isFirst)
     .filter((client) => !leftovers.includes(client.name) && fateOfClient(client, whole) !== "over")
     .slice(-CLIENTS_MAX);
 }

@@ -1,5 +1,6 @@
-import { expect, it } from "vitest";
+import { assert, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
+import { deadClientsAfter } from "../../../engine/incidents/deadClients.ts";
 import { LivedIn } from "../judge/livedIn.ts";
 
 function afterFailure(...accepted: string[]): LivedIn {
@@ -36,4 +37,15 @@ it.each<[string, (consul: LivedIn) => LivedIn]>([
 it("a client that was pruned, or accepted as a leftover, isn't missed", () => {
   expect(kindsAfter(afterFailure().prune("web-7"))).toEqual([]);
   expect(kindsAfter(afterFailure("leftovers=1").forget("web-7"))).toEqual([]);
+});
+
+it("a dead client is remembered once, although two views list it", () => {
+  const consul = new LivedIn(8);
+  consul.watch(1);
+  consul.set("failed", "web-7").watch(1);
+  const { report } = consul;
+  assert(report.whole !== undefined);
+  const { pools } = report.whole;
+  const twice = { ...report, whole: { ...report.whole, pools: [...pools, ...pools] } };
+  expect(deadClientsAfter([], twice, pools[0]?.nowMs ?? 0).map(({ name }) => name)).toEqual(["web-7"]);
 });
