@@ -46,6 +46,28 @@ describe("opens whole", () => {
     expect(out).toContain("fra can't reach ams, although its server is listed as alive");
   });
 
+  it("a recording with a journal", async () => {
+    const file = path.join(STORED, "../v3/incident.lkrec");
+    const { code, out, err } = await user.run(
+      `lanekeeper replay "$file" --assert "events memberFailed = 2"`,
+      { file },
+    );
+    expect([code, err.match(/holds: /g)?.length], err).toEqual([0, 1]);
+    expect(out).toMatch(/3 alive, 1 failed, 1 left {2}Server xa78c7432 \(243\.9\.5\.94\) is down/);
+  });
+
+  it("a named cluster with what its addresses must prove", async () => {
+    const file = await readClustersFile(path.join(STORED, "clusters-with-proof.yaml"));
+    assert(file.ok);
+    expect(file.value.entries.get("prod")).toMatchObject({
+      value: {
+        datacenter: "dc1",
+        servers: ["127.93.1.1", "127.93.1.2", "127.93.1.3"],
+        members: { length: 3 },
+      },
+    });
+  });
+
   it("named clusters, with every key", async () => {
     const file = await readClustersFile(path.join(STORED, "clusters.yaml"));
     assert(file.ok);
@@ -74,8 +96,11 @@ describe("opens whole", () => {
     expect([code, err.match(/holds: /g)?.length], err).toEqual([0, 3]);
   });
 
-  it("a runbook whose addresses are assigned to its sides", () => {
-    const text = stored("runbook-assigned/journal.json");
+  it.each([
+    ["addresses are assigned to its sides", "runbook-assigned"],
+    ["cluster has got a new server", "short-cure-newcomer"],
+  ])("a runbook whose %s", (_, folder) => {
+    const text = stored(`${folder}/journal.json`);
     const read = parseJournal(text);
     expect(read.ok && toStoredJournal(read.value)).toEqual(JSON.parse(text));
   });

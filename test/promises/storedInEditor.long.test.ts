@@ -12,6 +12,7 @@ import { backgroundOf } from "../../engine/incidents/track.ts";
 import { acceptArgument } from "../../engine/observe/monitor/decision.ts";
 import { Decisions } from "../../engine/observe/monitor/decisions.ts";
 import { Journals } from "../../engine/observe/monitor/journals.ts";
+import { WorkspaceLogs } from "../../extension/pools/workspaceLogs.ts";
 import { WorkspaceStore } from "../../extension/pools/workspaceStore.ts";
 import { StoredState, TITLES } from "../../extension/workbench/storedState.ts";
 import { reportOn, wholeOf } from "../engine/view/judged.ts";
@@ -26,6 +27,7 @@ const sample = storedIn("vscode-workspace-state.json");
 const federation = storedIn("vscode-federation.json");
 const cluster = storedIn("vscode-cluster.json");
 const { "lanekeeper.versions": _versions, ...watch } = storedIn("vscode-watch.json");
+const { "lanekeeper.versions": _journalVersions, ...journal } = storedIn("vscode-journal.json");
 const workspace = { ...sample, "lanekeeper.quietPools": [POOL] };
 /** Without pools of a last session, so that no editor here can have a reason to ask the sample's address. */
 const unasked = { ...workspace, "lanekeeper.attachedPools": [] };
@@ -105,6 +107,23 @@ it("goes on with the journal of before, and ends its open incident", () => {
     "Not watched for 10 min",
     "Server down: dc1-s2 (recovered within 4 min)",
     "Not watched for 3 min",
+  ]);
+});
+
+it("has a stored journal's events and open incident, and the cluster's servers", () => {
+  const id = "named/prod/lan/127.93.1.1:8301";
+  const memento = new Memento(journal);
+  const store = new WorkspaceStore(memento);
+  const log = new Journals(store, new WorkspaceLogs(memento)).logOf(id);
+
+  expect(entriesIn(log).map((entry) => textOf(entryText(entry)))).toEqual(["Server down: srv-2 (ongoing)"]);
+  expect(log.events.filter(({ kind }) => kind === "memberFailed").map(({ member }) => member)).toEqual([
+    "web-2",
+    "srv-2",
+    "srv-2.dc1",
+  ]);
+  expect(store.read("servers")?.[0]?.lists).toMatchObject([
+    { size: 3, servers: [{ name: "srv-2", state: "crashed" }, { name: "srv-1" }, { name: "srv-3" }] },
   ]);
 });
 
@@ -246,6 +265,7 @@ it("leaves secrets of a newer release alone, and says why the pool cannot be rea
 });
 
 const everything = {
+  ...journal,
   ...watch,
   ...cluster,
   ...workspace,
@@ -254,6 +274,7 @@ const everything = {
   ...storedIn("vscode-cluster-ids.json"),
   ...storedIn("vscode-secret-owner.json"),
   ...storedIn("vscode-answers.json"),
+  ...storedIn("vscode-pools-apart.json"),
 };
 
 it("keeps the answers that hold, and not one that has lapsed", () => {

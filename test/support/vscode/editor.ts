@@ -2,12 +2,14 @@
  * As much of VS Code as it takes to activate the built extension in a test: a workspace, what is stored, tree views,
  * commands and messages. Everything else is there and empty.
  */
+import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { readFile, stat, writeFile } from "node:fs/promises";
 import Module, { createRequire } from "node:module";
 import path from "node:path";
 import type * as vscode from "vscode";
 import type { LanekeeperApi } from "../../../extension/types.d.ts";
+import { TITLES } from "../../../extension/workbench/storedState.ts";
 import type { FromExtension, PostedPush } from "../../../webview/protocol.ts";
 import { standIn } from "./standIn.ts";
 
@@ -133,6 +135,9 @@ export class Editor {
   async close(): Promise<void> {
     await this.extension.deactivate();
     for (const each of this.subscriptions) each.dispose();
+    // Each entry that is stored needs a title, and with that a sample in `fixtures/stored`.
+    for (const entry of [...this.workspaceState.keys(), ...this.globalState.keys()])
+      assert(entry === "lanekeeper.versions" || entry in TITLES, `${entry} is missing in TITLES`);
   }
 
   private webview(): object {
