@@ -251,6 +251,9 @@ const QUIET_SETTINGS = {
   "workbench.colorTheme": "Default Dark Modern",
   "security.workspace.trust.enabled": false,
   "extensions.ignoreRecommendations": true,
+  // The chat would take a fifth of the window.
+  "workbench.secondarySideBar.defaultVisibility": "hidden",
+  "chat.disableAIFeatures": true,
 };
 
 function installVsix(main, places, vsix, env) {

@@ -27,8 +27,6 @@ async function openEditor(workspace: string): Promise<void> {
   const settings = {
     "editor.minimap.enabled": false,
     "window.commandCenter": false,
-    "workbench.secondarySideBar.defaultVisibility": "hidden",
-    "chat.disableAIFeatures": true,
     "workbench.layoutControl.enabled": false,
     "lanekeeper.notifications.mixing": "badge",
   };
