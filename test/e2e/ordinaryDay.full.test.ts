@@ -138,7 +138,7 @@ describe.skipIf(isSkipped)("a federation with leftovers", { timeout: 300_000 }, 
   it("offers a member in trouble the rules that open, and a healthy one none", async () => {
     await page.getByRole("tab", { name: "Members" }).click();
     const rulesIn = async (name: string): Promise<string[]> => {
-      const items = workbench.page.locator(".context-view .action-label");
+      const items = workbench.page.locator(".context-view .action-label:visible");
       await page.getByRole("row").getByText(name, { exact: true }).click({ button: "right" });
       await items.first().waitFor();
       const labels = await items.allInnerTexts();

@@ -14,7 +14,10 @@ let workbench: Workbench;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  const settings = { "terminal.integrated.gpuAcceleration": "off" };
+  const settings = {
+    "terminal.integrated.gpuAcceleration": "off",
+    "terminal.integrated.stickyScroll.enabled": false,
+  };
   const env = { CONSUL_HTTP_SSL: "true", CONSUL_HTTP_TOKEN_FILE: "/no/such/token" };
   workbench = await Workbench.open({ folder, extension: path.resolve("."), settings, env });
   workbench.setForMachine({ "lanekeeper.testCluster.consulPath": consul });
