@@ -170,7 +170,12 @@ export async function unmixSay(
         return fail(
           t`this runbook doesn't ask for the side of "${member ?? ""}", or its rules are confirmed already`,
         );
-    } else if (!driver.answer(step, what)) warn(t`note: the open step doesn't take this answer now`);
+    } else if (!driver.answer(step, what))
+      warn(
+        what === "firewall"
+          ? t`note: the runbook with a firewall is only offered if the short recovery can't work, because each side may keep some of the other's data`
+          : t`note: the open step doesn't take this answer now`,
+      );
     driver.advance();
     return ok(offerCommands(driver));
   });

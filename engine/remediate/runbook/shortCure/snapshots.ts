@@ -155,7 +155,7 @@ export function costText(
 
   const newest = isFrozenFile(journal, file)
     ? msg`Its data froze at the merge, before ${time}. It loses its sessions, and all writes from the merge on. Those that ${staying} took stay there.`
-    : msg`Its newest snapshot (${time}) is mixed: ${staying} may have changed or dropped any write. Later writes and sessions are lost.`;
+    : msg`Its snapshot (${time}) is mixed: ${staying} may have changed or dropped any write. Later writes and sessions are lost.`;
   if (cleanFile === undefined) return newest;
 
   const gap = waitText(dataMs(file) - dataMs(cleanFile));

@@ -17,7 +17,13 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { memberNames } from "../readings/listChecks.ts";
 import { SECRETS_SEEN } from "../steps/aftermath.ts";
 import { otherSide, type RunbookCase } from "../state/case.ts";
-import { hasStatement, type SurvivorChoice, type Journal, type StepId } from "../state/journal.ts";
+import {
+  downMembers,
+  hasStatement,
+  type SurvivorChoice,
+  type Journal,
+  type StepId,
+} from "../state/journal.ts";
 import { mayGainFromSaving, withEarlierFreezes } from "./sideData.ts";
 import { confirmationCheck, type CureTask, type Runbook, type RunbookStep } from "../state/step.ts";
 import { afterNewcomers } from "../steps/newcomers.ts";
@@ -353,8 +359,10 @@ function countText(journal: Journal, side: SideKey): Message {
   const servers = cureMembers(journal.case, side).filter(isServer);
   const running = servers.filter(({ id }) => alive.has(id));
   const gone = runningMembers(journal, side).filter(({ id }) => !alive.has(id));
+  const stopped = servers.filter(({ id }) => downMembers(journal).has(id) && !alive.has(id));
   return joinMessages([
     msg`${journal.case.names[side]} has ${running.length} of ${servers.length}{# server|# servers}.`,
+    stopped.length === 0 ? "" : msg`${namesText(stopped, NAMED_MAX)} ${stopped.length}{stays|stay} stopped.`,
     gone.length === 0 ? "" : msg`It has lost ${namesText(gone, NAMED_MAX)}.`,
   ]);
 }

@@ -67,7 +67,7 @@ it("asks for the side of the new server, and ends once the old one is recorded a
   );
   use((driver) => driver.place("a4", "a"));
   expect(check({ a1: WITH_A4, b1: B_CURED })).toMatch(/Not back in a\*: a3\..*down --member AGENT/);
-  expect(markStopped("a3")).toMatch(/^Done.*a\* has 3 of 4 servers/);
+  expect(markStopped("a3")).toMatch(/^Done.*a\* has 3 of 4 servers\. a3 stays stopped\./);
 });
 
 it("doesn't end while the new server belongs to the other side", () => {
