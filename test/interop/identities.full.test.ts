@@ -160,7 +160,8 @@ describe.skipIf(isSkipped)("the printed step cures", () => {
     await until(client, "/v1/agent/members", /"Status":4/);
     await until(server, "/v1/status/leader", /8300/);
 
-    const join = commandIn(await check("replaced-server", client, server), "consul");
+    const report = await check("replaced-server", client, server);
+    const join = commandIn(report.slice(report.indexOf("If quay-b replaces quay-a")), "consul");
     expect(await user.run(`lanekeeper check-join ${client.http} ${server.http}`)).toMatchObject({
       code: 1,
       out: expect.stringContaining(join),

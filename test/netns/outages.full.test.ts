@@ -170,7 +170,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
     pool: consulPool,
     begin: ({ lab }) => Promise.all(["b1", "b2"].map((host) => lab.drop(host, ALL, "oifname eth0"))),
     finds: "networkDown:10.77.2.0/24",
-    checked: /server is missing|10\.77\.2\.0\/24/,
+    checked: /Server b1 is down|10\.77\.2\.0\/24/,
     isTrouble: true,
   },
   seed: {

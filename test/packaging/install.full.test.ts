@@ -1,7 +1,7 @@
 /** Every way to install the command: its tarball, and npm, npx, pre-commit or a GitHub Action with a git URL. Each then finds the accident. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import * as v from "valibot";
@@ -90,7 +90,12 @@ describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
     const commit = run("git rev-parse HEAD", repository).out.trim();
     const hook = { repo: repository, rev: commit, hooks: [{ id: "lanekeeper" }] };
     writeFileSync(path.join(fleet, ".pre-commit-config.yaml"), JSON.stringify({ repos: [hook] }));
-    const home = { PRE_COMMIT_HOME: path.join(folder, "hooks") };
+    // pre-commit takes `nodejs` before `node`, and Debian's is too old.
+    symlinkSync(process.execPath, `${tools}/bin/nodejs`);
+    const home = {
+      PRE_COMMIT_HOME: path.join(folder, "hooks"),
+      PATH: `${tools}/bin:${process.env["PATH"] ?? ""}`,
+    };
     expect(runOnline(`${tools}/bin/pre-commit run --all-files`, fleet, home)).toEqual({
       code: 1,
       out: found,
