@@ -40,7 +40,7 @@ export function pageHtml(assets: PageAssets): string {
 <link rel="stylesheet" nonce="${nonce}" href="${styleUri}">
 </head>
 <body>
-<main id="app" data-pool="${escapeHtml(poolId)}"${translation === undefined ? "" : ` data-words="${escapeHtml(JSON.stringify(translation.bundle))}"`}></main>
+<div id="app" data-pool="${escapeHtml(poolId)}"${translation === undefined ? "" : ` data-words="${escapeHtml(JSON.stringify(translation.bundle))}"`}></div>
 <script nonce="${nonce}" src="${scriptUri}"></script>
 </body>
 </html>`;

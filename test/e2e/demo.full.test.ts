@@ -91,7 +91,7 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
       extension: path.resolve("."),
     });
     onTestFinished(() => workbench.close());
-    const opening = workbench.page.context().waitForEvent("page");
+    const opening = workbench.page.context().waitForEvent("page", { timeout: PATIENCE_MS });
     await workbench.run("Lanekeeper: Open Demo");
     const demo = await opening;
     await demo.locator(".squiggly-error").waitFor({ timeout: PATIENCE_MS });

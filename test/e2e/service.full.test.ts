@@ -295,9 +295,13 @@ describe.skipIf(isSkipped)("the dashboard as a service", () => {
     await page.getByRole("button", { name: "What to Do" }).click();
     await page.getByText(/lanekeeper peers-json prod\b/).waitFor();
     await look("outage");
-    expect(await clickEverything()).toEqual(
-      expect.arrayContaining(["Open Ports…", "List Keys", "Copy Events"]),
-    );
+    expect(await clickEverything()).toEqual(expect.arrayContaining(["Open Ports…", "List Keys"]));
+    // Those clicks may leave the Timeline before they get to its events.
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await page.goto(`${DIRECT}?cluster=prod&tab=timeline`);
+    await page.locator(".events > summary").click();
+    await page.getByRole("button", { name: "Copy Events" }).click();
+    await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toContain("srv-2");
 
     for (const at of [7, 8]) {
       const options = {

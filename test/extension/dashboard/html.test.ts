@@ -28,7 +28,7 @@ it("escapes a pool's name", () => {
 });
 
 it("names its pool even before there is a view", () => {
-  expect(html).toContain('<main id="app" data-pool="lan/10.1.0.1:8301/&quot;x&quot;"></main>');
+  expect(html).toContain('<div id="app" data-pool="lan/10.1.0.1:8301/&quot;x&quot;"></div>');
 });
 
 it("brings the page its translation, as data and not as a script", () => {
