@@ -1,6 +1,7 @@
 import { assert, expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { deadClientsAfter } from "../../../engine/incidents/deadClients.ts";
+import { WholeCluster } from "../../../engine/view/cluster/wholeCluster.ts";
 import { LivedIn } from "../judge/livedIn.ts";
 
 function afterFailure(...accepted: string[]): LivedIn {
@@ -44,8 +45,9 @@ it("a dead client is remembered once, although two views list it", () => {
   consul.watch(1);
   consul.set("failed", "web-7").watch(1);
   const { report } = consul;
-  assert(report.whole !== undefined);
-  const { pools } = report.whole;
-  const twice = { ...report, whole: { ...report.whole, pools: [...pools, ...pools] } };
-  expect(deadClientsAfter([], twice, pools[0]?.nowMs ?? 0).map(({ name }) => name)).toEqual(["web-7"]);
+  const [lan] = report.whole?.pools ?? [];
+  assert(lan !== undefined);
+  const byGossip = { ...lan, view: { ...lan.view, info: { ...lan.view.info, id: "gossip" } } };
+  const twice = { ...report, whole: new WholeCluster(lan, [byGossip]) };
+  expect(deadClientsAfter([], twice, lan.nowMs).map(({ name }) => name)).toEqual(["web-7"]);
 });
