@@ -46,7 +46,7 @@ describe("opens whole", () => {
     expect(out).toContain("fra can't reach ams, although its server is listed as alive");
   });
 
-  it("a recording with a journal", async () => {
+  it("a recording of version 3", async () => {
     const file = path.join(STORED, "../v3/incident.lkrec");
     const { code, out, err } = await user.run(
       `lanekeeper replay "$file" --assert "events memberFailed = 2"`,

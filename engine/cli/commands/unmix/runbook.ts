@@ -173,7 +173,7 @@ export async function unmixSay(
     } else if (!driver.answer(step, what))
       warn(
         what === "firewall"
-          ? t`note: the runbook with a firewall is only offered if the short recovery can't work, because each side may keep some of the other's data`
+          ? t`note: the runbook with a firewall is only offered if the short recovery can't work. With a firewall, each side may keep some of the other's data`
           : t`note: the open step doesn't take this answer now`,
       );
     driver.advance();

@@ -153,13 +153,13 @@ export function costText(
   if (file.isClean)
     return msg`It loses everything that it wrote after its snapshot (${time}), and its sessions.`;
 
-  const newest = isFrozenFile(journal, file)
+  const cost = isFrozenFile(journal, file)
     ? msg`Its data froze at the merge, before ${time}. It loses its sessions, and all writes from the merge on. Those that ${staying} took stay there.`
     : msg`Its snapshot (${time}) is mixed: ${staying} may have changed or dropped any write. Later writes and sessions are lost.`;
-  if (cleanFile === undefined) return newest;
+  if (cleanFile === undefined) return cost;
 
   const gap = waitText(dataMs(file) - dataMs(cleanFile));
-  return msg`${newest} Choosing the clean snapshot (${dataTime(cleanFile)}) loses another ${gap} of writes.`;
+  return msg`${cost} Choosing the clean snapshot (${dataTime(cleanFile)}) loses another ${gap} of writes.`;
 }
 
 /** The snapshot that was restored. Undefined if the user named another file, or the reports leave it open. */

@@ -1,16 +1,9 @@
 /** The command line and the editor run a runbook in the same way. Each test runs on both. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
-import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { readFileSync } from "node:fs";
+import { afterEach, describe, expect, it } from "vitest";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
-import {
-  openJournal,
-  toStoredJournal,
-  type Journal,
-} from "../../../../engine/remediate/runbook/state/journal.ts";
+import { openJournal, type Journal } from "../../../../engine/remediate/runbook/state/journal.ts";
 import { STORED } from "../../../promises/user.ts";
-import { runInProcess } from "../../../support/inProcess.ts";
 import { FRONT_ENDS, type FrontEnd } from "./frontEnds.ts";
 import {
   A,
@@ -247,17 +240,4 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
     expect(screen).toMatch(/Step 8 of 18.*a second one is needed.*There is no leader/);
     expect(screen).not.toMatch(/ALARM|STOP:|undo\.sh/);
   });
-});
-
-it("says why it keeps to the short recovery while that can work", async () => {
-  const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-runbook-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(
-    path.join(folder, "journal.json"),
-    JSON.stringify(toStoredJournal(openJournal(runbookCase, NOW))),
-  );
-
-  const { stdout, stderr } = await runInProcess("unmix", "say", folder, "firewall");
-  expect(stderr).toContain("only offered if the short recovery can't work");
-  expect(stdout).toContain("Step 1 of 8");
 });

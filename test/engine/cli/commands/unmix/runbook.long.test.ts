@@ -1,6 +1,7 @@
 /** A person follows a runbook from a shell: pasted lists go in, the step and the allowed commands come out. */
 import {
   chmodSync,
+  cpSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -26,6 +27,7 @@ import { blockedMerge } from "../../../../../engine/service/advice/openRunbook.t
 import { startJournal } from "../../../../../engine/incidents/journal.ts";
 import { FolderStore } from "../../../../../engine/io/files/stateFolder.ts";
 import type { StoredParts } from "../../../../../engine/observe/monitor/store.ts";
+import { STORED } from "../../../../promises/user.ts";
 import { PRIVATE_MODE } from "../../../../support/system.ts";
 import { quoteIfNeeded } from "../../../../../engine/base/shell.ts";
 
@@ -522,6 +524,13 @@ describe("unmix status", () => {
 });
 
 describe("unmix say", () => {
+  it("says why it keeps to the short recovery while that can work", async () => {
+    cpSync(path.join(STORED, "short-cure"), folder, { recursive: true });
+    await unmixSay(folder, "firewall", {});
+    expect(stderr).toContain("only offered if the short recovery can't work");
+    expect(stdout).toContain("Step 2 of 8");
+  });
+
   it("has a form for the printed command, which names the step that it confirms", async () => {
     await plan();
     await unmixNext(folder, { ...READ, from: lists("alive") });
