@@ -41,6 +41,8 @@ const SHORTENED = isFull ? [] : filesThatMention(/\/support\/longRun\.ts"/);
 
 const EDITOR_SETUP = ["test/support/vscode/explainFailures.ts"];
 
+const AGENTS_SETUP = ["test/support/agents/waitForRoom.ts"];
+
 const projects = [
   { name: "unit", include: ["test/**/*.test.ts"], exclude: [...NOT_UNIT, LONG] },
   { name: "smoke", include: SMOKE, maxWorkers: 3, setupFiles: EDITOR_SETUP },
@@ -53,8 +55,20 @@ const projects = [
     maxWorkers: 3,
   },
   // Real agents mostly wait for each other, so more files than cores can run at a time.
-  { name: "netns", include: ["test/netns/**/*.test.ts"], exclude: SMOKE, maxWorkers: 6 },
-  { name: "interop", include: ["test/interop/**/*.test.ts"], exclude: SMOKE, maxWorkers: 6 },
+  {
+    name: "netns",
+    include: ["test/netns/**/*.test.ts"],
+    exclude: SMOKE,
+    maxWorkers: 6,
+    setupFiles: AGENTS_SETUP,
+  },
+  {
+    name: "interop",
+    include: ["test/interop/**/*.test.ts"],
+    exclude: SMOKE,
+    maxWorkers: 6,
+    setupFiles: AGENTS_SETUP,
+  },
   {
     name: "e2e",
     include: ["test/e2e/**/*.test.ts"],

@@ -1,5 +1,5 @@
 /** `lanekeeper check-pool` against six real Serf agents, with troubles that observing alone doesn't show. */
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it, type TestContext } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { labObstacle } from "./lab.ts";
 import { SerfLab } from "./serfLab.ts";
@@ -20,12 +20,11 @@ interface Checked {
   readonly stdout: string;
 }
 
-const labs: SerfLab[] = [];
-afterAll(() => Promise.all(labs.map(({ lab }) => lab.remove())));
+let pools = 0;
 
-async function startPool(args: readonly string[] = []): Promise<SerfLab> {
-  const pool = new SerfLab(`lkcp${labs.length}`);
-  labs.push(pool);
+async function startPool({ onTestFinished }: TestContext, args: readonly string[] = []): Promise<SerfLab> {
+  const pool = new SerfLab(`lkcp${(pools += 1)}`);
+  onTestFinished(() => pool.lab.remove());
   await pool.startPools(HOSTS, { args });
   return pool;
 }
@@ -56,8 +55,8 @@ async function check(
 
 describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 300_000 }, () => {
   // Gossip keeps the addresses of failed members for only 30 s, so this runs before the others take the CPU.
-  it("finds a split by asking the members that are listed as failed", { concurrent: false }, async () => {
-    const pool = await startPool();
+  it("finds a split by asking the members that are listed as failed", { concurrent: false }, async (test) => {
+    const pool = await startPool(test);
     const [near, far] = [HOSTS.slice(0, 3), HOSTS.slice(3)];
     const from = (hosts: string[]): string =>
       `ip saddr { ${hosts.map((host) => pool.lab.ip(host)).join(", ")} }`;
@@ -67,8 +66,8 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
     expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["split"] });
   });
 
-  it("calls a healthy pool healthy, and leaves no member and no error behind", async () => {
-    const pool = await startPool();
+  it("calls a healthy pool healthy, and leaves no member and no error behind", async (test) => {
+    const pool = await startPool(test);
     const checked = await check(pool, ["a1"]);
     expect(checked, checked.stdout).toMatchObject({ code: 0, causes: [], pairsTried: 30 });
     const quick = await check(pool, HOSTS);
@@ -78,13 +77,13 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
     expect(lines.filter((line) => /\[(ERR|WARN)\]/.test(line) && line.includes("10.77.1.1:"))).toEqual([]);
   });
 
-  it.each<[string, Record<string, string>]>([
+  it.for<[string, Record<string, string>]>([
     ["linkCut a3 a5", { a3: "ip saddr A5", a5: "ip saddr A3" }],
     ["largePacketsDropped a3", { a3: "udp length > 400" }],
     ["udpBlocked a3", { a3: "udp dport 7946" }],
     ["packetLoss a3", { a3: "udp dport 7946 numgen random mod 100 < 35" }],
-  ])("finds %s at either pace", async (cause, rules) => {
-    const pool = await startPool();
+  ])("finds %s at either pace", async ([cause, rules], test) => {
+    const pool = await startPool(test);
     for (const [host, rule] of Object.entries(rules))
       await pool.lab.drop(
         host,
@@ -96,8 +95,8 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
     }
   });
 
-  it("finds the member that missed a new key", async () => {
-    const pool = await startPool([`-encrypt=${OLD_KEY}`]);
+  it("finds the member that missed a new key", async (test) => {
+    const pool = await startPool(test, [`-encrypt=${OLD_KEY}`]);
     const others = HOSTS.filter((host) => host !== "a3");
     await pool.lab.stop("a3");
     await pool.everywhere(others, "a3 to fail", (host) => pool.alive(host, others));

@@ -18,6 +18,15 @@ const run = promisify(execFile);
 
 const PRODUCTS: Record<AgentProgram, Product> = { consul, nomad, serf, "serf-0.10": serf, alertmanager };
 
+const count = { now: 0, most: 0 };
+
+/** How many agents of this process ran at the same time, since the last call. */
+export function mostAgentsAtOnce(): number {
+  const { most } = count;
+  count.most = count.now;
+  return most;
+}
+
 export interface RunningAgent extends Launched, Access {
   readonly name: string;
   readonly ip: string;
@@ -46,6 +55,9 @@ export async function startAgent(program: AgentProgram, options: AgentOptions): 
     ...args,
   ];
   const child = host === undefined ? launch(name, command) : host.launch(name, command);
+  count.now += 1;
+  count.most = Math.max(count.most, count.now);
+  void child.exited.then(() => (count.now -= 1));
   if (options.folder === undefined) void child.exited.then(() => rmSync(folder, { recursive: true }));
 
   try {
