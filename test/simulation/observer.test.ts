@@ -7,10 +7,11 @@ import { asObserver, serfAgent, type SerfConfig } from "../../engine/protocol/se
 import { Network, plainLink } from "../../engine/simulate/world/network.ts";
 import { SerfWorld, type SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
 import { isGone } from "../../engine/view/members/memberStates.ts";
-import { seedsOf } from "../support/longRun.ts";
+import { isFullRun } from "../support/fullRun.ts";
 import { ObserverAccusesNobody } from "./checkers/observer-accuses-nobody.ts";
 import { GuestInPool } from "./guestInPool.ts";
 
+const SEEDS = Array.from({ length: isFullRun ? 200 : 10 }, (_, index) => index + 1);
 const OBSERVER = asObserver(serfAgent());
 /** Our member and our guest are on one machine. */
 const LAPTOP = ["laptop", "guest"];
@@ -127,7 +128,7 @@ function suffer(
 it.each(Object.keys(FAULTS))(
   "an observer harms nobody when %s, and is right 30 s after the repair",
   (fault) => {
-    for (const seed of seedsOf(200)) {
+    for (const seed of SEEDS) {
       const { violations, rightAfterMs } = suffer(seed, fault, OBSERVER);
       expect(violations, `seed ${seed}`).toEqual([]);
       expect(rightAfterMs, `seed ${seed}`).toBeLessThan(30_000);
@@ -144,13 +145,12 @@ it.each([3, 4, 8])(
   "in a pool of %i, a crash is shown within a probe of when a full member shows it",
   (size) => {
     const meanMs = (config: SerfConfig): number => {
-      const seeds = seedsOf(200);
-      const times = seeds.map((seed) => {
+      const times = SEEDS.map((seed) => {
         const pool = new JoinedPool(seed, size, config);
         pool.crash();
         return pool.msUntil(() => pool.isViewRight);
       });
-      return times.reduce((sum, ms) => sum + ms) / seeds.length;
+      return times.reduce((sum, ms) => sum + ms) / SEEDS.length;
     };
     expect(meanMs(OBSERVER)).toBeLessThan(meanMs(serfAgent()) + 1_000);
   },

@@ -10,12 +10,11 @@ import { Observer } from "../../engine/observe/client/observer.ts";
 import type { PoolInfo } from "../../engine/view/pool/poolView.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
 import { seedsOf } from "../support/longRun.ts";
-import { isFullRun } from "../support/fullRun.ts";
+import { itInFullRun } from "../support/fullRun.ts";
 
 const HOUR_MS = 3_600_000;
 /** Other clients leave. With more crashes, a third of them could fail in ten minutes, which is an outage. */
 const CRASH_INTERVAL_MS = 90_000;
-const SEEDS = isFullRun ? [1, 2, 3] : [1];
 const INFO: PoolInfo = {
   id: "p",
   name: "dc1 LAN",
@@ -85,7 +84,7 @@ it("raises nothing in one quiet hour", () => {
   expect(watched.observer.viewBuilder.takeEvents().filter(({ kind }) => kind === "mixFound")).toEqual([]);
 });
 
-it.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) => {
+itInFullRun.each([1, 2, 3])("raises nothing in one hour of churn, seed %i", (seed) => {
   const random = new SeededRandom(seed);
   const watched = new Watched(datacenter("dc1", "10.1", 30), seed, 5_000);
   let next = 100;

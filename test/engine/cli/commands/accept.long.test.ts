@@ -4,6 +4,7 @@ import { json } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
 import { killed, printed, User } from "../../../promises/user.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
+import { itInFullRun } from "../../../support/fullRun.ts";
 import { serveApi } from "../../../support/standInApi.ts";
 import { StandInCluster } from "../../../support/standInCluster.ts";
 
@@ -168,14 +169,17 @@ it("a mistyped name is refused with the one that was meant, and so is all that c
   expect((await run("accept prod fra-2,fra-3.fra --for 1h")).code).toBe(0);
 });
 
-it("a tunnel on loopback isn't remembered, and a folder that can't be written doesn't stop the pages", async () => {
-  const { user, fra, pages, variables, run } = await watchedCluster();
-  const tunnel = await fra.serve("fra-1", "127.0.0.1");
-  await printed(user.start(`lanekeeper observe ${tunnel} --state-dir state`, variables), /healthy/);
+itInFullRun(
+  "a tunnel on loopback isn't remembered, and a folder that can't be written doesn't stop the pages",
+  async () => {
+    const { user, fra, pages, variables, run } = await watchedCluster();
+    const tunnel = await fra.serve("fra-1", "127.0.0.1");
+    await printed(user.start(`lanekeeper observe ${tunnel} --state-dir state`, variables), /healthy/);
 
-  const options = "--webhook --alarm-on trouble --state-dir /dev/null/state";
-  await printed(user.start(`lanekeeper observe ${options}`, variables), /cannot write .*will forget/);
-  fra.agent("fra-3").status = "failed";
-  await expect.poll(() => pages.length, PATIENCE).toBe(1);
-  expect((await run(`accept ${tunnel}`)).code).toBe(2);
-});
+    const options = "--webhook --alarm-on trouble --state-dir /dev/null/state";
+    await printed(user.start(`lanekeeper observe ${options}`, variables), /cannot write .*will forget/);
+    fra.agent("fra-3").status = "failed";
+    await expect.poll(() => pages.length, PATIENCE).toBe(1);
+    expect((await run(`accept ${tunnel}`)).code).toBe(2);
+  },
+);

@@ -6,6 +6,7 @@ import type { Fault } from "../../../../engine/view/testCluster/testCluster.ts";
 import { datacentersIn } from "../../../../engine/view/kinds/subject.ts";
 import type { FindingRow } from "../../../../engine/view/pool/poolView.ts";
 import { GuestInPool } from "../../../simulation/guestInPool.ts";
+import { isFullRun } from "../../../support/fullRun.ts";
 import { specOf } from "../../simulate/testCluster/clusters.ts";
 
 const NAMES = ["fra", "sfo", "ams", "nyc", "sin"];
@@ -82,7 +83,7 @@ function watch(count: number, seed: number, home: string, fault: Fault, hidden: 
   return readers.map(({ name, changes }) => ({ name, changes: changes.slice(1) }));
 }
 
-describe.each([1, 2])("with seed %i", (seed) => {
+describe.each(isFullRun ? [1, 2] : [1])("with seed %i", (seed) => {
   describe.each([3, 2, 4, 5])("and %i datacenters", (count) => {
     const others = NAMES.slice(0, count).filter((name) => name !== "sfo");
 

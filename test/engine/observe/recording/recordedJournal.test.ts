@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { msg } from "../../../../engine/base/message.ts";
-import type { JournalLog } from "../../../../engine/incidents/past/journalLog.ts";
+import { entriesIn, type JournalLog } from "../../../../engine/incidents/past/journalLog.ts";
 import { readJournal } from "../../../../engine/incidents/past/readJournal.ts";
 import { RecordingIndex } from "../../../../engine/observe/recording/recordingIndex.ts";
 import { poolOf } from "../../../webview/overview/scenes.ts";
@@ -77,4 +77,24 @@ it("makes a journal of the events in an earlier release's recording", () => {
   const log = logIn(text);
   const { lanes, unwatched } = readJournal(log, { fromMs: log.fromMs ?? 0, toMs: log.readAtMs ?? 0 });
   expect([lanes.length > 0, unwatched]).toEqual([true, []]);
+});
+
+it("opens the whole journal of a stored recording of version 3", () => {
+  const log = logIn(readFileSync("test/fixtures/stored/v3/incident.lkrec", "utf8"));
+  expect(entriesIn(log)).toMatchObject([
+    { kind: "unwatched" },
+    { kind: "accepted", members: ["xb33e00d7"], acceptance: { by: "x77130362", why: "xa15fd02a" } },
+    { kind: "incident", incident: "xfe2caa67", members: ["xa78c7432"] },
+    { kind: "delivered", incident: "xfe2caa67" },
+  ]);
+  expect(log.events.map(({ kind, member }) => `${kind} ${member}`)).toEqual([
+    "memberSuspected xb33e00d7",
+    "memberFailed xb33e00d7",
+    "memberSuspected xa78c7432",
+    "memberSuspected xa78c7432.xb6e8112d",
+    "memberFailed xa78c7432",
+    "memberLeft xa78c7432",
+    "healthFound xa78c7432",
+    "memberLeft xa78c7432.xb6e8112d",
+  ]);
 });

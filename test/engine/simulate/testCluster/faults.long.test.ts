@@ -9,6 +9,7 @@ import {
 } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import type { Fault } from "../../../../engine/view/testCluster/testCluster.ts";
 import { specOf } from "./clusters.ts";
+import { itInFullRun } from "../../../support/fullRun.ts";
 import { worded } from "../../../support/worded.ts";
 
 function played(overrides = {}): SimulatedCluster {
@@ -45,7 +46,7 @@ const FAULTS: readonly Fault[] = [
   { kind: "separate", targets: ["dc1-client-1", "dc1-server-2"] },
 ];
 
-it.each(FAULTS)("$kind ends by itself, and the cluster is whole again", (fault) => {
+itInFullRun.each(FAULTS)("$kind ends by itself, and the cluster is whole again", (fault) => {
   const { cluster, runtime } = played({ isEncrypted: true });
   const injected = cluster.inject({ fault, forMs: 20_000 });
   expect(injected).toMatchObject({ ok: true, value: { untilMs: runtime.wallMs + 20_000 } });
