@@ -23,6 +23,8 @@ const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul i
 runAheadOfOtherWork();
 
 describe.skipIf(lacksSerf)("Serf agents", () => {
+  afterAll(() => lab.stop());
+
   it.concurrent("restart one by one with new addresses", async () => {
     const own = await lab.serfPool("1.0", "a", 5);
     const watch = await lab.watchFor(15_000, `${LOOPBACK}.1`, 7946);

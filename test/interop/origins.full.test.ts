@@ -28,15 +28,6 @@ describe.skipIf(lacksSerf)("in a pool of Serf agents without tags", () => {
     await expectMerge(watch, others);
   });
 
-  it.concurrent("agents that join one by one, and a burst of ten, are none", async () => {
-    const own = await lab.serfPool("2.0", "a", 3);
-    const watch = await lab.watchFor(20_000, `${LOOPBACK}.2`, 7946);
-    for (const i of [1, 2, 3]) await lab.serf(`late${i}`, `2.2${i}`, own[0]);
-    const burst = Array.from({ length: 10 }, (_, i) => lab.serf(`burst${i}`, `2.3${i}`, own[i % 3]));
-    await Promise.all(burst);
-    await expectQuiet(watch, 60_000);
-  });
-
   it.concurrent("a member that restarts with its data, and one without, are none", async () => {
     const own = await lab.serfPool("3.0", "a", 4);
     const snapshot = [`-snapshot=${path.join(folder, "a5")}`];
@@ -63,6 +54,19 @@ describe.skipIf(lacksSerf)("in a pool of Serf agents without tags", () => {
     own[4]?.signal("SIGCONT");
     await own[5]?.command("leave");
     await expectQuiet(watch, 90_000);
+  });
+});
+
+describe.skipIf(lacksSerf)("in a growing pool of Serf agents", () => {
+  afterAll(() => lab.stop());
+
+  it("agents that join one by one, and a burst of ten, are none", async () => {
+    const own = await lab.serfPool("2.0", "a", 3);
+    const watch = await lab.watchFor(20_000, `${LOOPBACK}.2`, 7946);
+    for (const i of [1, 2, 3]) await lab.serf(`late${i}`, `2.2${i}`, own[0]);
+    const burst = Array.from({ length: 10 }, (_, i) => lab.serf(`burst${i}`, `2.3${i}`, own[i % 3]));
+    await Promise.all(burst);
+    await expectQuiet(watch, 60_000);
   });
 });
 

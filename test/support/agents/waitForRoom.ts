@@ -8,6 +8,16 @@ const USUAL = 7;
 
 /** The files that run more agents at a time than the usual number. */
 const AGENTS: Record<string, number> = {
+  "interop/alarm.full": 17,
+  "interop/consul": 13,
+  "interop/member": 16,
+  "interop/operations.full": 27,
+  "interop/origins": 17,
+  "interop/origins.full": 23,
+  "interop/serf-0.10": 13,
+  "interop/serf-0.9": 13,
+  "interop/stability": 10,
+  "interop/stability.full": 10,
   "netns/checkPool.full": 30,
   "netns/cureSlips.full": 8,
   "netns/cutInPanic.full": 8,
@@ -18,7 +28,7 @@ const AGENTS: Record<string, number> = {
   "netns/observer.full": 10,
   "netns/oneAddress.full": 18,
   "netns/oneCa.full": 8,
-  "netns/ordinaryDay.full": 18,
+  "netns/ordinaryDay.full": 10,
   "netns/outages.full": 30,
   "netns/rings.full": 30,
   "netns/serf10Iptables.full": 8,
