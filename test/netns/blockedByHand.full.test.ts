@@ -79,6 +79,9 @@ it.skipIf(isSkipped)(
         scene.neverFailed(),
       ),
     ).toEqual([]);
-    expect(lines.filter((line) => /have merged$/.test(line))).toHaveLength(1);
+    expect(
+      lines.filter((line) => /have merged$/.test(line)),
+      lab.log("observe"),
+    ).toHaveLength(1);
   },
 );

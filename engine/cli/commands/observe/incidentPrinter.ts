@@ -3,13 +3,15 @@ import { givenIn } from "../../../observe/cluster/session.ts";
 import type { JudgedCluster, WatchRun } from "../../../service/watchRun.ts";
 import type { LocalSession } from "../../../service/watch/localSession.ts";
 import type { IncidentEnd, Watched } from "./healthSummary.ts";
-import { ComparisonPrinter, printIncident, type PoolPrintOptions } from "./poolPrinter.ts";
+import { ComparisonPrinter, isForPeople, printIncident, type PoolPrintOptions } from "./poolPrinter.ts";
+import { IncidentNews } from "./watchText.ts";
 
 /** Of a long watch, the summary has the latest incidents. */
 const ENDED_MAX = 20;
 
 export class IncidentPrinter {
   private readonly comparisons: ComparisonPrinter;
+  private readonly news = new IncidentNews();
   private readonly startedAtMs = Date.now();
   private readonly past = new Map<
     LocalSession,
@@ -29,6 +31,8 @@ export class IncidentPrinter {
     const { run, options } = this;
     run.onChange = () => this.printComparisons();
     run.onIncident = ({ cluster, event }, session) => {
+      if (isForPeople(options) && this.news.isRepeat(event, cluster.report)) return;
+
       printIncident(
         event,
         cluster.report,

@@ -265,7 +265,7 @@ function eventKindOf({ kind, incident: { topic } }: IncidentEvent): PoolEvent["k
   return topic === "merge" ? "mixFound" : "healthFound";
 }
 
-function isForPeople({ format }: PoolPrintOptions): boolean {
+export function isForPeople({ format }: PoolPrintOptions): boolean {
   return format === "text" && streams().stdout.isTTY === true;
 }
 

@@ -137,6 +137,23 @@ export function incidentText(
   return event.kind === "opened" || event.kind === "worsened" ? `\n${lines}\n` : lines;
 }
 
+/** An incident can change without a change of its words, as when one more member of a merge is placed on the other side. */
+export class IncidentNews {
+  private readonly lastWords = new Map<string, string>();
+
+  /** Whether the event would only print again what the last event of its incident has printed. */
+  isRepeat(event: IncidentEvent, report: Report): boolean {
+    const { id } = event.incident;
+    const before = this.lastWords.get(id);
+    this.lastWords.delete(id);
+    if (!("problem" in event)) return false;
+
+    const words = incidentText({ ...event, kind: "changed" }, report, "", { colours: false });
+    this.lastWords.set(id, words);
+    return event.kind === "changed" && words === before;
+  }
+}
+
 function incidentBlocks(event: IncidentEvent, report: Report): Block[] {
   if (!("problem" in event)) return [marked(markOf(event), incidentSentence(event, report))];
 

@@ -1,5 +1,10 @@
-import { expect, it } from "vitest";
-import { changeLine, Changes, incidentText } from "../../../../../engine/cli/commands/observe/watchText.ts";
+import { assert, expect, it } from "vitest";
+import {
+  changeLine,
+  Changes,
+  IncidentNews,
+  incidentText,
+} from "../../../../../engine/cli/commands/observe/watchText.ts";
 import type { PoolEvent } from "../../../../../engine/view/pool/event.ts";
 import { Playback } from "../../../incidents/playback.ts";
 import { LivedIn } from "../../../judge/livedIn.ts";
@@ -45,4 +50,24 @@ it("prints an incident as the report's headline and step, and marks only a recov
   );
   expect(ends).toMatch(/^18:28:53 {2}\[ OK \] Over/);
   expect(vanishes).toMatch(/^18:28:53 {2}\[ \?\? \] No longer listed/);
+});
+
+it("prints a change of an incident only if its words are new", () => {
+  const [oneDown, twoDown] = [["srv-3"], ["srv-2", "srv-3"]].map((names) => {
+    const consul = new LivedIn(10).set("failed", ...names);
+    consul.restart().watch(0.5);
+    return consul.report;
+  });
+  assert(oneDown && twoDown);
+  const opened = new Playback().see(oneDown, 120)[0];
+  assert(opened?.kind === "opened");
+  const changed = { ...opened, kind: "changed" } as const;
+  const news = new IncidentNews();
+
+  expect(news.isRepeat(opened, oneDown)).toBe(false);
+  expect(news.isRepeat(changed, oneDown)).toBe(true);
+  expect(news.isRepeat({ ...opened, kind: "worsened" }, oneDown)).toBe(false);
+  expect(news.isRepeat({ kind: "unread", incident: opened.incident }, oneDown)).toBe(false);
+  expect(news.isRepeat(changed, oneDown)).toBe(false);
+  expect(news.isRepeat({ ...changed, problem: twoDown.problems[0] ?? changed.problem }, twoDown)).toBe(false);
 });
