@@ -92,7 +92,8 @@ describe.skipIf(isSkipped)("through one client of a secured federation", { timeo
     await untilWatcher(/Merges/);
 
     for (const host of ["a3", "a4", "b4", "b3"]) await lab.stop(host, "SIGKILL");
-    const dead = [/a3 and a4 failed/, /Failed clients: b4/, /ams has 2 voters, and can't lose one/];
+    // The check shares the watcher's list of servers, so it knows which one is missing.
+    const dead = [/a3 and a4 failed/, /Failed clients: b4/, /Server b3 is down, and ams can't lose another/];
     await untilCheck(...dead);
     await untilWatcher(/Server b3 (\S+ )?is down, and ams/);
 

@@ -41,7 +41,6 @@ const AGENTS: Record<string, number> = {
   "netns/shortCureNomad.full": 8,
   "netns/shortCureSides.full": 10,
   "netns/sickMember.full": 30,
-  "netns/strayServer.full": 8,
   "netns/twoRafts.full": 8,
   "netns/wholeFederation.full": 9,
   "netns/wholeJob.full": 8,
