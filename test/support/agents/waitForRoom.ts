@@ -27,7 +27,7 @@ const AGENTS: Record<string, number> = {
   "netns/damagedData.full": 8,
   "netns/kubernetes.full": 10,
   "netns/observer.full": 10,
-  "netns/oneAddress.full": 18,
+  "netns/oneAddress.full": 22,
   "netns/oneCa.full": 8,
   "netns/ordinaryDay.full": 10,
   "netns/outages.full": 30,

@@ -56,7 +56,8 @@ export class RaftAnswers {
   private readonly history = new Map<string, { readonly gist: string; readonly sinceMs: number }>();
   private readonly elections = new Map<string, Elections>();
 
-  update(nowMs: number, reports: readonly RaftReport[], listMembers: () => readonly Member[]): RaftAnswer[] {
+  update(nowMs: number, read: readonly RaftReport[], listMembers: () => readonly Member[]): RaftAnswer[] {
+    const reports = withoutFormerLeaders(read);
     const isFirstLook = this.history.size === 0;
     if (this.history.size > REPORTERS_MAX) this.history.clear();
     if (this.elections.size > REPORTERS_MAX) this.elections.clear();
@@ -120,6 +121,21 @@ export class RaftAnswers {
     if (status?.leader && !isOfSeveral) elections.update(nowMs, status.leader, term, status.peers.length);
     return elections.repeated;
   }
+}
+
+/**
+ * A leader that loses its followers steps down at once, but they keep naming it until their own timers fire. So if srv-2 names
+ * srv-1, and srv-1 says at its RPC port that it has just lost the leader, there is none.
+ */
+function withoutFormerLeaders(reports: readonly RaftReport[]): readonly RaftReport[] {
+  const leaderless = reports
+    .filter(({ status }) => status?.leader === "" && (status.lastContactMs ?? Infinity) < SETTLED_MS)
+    .map(({ reporter }) => reporter);
+  return reports.map((report) =>
+    report.status !== undefined && leaderless.includes(report.status.leader)
+      ? { ...report, status: { ...report.status, leader: "" } }
+      : report,
+  );
 }
 
 /** An agent that knows no leader at home may be cut off, so what it fails to forward says nothing about other datacenters. */

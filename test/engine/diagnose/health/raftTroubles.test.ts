@@ -351,6 +351,19 @@ it.each([
   expect(serversIn({ ...states, raft })[0]?.raft?.[part]).toMatchObject([{ name: "s3" }]);
 });
 
+it.each(["consul", "nomad"] as const)(
+  "can't tell in %s if the leader has just stepped down, and the others still name it",
+  (kind) => {
+    const { findings, servers, report } = ask("aaa", "1::123 2:1:123 3:1:123", 1_000, kind);
+    expect([findings, servers, toAssessment(report), toCheckVerdict(report, "error")]).toMatchObject([
+      [],
+      [{ leader: "" }],
+      { reasons: ["election"] },
+      "unknown",
+    ]);
+  },
+);
+
 it("can't tell if the leader was asked just before its election, and the others after it", () => {
   const { findings, report } = ask("aaa", "1::123 2:1:123 3:1:123");
   expect(findings).toMatchObject([{ kind: "notFollowing", certainty: "possible" }]);
