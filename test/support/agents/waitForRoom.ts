@@ -9,8 +9,13 @@ const USUAL = 7;
 /** The files that run more agents at a time than the usual number. */
 const AGENTS: Record<string, number> = {
   "interop/alarm.full": 17,
+  "interop/api": 10,
+  "interop/checkJoin": 9,
   "interop/consul": 13,
   "interop/member": 16,
+  "interop/merge": 13,
+  "interop/mergeConsul": 11,
+  "interop/mergeConsul.full": 11,
   "interop/operations.full": 27,
   "interop/origins": 17,
   "interop/origins.full": 23,
