@@ -10,6 +10,9 @@ const PLACES = 30;
 
 /** Waits for that many free places. The result gives them back, and so does the end of this process. */
 export async function takeRoom(agents: number): Promise<() => void> {
+  if (agents > PLACES)
+    throw new Error(`${agents} agents never fit: split the file into parts of at most ${PLACES}.`);
+
   for (;;) {
     const taken: Server[] = [];
     for (let place = 0; place < PLACES && taken.length < agents; place += 1) {

@@ -58,6 +58,7 @@ if (process.platform === "linux")
     const file = path.relative("test", expect.getState().testPath ?? "").replace(".test.ts", "");
     const room = AGENTS[file] ?? USUAL;
     const giveBack = await takeRoom(room);
+    // The process has run other files, so the count starts again.
     mostAgentsAtOnce();
 
     return () => {
